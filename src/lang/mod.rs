@@ -99,6 +99,17 @@ impl Language {
         }
     }
 
+    /// Whether a file without [type names](Self::scan_type_names) may still be a schema, because it is
+    /// invalid or its top level has no name.
+    pub fn may_be_unnamed_schema(self, path: &Path, text: &[u8]) -> bool {
+        match self {
+            Self::Protobuf => !protobuf::syntax::parse("", text).errors.is_empty(),
+            Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
+                .protocol()
+                .is_none(),
+        }
+    }
+
     /// Returns bytes that are equal for two files which differ only in comments and formatting.
     pub fn scan_essence(self, path: &Path, text: &[u8]) -> Vec<u8> {
         match self {

@@ -1,13 +1,14 @@
 //! Indexes the schema files of a repository or directory for import resolution.
 
 use std::cmp::Ordering;
+use std::path::Path;
 use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::cache::Cache;
-use crate::model::is_for_tests;
+use crate::model::{is_for_tests, is_test_or_third_party, with_slashes};
 use crate::parallel::lock;
 
 /// The source files of a repository or directory. All paths are relative to it.
@@ -113,8 +114,8 @@ impl FileIndex {
         Some(&self.symlinks[index.ok()?])
     }
 
-    /// Returns the files under `directory`, sorted by name. Omits symlinks whose target is already
-    /// listed. Returns `None` if there are no files or symlinks.
+    /// Returns the files under `directory`, sorted by name. Omits [aliases](is_alias).
+    /// Returns `None` if there are no files or symlinks.
     pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
         let mut found = Vec::new();
         for path in self.files_starting_with(directory) {
@@ -134,7 +135,8 @@ impl FileIndex {
             let Some(path) = symlink.target.as_deref() else {
                 continue;
             };
-            let is_listed = path_from(directory, path).is_some() && self.file(path).is_some();
+            let is_listed = is_alias(symlink.path.as_ref(), path.as_ref(), directory.as_ref())
+                && self.file(path).is_some();
             if !is_listed && targets.insert(path) {
                 found.push(IndexedFile { name, path });
             }
@@ -275,6 +277,16 @@ fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
 pub fn directories(path: &str) -> impl Iterator<Item = &str> {
     let slashes = path.rmatch_indices('/');
     slashes.map(|(slash, _)| &path[..slash]).chain([""])
+}
+
+/// Whether a check of `directory` covers a symlink by checking its target. That is not enough for a
+/// symlink that brings a test or vendored file into production.
+pub fn is_alias(symlink: &Path, target: &Path, directory: &Path) -> bool {
+    let is_production = |path: &Path| {
+        path.strip_prefix(directory)
+            .is_ok_and(|name| !is_test_or_third_party(&with_slashes(name), ""))
+    };
+    target.starts_with(directory) && (is_production(target) || !is_production(symlink))
 }
 
 #[cfg(test)]

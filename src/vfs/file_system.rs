@@ -213,7 +213,7 @@ impl FileSystem {
     fn text_symlink_target(&self, path: &Path) -> Result<Option<StandIn>> {
         if let Some(LocatedPath { repository, path }) = self.repositories.try_locate(path)?
             && !repository.supports_symlinks()?
-            && let Some(target) = Snapshot::of_index(&repository)?.real_path(&path)?
+            && let Some(target) = Snapshot::of_index(&repository)?.real_path_in_work_tree(&path)?
             && target != path
         {
             return Ok(repository.display_path(&target).map(StandIn::Target));

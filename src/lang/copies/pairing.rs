@@ -120,58 +120,76 @@ impl<D: Definition> Pairing<D> {
         copies: &OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
-        let displaced = displaced(copies);
-        let backups = Backups::among(&displaced);
-        let is_deleted = |old| is_deleted(old) || !backups.0.is_empty();
-        let selected = copies.as_ref().map(|side| {
-            side.iter()
-                .copied()
-                .filter(|copy| copy.is_selected())
-                .collect_vec()
-        });
-        let live = selected
+        let namesakes = Namesakes::new(copies);
+        let is_deleted = |old| is_deleted(old) || !namesakes.backups.0.is_empty();
+        let production = left
             .as_ref()
-            .map(|side| backups.with_role(side, FileRole::Production));
-        let auxiliary = displaced.map(|side| backups.with_role(&side, FileRole::Auxiliary));
-        let OldNew {
-            old: mut gone,
-            new: appeared,
-        } = left
-            .as_ref()
-            .map(|side| backups.with_role(side, FileRole::Production));
+            .map(|side| namesakes.backups.with_role(side, FileRole::Production));
+        self.add_gone(production.old, &namesakes, &mut left, is_deleted);
+        self.add_appeared(production.new, &namesakes, &mut left);
 
+        // Any copy can stand in for a deleted auxiliary file.
+        if copies.new.iter().any(|new| new.is_selected()) {
+            left.old
+                .retain(|old| old.role() == FileRole::Production || !is_deleted(*old));
+        }
+        self.unpaired.old.extend(left.old);
+        self.unpaired.new.extend(left.new);
+    }
+
+    /// Step 3: relates `gone` production definitions to the remaining copies or, without any, to new
+    /// auxiliary ones. Removes from `left` what that accounts for.
+    fn add_gone(
+        &mut self,
+        mut gone: Vec<D>,
+        Namesakes {
+            live, auxiliary, ..
+        }: &Namesakes<D>,
+        left: &mut OldNew<Vec<D>>,
+        is_deleted: impl Fn(D) -> bool,
+    ) {
         // A service that is taken out of its file is lost to its clients, whatever other files say.
-        gone.retain(|old| !old.is_service() || is_deleted(*old));
-        if !gone.is_empty() && !live.new.is_empty() {
+        let is_lost = |old: &D| old.is_service() && !is_deleted(*old);
+        gone.retain(|old| !is_lost(old));
+        if gone.is_empty() {
+            return;
+        }
+
+        if !live.new.is_empty() {
             gone.retain(|old| old.is_selected());
             self.add_ambiguity(AmbiguityKind::Deleted, &gone, &live.new);
             left.old.retain(|old| !is_deleted(*old));
-        } else if !gone.is_empty() && !auxiliary.new.is_empty() {
+        } else if !auxiliary.new.is_empty() {
             self.add_successors(&gone, &auxiliary.new);
             gone.retain(|old| old.is_service() && old.is_selected());
             self.add_ambiguity(AmbiguityKind::Deleted, &gone, &auxiliary.new);
-            left.old.retain(|old| old.is_service() && !is_deleted(*old));
+            left.old.retain(is_lost);
             left.new.clear();
         }
+    }
 
-        if !appeared.is_empty() && !live.old.is_empty() {
-            let appeared = appeared
-                .into_iter()
-                .filter(|new| new.is_selected())
-                .collect_vec();
+    /// Step 4: relates production definitions that `appeared` to the old copies or, without any, to
+    /// auxiliary ones that are gone. Removes from `left` what that accounts for.
+    fn add_appeared(
+        &mut self,
+        mut appeared: Vec<D>,
+        Namesakes {
+            live, auxiliary, ..
+        }: &Namesakes<D>,
+        left: &mut OldNew<Vec<D>>,
+    ) {
+        if appeared.is_empty() {
+            return;
+        }
+
+        if !live.old.is_empty() {
+            appeared.retain(|new| new.is_selected());
             self.add_ambiguity(AmbiguityKind::Added, &live.old, &appeared);
-        } else if !appeared.is_empty() && !auxiliary.old.is_empty() {
+        } else if !auxiliary.old.is_empty() {
             self.add_successors(&auxiliary.old, &appeared);
             left.new.retain(|new| new.role() == FileRole::Auxiliary);
             left.old.clear();
         }
-
-        // Any copy can stand in for a deleted auxiliary file.
-        left.old.retain(|old| {
-            old.role() == FileRole::Production || selected.new.is_empty() || !is_deleted(*old)
-        });
-        self.unpaired.old.extend(left.old);
-        self.unpaired.new.extend(left.new);
     }
 
     /// Step 2, which also applies to the copies of a renamed definition. Neither list is empty.
@@ -265,6 +283,32 @@ impl<D: Definition> Pairing<D> {
             }
             .without_known_copies(),
         );
+    }
+}
+
+/// The copies that the leftovers of one name can be related to.
+struct Namesakes<D: Definition> {
+    /// The selected production copies.
+    live: OldNew<Vec<D>>,
+    /// The auxiliary copies that are gone or appeared.
+    auxiliary: OldNew<Vec<D>>,
+    backups: Backups<D>,
+}
+
+impl<D: Definition> Namesakes<D> {
+    fn new(copies: &OldNew<Vec<D>>) -> Self {
+        let displaced = displaced(copies);
+        let backups = Backups::among(&displaced);
+        let live = copies.as_ref().map(|side| {
+            let mut production = backups.with_role(side, FileRole::Production);
+            production.retain(|copy| copy.is_selected());
+            production
+        });
+        Self {
+            live,
+            auxiliary: displaced.map(|side| backups.with_role(&side, FileRole::Auxiliary)),
+            backups,
+        }
     }
 }
 

@@ -128,8 +128,7 @@ impl PoolComparison<'_> {
         while let Some((left_id, right_id)) = pending.pop() {
             let left = &self.left_pool[left_id];
             let right = &self.right_pool[right_id];
-            // Each compiler ships its own version of the well-known files.
-            if left.is_well_known() && right.is_well_known() {
+            if left.may_differ_by_compiler(right) {
                 continue;
             }
             if !seen.insert((left_id, right_id)) {

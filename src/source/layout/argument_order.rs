@@ -14,35 +14,45 @@ use crate::source::context::LoadContext;
 /// `v9`. Returns `None` for other arguments, whose order the user chose.
 pub fn in_version_order(sources: &[Source]) -> Option<Vec<Source>> {
     let paths: Vec<&Path> = sources.iter().map(Source::path).collect::<Option<_>>()?;
-    // Most locales ignore punctuation.
-    let collated = |path: &&Path| {
-        path.to_string_lossy()
-            .to_lowercase()
-            .replace(|c: char| !c.is_alphanumeric(), "")
-    };
-    if !paths.is_sorted_by_key(|path| path.as_os_str()) && !paths.is_sorted_by_key(collated) {
+    if !is_alphabetical(&paths) {
         return None;
     }
 
+    let mut versions = sources.iter().zip(series_names(&paths)?).collect_vec();
+    versions.sort_by_cached_key(|(_, name)| name.order());
+    Some(
+        versions
+            .into_iter()
+            .map(|(source, _)| source.clone())
+            .collect(),
+    )
+}
+
+/// Whether paths are sorted by bytes or, as in most locales, ignoring case and punctuation.
+fn is_alphabetical(paths: &[&Path]) -> bool {
+    let collated = |path: &&Path| {
+        let lowercase = path.to_string_lossy().to_lowercase();
+        lowercase.replace(|c: char| !c.is_alphanumeric(), "")
+    };
+    paths.is_sorted_by_key(|path| path.as_os_str()) || paths.is_sorted_by_key(collated)
+}
+
+/// Parses the first component in which the paths differ. Returns `None` unless those form one series
+/// with a clear order.
+fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
     let components = |depth| paths.iter().map(move |path| path.iter().nth(depth));
     let depth = (0..paths.first()?.iter().count()).find(|&depth| !components(depth).all_equal())?;
-    let stems: Vec<_> = components(depth)
-        .map(|name| version_name::stem(name?.as_ref()))
-        .collect::<Option<_>>()?;
-    let names: Vec<_> = stems
-        .iter()
-        .map(|stem| VersionName::parse(stem))
-        .collect::<Option<_>>()?;
-    if !names.iter().map(|name| &name.prefix).all_equal() || !version_name::have_clear_order(&stems)
-    {
-        return None;
+
+    let mut stems = Vec::new();
+    let mut names = Vec::new();
+    for component in components(depth) {
+        let stem = version_name::stem(component?.as_ref())?;
+        names.push(VersionName::parse(stem)?);
+        stems.push(stem);
     }
 
-    let sorted = sources
-        .iter()
-        .zip(names)
-        .sorted_by_cached_key(|(_, name)| name.order());
-    Some(sorted.map(|(source, _)| source.clone()).collect())
+    let is_one_series = names.iter().map(|name| &name.prefix).all_equal();
+    (is_one_series && version_name::have_clear_order(&stems)).then_some(names)
 }
 
 /// Whether there are several proposed paths, each a later version of the one before.

@@ -37,6 +37,8 @@ pub struct DeclaredTypes {
     pub has_copies: bool,
     /// Whether there is a source file, even an invalid one.
     pub has_sources: bool,
+    /// Whether this is a schema file that yields no name, because it is invalid or anonymous.
+    pub is_unnamed: bool,
 }
 
 impl DeclaredTypes {
@@ -52,6 +54,7 @@ impl DeclaredTypes {
         if !tree.is_dir(path)? {
             types.has_sources = is_schema(path);
             types.names.extend(scan_file(context, tree, path)?);
+            types.is_unnamed = types.names.is_empty() && may_be_unnamed_schema(context, tree, path);
             return Ok(types);
         }
 
@@ -83,6 +86,10 @@ impl DeclaredTypes {
         !self.names.is_disjoint(&other.names)
     }
 
+    pub fn count_shared(&self, other: &Self) -> usize {
+        self.names.intersection(&other.names).count()
+    }
+
     /// Whether a type has this full or simple name.
     pub fn contains(&self, wanted: &str) -> bool {
         let mut names = self.names.iter().map(|declared| declared.name.as_str());
@@ -103,6 +110,16 @@ fn without_release(name: &str, minor: &str) -> String {
     name.split('.')
         .map(|part| if is_release(part) { "*" } else { part })
         .join(".")
+}
+
+fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> bool {
+    let Some(language) = Language::of(path).filter(|_| !tree.is_pipe(path)) else {
+        return false;
+    };
+    match tree.read(path, context.inputs.max_size) {
+        Ok(text) => language.may_be_unnamed_schema(path, &text),
+        Err(_) => true,
+    }
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {

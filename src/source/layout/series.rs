@@ -3,7 +3,7 @@
 //! Entries with the same text before the version form a series. Packages that contain the version
 //! split it. A series is a history if two of its entries declare the same full name.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
@@ -37,11 +37,11 @@ pub struct Series {
     pub directory: TreePath,
     /// Oldest first, and never empty.
     pub entries: Vec<VersionEntry>,
-    pub kind: SeriesKind,
+    kind: SeriesKind,
 }
 
 #[derive(PartialEq, Eq)]
-pub enum SeriesKind {
+enum SeriesKind {
     History,
     /// A history whose names do not determine its order.
     Unordered(InputError),
@@ -93,34 +93,22 @@ impl Series {
         directory: &TreePath,
         intent: Intent,
     ) -> Result<Vec<Self>> {
-        let TreePath { tree, path } = directory;
-        let files = match context.inputs.input_type {
-            Some(_) => walk_files(tree, path, |_| true)?,
-            None => tree
-                .files_below(path)?
-                .into_iter()
-                .map(|file| file.name)
-                .collect(),
-        };
-
         let mut found = Self::in_directory(context, directory, intent, |_| true)?;
-        let versions: HashSet<_> = found
-            .iter()
-            .filter(|series| series.is_history())
-            .flat_map(|series| &series.entries)
-            .map(|entry| Path::new(&entry.label))
+        let histories = found.iter().filter(|series| series.is_history());
+        let mut versions: HashSet<_> = histories
+            .flat_map(|series| series.paths_from(Path::new("")))
             .collect();
+
+        // Whatever is inside a version belongs to it.
+        let files = input_names(context, directory)?;
         let others = files
             .iter()
             .map(Path::new)
-            .filter(|file| !file.ancestors().any(|path| versions.contains(path)));
-        let nested = Self::around(context, directory, others, |parent| {
-            parent.file_name().map(|_| Intent::Discovered)
-        })?;
-        let mut versions = HashSet::default();
-        for (parent, series) in nested {
-            if !parent.ancestors().any(|path| versions.contains(path)) {
-                versions.extend(series.entries.iter().map(|entry| parent.join(&entry.label)));
+            .filter(|file| !is_within(file, &versions));
+        let in_subdirectories = |parent: &Path| parent.file_name().map(|_| Intent::Discovered);
+        for (parent, series) in Self::around(context, directory, others, in_subdirectories)? {
+            if !is_within(&parent, &versions) {
+                versions.extend(series.paths_from(&parent));
                 found.push(series);
             }
         }
@@ -133,62 +121,54 @@ impl Series {
         context: &LoadContext<'_>,
         root: &TreePath,
         files: impl Iterator<Item = &'f Path>,
-        intent: impl Fn(&Path) -> Option<Intent>,
+        intent: impl Fn(&Path) -> Option<Intent> + Sync,
     ) -> Result<Vec<(PathBuf, Self)>> {
-        let numbered: HashSet<&Path> = files
-            .flat_map(Path::ancestors)
-            .filter(|path| {
-                path.file_name()
-                    .is_some_and(|name| name.as_encoded_bytes().iter().any(u8::is_ascii_digit))
-            })
-            .dedup()
-            .filter(|path| VersionName::of_path(path).is_some())
-            .collect();
-
-        let parents = numbered
-            .iter()
-            .filter_map(|path| path.parent())
-            .sorted()
-            .dedup();
-        let searched = parents
-            .filter_map(|parent| Some((parent, intent(parent)?)))
-            .collect_vec();
-        let search = |parent: &Path, intent| {
+        let numbered = numbered_ancestors(files);
+        let parents: BTreeSet<_> = numbered.iter().filter_map(|path| path.parent()).collect();
+        let results = parallel::map(Vec::from_iter(&parents), MANY_ENTRIES, |parent| {
             let directory = root.join(parent);
-            if !directory.is_dir()? {
-                return Ok(Vec::new());
+            let is_wanted = |entry: &VersionEntry| numbered.contains(&*parent.join(&entry.label));
+            match intent(parent) {
+                Some(intent) if directory.is_dir()? => {
+                    Self::in_directory(context, &directory, intent, is_wanted)
+                }
+                _ => Ok(Vec::new()),
             }
-            Self::in_directory(context, &directory, intent, |entry| {
-                numbered.contains(&*parent.join(&entry.label))
-            })
-        };
-        let results = parallel::map(searched, MANY_ENTRIES, |(parent, intent)| {
-            (parent, search(parent, intent))
         });
 
+        // If `7/0` and `7/1` are versions of an outer history, `7` holds none of its own.
+        let mut claimed = HashSet::default();
         let mut histories = Vec::new();
-        let mut majors = HashSet::default();
-        for (parent, found) in results {
-            if majors.contains(parent) {
+        for (parent, found) in parents.into_iter().zip(results) {
+            if claimed.contains(parent) {
                 continue;
             }
-            for series in found?
-                .into_iter()
-                .filter(|series| series.kind != SeriesKind::Unrelated)
-            {
-                let children = series
-                    .entries
-                    .iter()
-                    .filter_map(|entry| entry.label.split_once('/'));
-                majors.extend(children.map(|(child, _)| parent.join(child)));
+            for series in found?.into_iter().filter(Self::is_related) {
+                claimed.extend(
+                    series
+                        .paths_from(parent)
+                        .map(|path| path.with_file_name("")),
+                );
                 histories.push((parent.to_owned(), series));
             }
         }
         Ok(histories)
     }
 
+    /// Returns the paths of the entries, given the path of their directory.
+    fn paths_from(&self, directory: &Path) -> impl Iterator<Item = PathBuf> {
+        self.entries
+            .iter()
+            .map(|entry| directory.join(&entry.label))
+    }
+
     pub fn is_history(&self) -> bool {
         self.kind == SeriesKind::History
+    }
+
+    /// Whether the entries are versions of one schema, even if their order is unclear.
+    pub fn is_related(&self) -> bool {
+        self.kind != SeriesKind::Unrelated
     }
 
     pub fn latest(&self) -> &VersionEntry {
@@ -251,53 +231,93 @@ pub fn holds_histories(inputs: &Inputs, source: &Source) -> Result<bool> {
     }
 }
 
-/// Reads the types of the entries. Unless versions are expected, drops entries that are no schemas.
+/// Lists the files below a directory that can be versions, relative to it.
+fn input_names(
+    context: &LoadContext<'_>,
+    TreePath { tree, path }: &TreePath,
+) -> Result<Vec<String>> {
+    if context.inputs.input_type.is_some() {
+        return walk_files(tree, path, |_| true);
+    }
+    let files = tree.files_below(path)?;
+    Ok(files.into_iter().map(|file| file.name).collect())
+}
+
+fn is_within(path: &Path, directories: &HashSet<PathBuf>) -> bool {
+    path.ancestors().any(|outer| directories.contains(outer))
+}
+
+/// Returns those of `files` and their directories that have a version in their name.
+fn numbered_ancestors<'f>(files: impl Iterator<Item = &'f Path>) -> HashSet<&'f Path> {
+    // This rules out most names without parsing them.
+    let has_digit = |path: &&Path| {
+        let name = path.file_name().unwrap_or_default();
+        name.as_encoded_bytes().iter().any(u8::is_ascii_digit)
+    };
+    files
+        .flat_map(Path::ancestors)
+        .filter(has_digit)
+        .dedup()
+        .filter(|path| VersionName::of_path(path).is_some())
+        .collect()
+}
+
+/// Reads the types of the entries that can be versions, and drops the others.
 fn scan(
     context: &LoadContext<'_>,
-    entries: Vec<VersionEntry>,
+    listed: Vec<VersionEntry>,
     intent: Intent,
 ) -> Result<Vec<VersionEntry>> {
-    let mut entries: Vec<_> = entries
-        .into_iter()
-        .map(VersionEntry::with_minor_versions)
-        .flatten_ok()
-        .try_collect()?;
+    let mut entries = Vec::new();
+    for entry in listed {
+        entries.extend(entry.with_minor_versions()?);
+    }
+
     // A history that is excluded as a whole can still be a baseline.
-    if !entries
-        .iter()
-        .all(|entry| entry.is_excluded(context.exclusions()))
-    {
-        entries.retain(|entry| !entry.is_excluded(context.exclusions()));
+    let is_included = |entry: &VersionEntry| !entry.is_excluded(context.exclusions());
+    if entries.iter().any(is_included) {
+        entries.retain(is_included);
     }
-    if entries.len() < 2 && intent != Intent::Versions {
+    if !is_worth_scanning(context, &entries, intent) {
         return Ok(Vec::new());
     }
 
-    // Large repositories have hundreds of `v1/` and `v2/`, which one file each can tell apart.
-    if intent == Intent::Discovered && entries.iter().all(|entry| entry.is_package(context)) {
-        return Ok(Vec::new());
-    }
-
-    let scan = |entry: VersionEntry| {
+    let scanned = parallel::map(entries, MANY_ENTRIES, |entry| {
         DeclaredTypes::scan(context, &entry.place).map(|types| VersionEntry { types, ..entry })
-    };
-    let mut entries: Vec<_> = parallel::map(entries, MANY_ENTRIES, scan)
-        .into_iter()
-        .try_collect()?;
+    });
+    Ok(only_schemas(scanned.into_iter().try_collect()?, intent))
+}
 
-    // An unreadable file stays among its kind, so that an older one is never mistaken for the latest.
-    let typed = entries.iter().filter(|entry| !entry.types.names.is_empty());
-    let formats: HashSet<_> = typed
-        .map(|entry| (entry.extension().to_owned(), entry.types.has_sources))
-        .collect();
-    if intent != Intent::Versions || !formats.is_empty() {
-        entries.retain(|entry| {
-            entry.types.has_sources
-                || formats.contains(&(entry.extension().to_owned(), false))
-                || (intent == Intent::Versions && !entry.is_dir && entry.name.is_bare())
-        });
+fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent: Intent) -> bool {
+    match intent {
+        Intent::Versions => true,
+        Intent::Named => entries.len() > 1,
+        // Large repositories have hundreds of `v1/` and `v2/`, which one file each can tell apart.
+        Intent::Discovered => {
+            entries.len() > 1 && !entries.iter().all(|entry| entry.is_package(context))
+        }
     }
-    Ok(entries)
+}
+
+/// Drops entries such as sample data. An unreadable file stays among its kind, so that an older one is
+/// never mistaken for the latest.
+fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEntry> {
+    let expects_versions = intent == Intent::Versions;
+    if expects_versions && entries.iter().all(|entry| entry.types.names.is_empty()) {
+        return entries;
+    }
+
+    let compiled_formats: HashSet<_> = entries
+        .iter()
+        .filter(|entry| !entry.types.has_sources && !entry.types.names.is_empty())
+        .map(|entry| entry.extension().to_owned())
+        .collect();
+    entries.retain(|entry| {
+        entry.types.has_sources
+            || compiled_formats.contains(entry.extension())
+            || (expects_versions && !entry.is_dir && entry.name.is_bare())
+    });
+    entries
 }
 
 /// Starts a new series at each entry that introduces a package with its own version, unless it also
@@ -391,7 +411,8 @@ fn with_same_version(
         .filter(|(one, other)| one.name.order() == other.name.order())
 }
 
-fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> SeriesKind {
+/// Whether the entries are versions of one schema.
+fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
         Intent::Discovered => false,
         Intent::Named => entry.name.is_bare(),
@@ -402,17 +423,17 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
         .iter()
         .flat_map(|entry| &entry.types.names)
         .all_unique();
-    // A file without types may be an invalid version, unless the others are unrelated too.
+    // A schema without a name may be a version, unless the others are unrelated too.
     let with_types = entries.iter().filter(|entry| !entry.types.names.is_empty());
-    let may_hide_name = with_types.count() < 2
-        && entries
-            .iter()
-            .any(|entry| !entry.is_dir && entry.types.has_sources && entry.types.names.is_empty());
-    if entries.len() < 2
-        || !(shares_name
-            || (may_hide_name && intent != Intent::Discovered)
-            || entries.iter().all(is_evident))
-    {
+    let may_share_name = intent != Intent::Discovered
+        && with_types.count() < 2
+        && entries.iter().any(|entry| entry.types.is_unnamed);
+
+    entries.len() > 1 && (shares_name || may_share_name || entries.iter().all(is_evident))
+}
+
+fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> SeriesKind {
+    if !are_related(entries, intent) {
         return SeriesKind::Unrelated;
     }
 

@@ -8,9 +8,7 @@ use super::job::Job;
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
-use crate::source::layout::{
-    DeclaredTypes, Intent, Series, SeriesKind, is_hidden_or_document, naming_error,
-};
+use crate::source::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
 use crate::vfs::{Child, TreePath};
 use crate::wording;
 
@@ -106,83 +104,69 @@ impl BaselineDirectory<'_> {
                 Series::in_directory(self.context, directory, Intent::Discovered, |entry| {
                     is_wanted(&entry.label)
                 })?;
-            Ok::<_, InputError>(
-                series
-                    .iter()
-                    .any(|series| series.kind != SeriesKind::Unrelated),
-            )
+            Ok::<_, InputError>(series.iter().any(Series::is_related))
         };
         let proposed = tree.at(path);
         Ok(!has_history(self.directory, &|name| !names.contains(name))?
             || has_history(&proposed, &|_| true)?)
     }
 
-    /// Finds the series that the proposed schema continues. Fails if there are several.
+    /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.
     fn select<'s>(&self, series: &'s [Series], children: &[Child]) -> Result<Option<&'s Series>> {
-        if let Some(containing) = series
+        let has_history = series.iter().any(Series::is_related);
+        let (containing, others): (Vec<_>, Vec<_>) = series
             .iter()
-            .find(|series| self.position_in(series).is_some() && series.entries.len() > 1)
-        {
-            return Ok(Some(containing));
-        }
-        if series
-            .iter()
-            .all(|series| series.kind == SeriesKind::Unrelated)
-        {
-            // The directory itself is no baseline for one of its entries.
-            if let Some(index) = series
-                .iter()
-                .position(|series| self.position_in(series).is_some())
-            {
-                return Ok(Some(&series[index]));
-            }
-            let only = series.iter().exactly_one().ok();
-            return Ok(only.filter(|only| is_first_version(only, children)));
-        }
+            .partition(|series| self.position_in(series).is_some());
 
+        if let Some(own) = containing.iter().find(|own| own.entries.len() > 1) {
+            return Ok(Some(own));
+        }
+        if has_history {
+            return self.select_by_types(others);
+        }
+        Ok(match (&containing[..], series) {
+            // The directory itself is no baseline for one of its entries.
+            ([own, ..], _) => Some(own),
+            ([], [only]) if is_first_version(only, children) => Some(only),
+            _ => None,
+        })
+    }
+
+    /// Finds the series that shares the most types with the proposed schema. Fails on a tie.
+    fn select_by_types<'s>(&self, series: Vec<&'s Series>) -> Result<Option<&'s Series>> {
         let types = match &self.proposed {
             Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
             None => DeclaredTypes::default(),
         };
-        let series = series
-            .iter()
-            .filter(|series| self.position_in(series).is_none());
-
-        let mut candidates = series
-            .clone()
-            .filter(|series| series.overlaps(&types))
-            .collect_vec();
-        if candidates.is_empty() {
-            // The earlier version can be an unnumbered file. Otherwise, all types were renamed.
-            if !self.contains_proposed()
-                && !types.names.is_empty()
-                && DeclaredTypes::scan(self.context, self.directory)?.overlaps(&types)
-            {
-                return Ok(None);
-            }
-            candidates.extend(series);
+        // The earlier version can be an unnumbered file. Otherwise, all types were renamed.
+        if !series.iter().any(|series| series.overlaps(&types))
+            && self.has_earlier_version_of(&types)?
+        {
+            return Ok(None);
         }
-        let candidates = candidates.into_iter().max_set_by_key(|series| {
-            (
-                series
-                    .entries
-                    .iter()
-                    .map(|entry| entry.types.names.intersection(&types.names).count())
-                    .max(),
-                series.entries.len() > 1,
-                series.directory == *self.directory,
-            )
+
+        let best = series.into_iter().max_set_by_key(|series| {
+            let shared_types = series
+                .entries
+                .iter()
+                .map(|entry| entry.types.count_shared(&types));
+            let is_direct = series.directory == *self.directory;
+            (shared_types.max(), series.entries.len() > 1, is_direct)
         });
-        if let [only] = candidates[..] {
-            return Ok(Some(only));
-        }
+        let [first, _, ..] = best[..] else {
+            return Ok(best.first().copied());
+        };
 
-        let message = format!(
-            "contains several histories: {}",
-            wording::list(candidates.iter().map(|series| series.title()))
-        );
-        let help = format!("list the versions of one: `{}`", candidates[0].arguments());
+        let titles = wording::list(best.iter().map(|series| series.title()));
+        let message = format!("contains several histories: {titles}");
+        let help = format!("list the versions of one: `{}`", first.arguments());
         Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
+    }
+
+    fn has_earlier_version_of(&self, types: &DeclaredTypes) -> Result<bool> {
+        Ok(!self.contains_proposed()
+            && !types.names.is_empty()
+            && DeclaredTypes::scan(self.context, self.directory)?.overlaps(types))
     }
 
     fn contains_proposed(&self) -> bool {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
-use super::moves::is_merge;
+use super::moves::{PathMove, classify_move};
 use super::renames::old_paths;
 use crate::history::NewSchema;
 use crate::model::{ErrorKind, OldNew, Result, with_slashes};
@@ -82,20 +82,22 @@ impl CommitPlanner<'_> {
         Ok(())
     }
 
-    /// Returns the path in each commit. A merge of copies has no single old path, so its types are
+    /// Returns the path in each commit. A partial move has no single old path, so its types are
     /// matched among the files beside it.
-    fn followed_paths(&self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
+    fn followed_paths(&mut self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let new = &*self.tracked.path;
         let mut paths = old_paths(self.tracked, snapshots)?;
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
-            if old != new
-                && self.job.beside.iter().any(|file| !file.starts_with(&old))
-                && is_merge(
-                    self.context,
-                    &self.tracked.diff_since(snapshot)?,
-                    OldNew { old, new },
-                )?
+            if old == new || self.job.beside.is_empty() {
+                continue;
+            }
+            let diff = self.tracked.diff_since(snapshot)?;
+            if let PathMove::Partial { drops_types } =
+                classify_move(self.context, &diff, OldNew { old, new })?
             {
+                if drops_types {
+                    self.job.former_paths.insert(diff.roots.new.join(&old).path);
+                }
                 new.clone_into(old);
             }
         }

@@ -12,7 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{EntryKind, NamedCommits, Snapshot, TrackedPath, is_in_git_directory};
+use crate::vfs::{EntryKind, NamedCommits, Snapshot, TrackedPath, is_alias, is_in_git_directory};
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -224,7 +224,7 @@ impl FollowedPath {
                 let help = "replace the symlink with a file, or skip it with `--exclude`";
                 return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
             };
-            let is_hidden = |target: &Path| target != path && target.starts_with(checked);
+            let is_hidden = |target: &Path| target != path && is_alias(path, target, checked);
             if let Some(old_target) = base.real_file(path)?
                 && old_target != new_target
                 && (is_hidden(&old_target) || is_hidden(&new_target))

@@ -32,6 +32,8 @@ pub struct Job {
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
     pub beside: Vec<PathBuf>,
+    /// The paths that moved here in part. They need jobs of their own for the types that they dropped.
+    pub former_paths: BTreeSet<PathBuf>,
     /// The history directory whose names must agree with the version numbers inside its files.
     pub ordered_by: Option<Origin>,
 

@@ -12,6 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
+use crate::wording::simple_name;
 
 /// Returns the files outside `checked` that lost a type if it gained one, and the reverse.
 pub fn crossing_files(
@@ -47,9 +48,23 @@ pub fn crossing_files(
     Ok(crossing)
 }
 
-/// Whether an apparent move between two paths is a merge: the new path gained all that the old one
-/// lost, and a file elsewhere lost a copy of it.
-pub fn is_merge(context: &LoadContext<'_>, diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool> {
+/// What became of a path whose files git found at another one.
+pub enum PathMove {
+    /// The new path takes the place of the old one.
+    Whole,
+    /// Files stayed behind, or copies from elsewhere were merged in.
+    Partial {
+        /// Whether the old path lost types that did not arrive at the new one.
+        drops_types: bool,
+    },
+}
+
+/// Classifies an apparent move between two paths by the types that they lost and gained.
+pub fn classify_move(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    paths: OldNew<&Path>,
+) -> Result<PathMove> {
     let (mut moved, mut elsewhere) = (TypeFlow::default(), TypeFlow::default());
     for (file, _) in diff.files.all() {
         let Some(language) = Language::of(file) else {
@@ -65,8 +80,40 @@ pub fn is_merge(context: &LoadContext<'_>, diff: &TreeDiff, paths: OldNew<&Path>
             elsewhere.gained.extend(flow.gained);
         }
     }
+
     let deleted = &elsewhere.lost - &elsewhere.gained;
-    Ok(moved.lost.is_subset(&moved.gained) && !moved.lost.is_disjoint(&deleted))
+    let is_merge = !(&moved.lost & &moved.gained).is_disjoint(&deleted);
+    let is_split = !moved.lost.is_empty() && leaves_protobuf_behind(diff, paths)?;
+    if !is_merge && !is_split {
+        return Ok(PathMove::Whole);
+    }
+
+    let arrived: BTreeSet<_> = moved.gained.iter().map(|name| simple_name(name)).collect();
+    let drops_types = moved
+        .lost
+        .iter()
+        .any(|name| !arrived.contains(simple_name(name)));
+    Ok(PathMove::Partial { drops_types })
+}
+
+/// Whether a Protobuf file is still in the old directory, and would seem removed from the new one.
+/// Avro types are always matched in the whole repository.
+fn leaves_protobuf_behind(diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool> {
+    let old = diff.roots.old.join(paths.old);
+    let kept = diff.roots.new.join(paths.old);
+    let new = diff.roots.new.join(paths.new);
+    if !old.is_dir()? {
+        return Ok(false);
+    }
+    for file in old.tree.files_below(&old.path)? {
+        if Language::Protobuf.owns(&file.name)
+            && kept.join(&file.name).exists()?
+            && !new.join(&file.name).exists()?
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Returns the files outside `checked` that compete for its imports: a file changed, and two or more

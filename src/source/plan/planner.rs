@@ -5,7 +5,7 @@
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
 //! 3. Further jobs compare changed versions in history directories with their predecessors, and
-//!    retargeted symlinks with their old targets.
+//!    retargeted symlinks with their old targets. A path that moved only in part can get one, too.
 //!
 //! The jobs of an audit have only a baseline. Afterwards, `files` verifies that the jobs
 //! leave out no changed file.
@@ -179,9 +179,9 @@ impl Planner<'_> {
             });
         self.plan.jobs.extend(jobs);
 
-        let mut parts = Vec::new();
+        let mut parts = Vec::from_iter(whole.former_paths.clone());
         if let Some(followed) = &followed {
-            parts = followed.retargeted_symlinks(self.context)?;
+            parts.extend(followed.retargeted_symlinks(self.context)?);
             // A root is found under its real name.
             parts.retain(|_| self.options.extent == Extent::Files);
         }

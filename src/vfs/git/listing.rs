@@ -198,12 +198,13 @@ impl Repository {
         let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
         for (path, file_type) in file_types {
+            let is_text_symlink = text_symlinks
+                .as_ref()
+                .is_some_and(|index| index.symlink(path).is_some());
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
-                    if let Some(symlink) =
-                        text_symlinks.as_ref().and_then(|index| index.symlink(path))
-                    {
-                        symlinks.push(symlink.clone());
+                    if is_text_symlink && let Some(symlink) = self.text_symlink(path)? {
+                        symlinks.push(symlink);
                     } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
@@ -225,6 +226,21 @@ impl Repository {
         // Keep non-UTF-8 names. Failing when they are read is better than silently skipping them.
         files.extend(self.without_deleted(&not_utf8)?);
         Ok(FileIndex::new(files, symlinks))
+    }
+
+    /// Resolves a symlink that was checked out as text. Returns `None` if an unstaged edit broke it,
+    /// so that the text is read as a schema rather than skipped.
+    fn text_symlink(self: &Arc<Self>, path: &str) -> Result<Option<IndexedSymlink>> {
+        let index = Snapshot::of_index(self)?;
+        let target = match index.real_path_in_work_tree(path.as_ref())? {
+            Some(target) => index.real_file(&target)?,
+            None if index.exists(path.as_ref())? => return Ok(None),
+            None => None,
+        };
+        Ok(Some(IndexedSymlink {
+            path: path.to_owned(),
+            target: target.as_deref().map(with_slashes),
+        }))
     }
 
     /// Filters out paths that git reports as deleted from the working tree.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::objects::{Directory, EntryKind, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
+use crate::vfs::disk;
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::paths::{Child, MAX_SYMLINKS};
 
@@ -28,6 +29,14 @@ pub struct Snapshot {
     pub commit: Option<Arc<str>>,
     /// The root tree ID.
     root: Arc<str>,
+}
+
+/// Where the targets of symlinks are read from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum SymlinkSource {
+    Objects,
+    /// The text files that stand for symlinks if `core.symlinks` is off.
+    WorkTree,
 }
 
 /// Snapshots are equal if they show the same commit or index, under any name.
@@ -189,6 +198,13 @@ impl Snapshot {
         }
     }
 
+    /// Like [`Self::real_path`], but sees unstaged edits to symlinks that were checked out as text.
+    /// The result is always tracked, so it cannot be a secret.
+    pub fn real_path_in_work_tree(&self, path: &Path) -> Result<Option<PathBuf>> {
+        let resolved = self.resolve_with(path, SymlinkSource::WorkTree)?;
+        Ok(resolved.map(|resolved| resolved.real_path))
+    }
+
     /// Returns the submodule at or above `path`, if any.
     pub(super) fn enclosing_submodule<'p>(&self, path: &'p Path) -> Result<Option<&'p Path>> {
         // Submodules have no children in the tree, so only check the nearest existing ancestor.
@@ -221,11 +237,15 @@ impl Snapshot {
         self.repository.read_tree(&directory.id, origin)
     }
 
+    fn resolve(&self, path: &Path) -> Result<Option<ResolvedEntry>> {
+        self.resolve_with(path, SymlinkSource::Objects)
+    }
+
     /// Resolves `path` one component at a time, following symlinks.
     ///
     /// Returns `None` if the path does not exist, escapes the repository or contains a broken
     /// symlink.
-    fn resolve(&self, path: &Path) -> Result<Option<ResolvedEntry>> {
+    fn resolve_with(&self, path: &Path, source: SymlinkSource) -> Result<Option<ResolvedEntry>> {
         let mut remaining_parts = parts_in_reverse(path);
         let mut position = TreePosition::at_top(&self.root);
         let mut symlinks_followed = 0;
@@ -250,7 +270,8 @@ impl Snapshot {
             match entry.kind {
                 EntryKind::Directory => position.enter_directory(&part, entry),
                 EntryKind::Symlink => {
-                    let target = match self.read_symlink(&entry, path)? {
+                    let symlink = position.path.join(part);
+                    let target = match self.read_symlink(&entry, &symlink, source)? {
                         SymlinkTarget::Relative(target) => target,
                         SymlinkTarget::FromTop(target) => {
                             position = TreePosition::at_top(&self.root);
@@ -282,12 +303,22 @@ impl Snapshot {
         }))
     }
 
-    /// Reads a symlink's target. `path` is only used for error reporting.
-    fn read_symlink(&self, symlink: &TreeEntry, path: &Path) -> Result<SymlinkTarget> {
-        let origin = || self.origin(path);
-        let content = self
-            .repository
-            .read_object(&symlink.id, origin, MaxSize::default())?;
+    /// Reads the target of the symlink at `path`.
+    fn read_symlink(
+        &self,
+        symlink: &TreeEntry,
+        path: &Path,
+        source: SymlinkSource,
+    ) -> Result<SymlinkTarget> {
+        let on_disk = self.repository.directory().join(path);
+        let is_text = source == SymlinkSource::WorkTree
+            && disk::file_type(&on_disk)?.is_some_and(|found| found.is_file());
+        let content = if is_text {
+            disk::read(&on_disk, MaxSize::default())?
+        } else {
+            self.repository
+                .read_object(&symlink.id, || self.origin(path), MaxSize::default())?
+        };
         if content.len() > MAX_SYMLINK_LENGTH {
             return Ok(SymlinkTarget::Broken);
         }

@@ -3,7 +3,7 @@
 //! A type also counts as changed when one of its dependencies changes. Dependencies that are
 //! compared separately are exempt, so that a change is not repeated for every user.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::ptr;
 
 use foldhash::HashSet;
@@ -36,6 +36,7 @@ pub struct AvroChanges<'a> {
     /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
     pub redirected: Vec<RedirectedUse<'a>>,
+    known_redirects: HashSet<(&'a str, OldNew<&'a Path>, FileRole)>,
     steps: usize,
 }
 
@@ -66,6 +67,7 @@ impl<'a> AvroChanges<'a> {
             irrelevant_to_users: independent.filter_map(definitions).map(ids).collect(),
             compared_within_others: HashSet::default(),
             redirected: Vec::new(),
+            known_redirects: HashSet::default(),
             steps: 0,
         }
     }
@@ -89,18 +91,13 @@ impl<'a> AvroChanges<'a> {
         Ok(differs)
     }
 
-    fn note_redirects(
-        &mut self,
-        name: &'a str,
-        definitions: OldNew<AvroDefinition<'a>>,
-        user: &'a VersionedType<'a>,
-    ) {
-        for new in other_successors(name, definitions) {
-            let files = OldNew {
-                old: definitions.old.file,
-                new,
-            };
-            self.redirected.push(RedirectedUse { name, files, user });
+    /// Records a use, unless another user with the same role has the same one.
+    fn add_redirected(&mut self, used: RedirectedUse<'a>) {
+        if self
+            .known_redirects
+            .insert((used.name, used.files, used.user.role()))
+        {
+            self.redirected.push(used);
         }
     }
 
@@ -124,19 +121,28 @@ impl<'a> AvroChanges<'a> {
                 if !old_uses.contains(name) {
                     continue;
                 }
-                match (self.resolve(name, pair.old)?, self.resolve(name, pair.new)?) {
-                    (Some(old), Some(new)) => {
-                        let definitions = OldNew { old, new };
-                        if !self.irrelevant_to_users.contains(&ids(definitions))
-                            && reached.insert(ids(definitions))
-                        {
-                            pending.push(definitions);
-                            self.note_redirects(name, definitions, user);
-                        }
-                    }
-                    (Some(_), None) | (None, Some(_)) => differs = true,
-                    // The type is from an `-I` directory, which both versions share.
-                    (None, None) => {}
+                let resolved = OldNew {
+                    old: self.resolve(name, pair.old)?,
+                    new: self.resolve(name, pair.new)?,
+                };
+                let Some(used) = resolved.both() else {
+                    // A type that neither version has is from an `-I` directory, which they share.
+                    differs |= resolved.old.is_some() || resolved.new.is_some();
+                    continue;
+                };
+
+                if !self.irrelevant_to_users.contains(&ids(used)) && reached.insert(ids(used)) {
+                    pending.push(used);
+                } else if !is_vendored_for(pair.new.file, used.old.file) {
+                    // Only the rivals of a vendored type depend on its user.
+                    continue;
+                }
+                for new in rival_definitions(name, used, pair.new) {
+                    let files = OldNew {
+                        old: used.old.file,
+                        new,
+                    };
+                    self.add_redirected(RedirectedUse { name, files, user });
                 }
             }
         }
@@ -195,77 +201,48 @@ fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {
     pair.map(|definition| ptr::from_ref(definition.shape))
 }
 
-/// Finds the production types that may use an `added` copy of a vendored type. Plain schemas have no
-/// imports that would tell.
-pub fn uses_of_added_copies<'a>(
-    pairs: &[VersionedTypePair<'a>],
-    added: &[&'a VersionedType<'a>],
-) -> Vec<RedirectedUse<'a>> {
-    let mut copies: HashSet<_> = added
-        .iter()
-        .filter(|copy| copy.has_copies && copy.role() == FileRole::Auxiliary)
-        .filter_map(|copy| Some((copy.name?, copy.definition?.file)))
-        .collect();
-    let names: HashSet<_> = copies.iter().map(|(name, _)| *name).collect();
-
-    let mut uses = Vec::new();
-    for &pair in pairs {
-        let Some(OldNew { old, new }) = definitions(pair) else {
-            continue;
-        };
-        for name in &new.shape.uses {
-            if names.contains(name.as_str())
-                && pair.new.role() == FileRole::Production
-                && !new.index.is_collection(new.file)
-                && !new.index.outline(new.file).types.contains_key(name)
-                && old.shape.uses.contains(name)
-                && let Some(old) = old.index.nearest(name, old.file)
-                && is_test_or_third_party(&with_slashes(old), "")
-            {
-                let rivals = new.index.equally_near(name, new.file);
-                for new in rivals.filter(|file| copies.remove(&(name.as_str(), *file))) {
-                    let files = OldNew { old, new };
-                    uses.push(RedirectedUse {
-                        name,
-                        files,
-                        user: pair.new,
-                    });
-                }
-            }
-        }
-    }
-    uses
+/// Whether a file is in a test or vendor directory that does not contain its user.
+fn is_vendored_for(user: &Path, file: &Path) -> bool {
+    let own_part = user
+        .ancestors()
+        .find_map(|shared| file.strip_prefix(shared).ok());
+    is_test_or_third_party(&with_slashes(own_part.unwrap_or(file)), "")
 }
 
-/// If a name now resolves to a new copy, returns the other files that the build may use.
-fn other_successors<'a>(
+/// Returns the other files that the build may take `name` from, which we resolved to `used`. A new
+/// copy must not decide what `user` is compared with.
+fn rival_definitions<'a>(
     name: &str,
-    OldNew { old, new }: OldNew<AvroDefinition<'a>>,
+    used: OldNew<AvroDefinition<'a>>,
+    user: AvroDefinition<'a>,
 ) -> Vec<&'a Path> {
-    let defines = |index: &AvroIndex, file| {
+    let OldNew { old, new } = used;
+    let defines = |index: &AvroIndex, file: &Path| {
         index.files.contains_key(file) && index.outline(file).types.contains_key(name)
     };
-    if defines(old.index, new.file) {
-        return Vec::new();
+    let has_appeared = |file: &Path| !defines(old.index, file);
+    let remains = |file: &Path| defines(new.index, file);
+    let is_vendored = |file: &Path| is_vendored_for(user.file, file);
+    let copies = used.map(|side| side.index.defining(name));
+
+    let mut rivals = Vec::new();
+    if remains(old.file) {
+        if has_appeared(new.file) {
+            rivals.push(old.file);
+        }
+        // A plain schema has no imports that would choose between vendored copies.
+        let is_by_name = !user.index.is_collection(user.file) && user.file != new.file;
+        if is_by_name && is_vendored(old.file) && copies.old.iter().all(|file| remains(file)) {
+            let nearest = new.index.equally_near(name, user.file);
+            rivals.extend(nearest.filter(|file| has_appeared(file) && is_vendored(file)));
+        }
+    } else if copies.old.len() <= 1 && has_appeared(new.file) {
+        // The only definition moved, and any top-level copy can be its successor.
+        let top_level = &new.index.outline(new.file).names.defined;
+        if top_level.iter().any(|defined| defined == name) {
+            rivals.extend(copies.new.iter().map(PathBuf::as_path));
+        }
     }
-    if defines(new.index, old.file) {
-        return vec![old.file];
-    }
-    if old.index.defining(name).len() > 1
-        || new
-            .index
-            .outline(new.file)
-            .names
-            .defined
-            .iter()
-            .all(|defined| defined != name)
-    {
-        return Vec::new();
-    }
-    new.index
-        .defining(name)
-        .iter()
-        .map(AsRef::as_ref)
-        .filter(|file: &&Path| *file != new.file)
-        .collect()
+    rivals.retain(|file| *file != new.file);
+    rivals
 }

@@ -47,18 +47,11 @@ impl<'a> TypeChanges<'a> {
             unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested());
         }
 
-        let uses = changes::uses_of_added_copies(&pairs, &left.new);
-        let Self {
-            changed,
-            redirected,
-            ..
-        } = changed_pairs(pairs, origin)?;
         Ok(Self {
-            changed,
-            redirected: redirected.into_iter().chain(uses).collect(),
             ambiguities,
             added: left.new,
             removed: left.old,
+            ..changed_pairs(pairs, origin)?
         })
     }
 }

@@ -32,6 +32,7 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
         has_extensions: _,
         // It makes no difference whether a file was read from source or from a descriptor.
         format: _,
+        is_bundled: _,
     } = files.old;
 
     // A file with errors can't be compared reliably. Its errors are reported instead.

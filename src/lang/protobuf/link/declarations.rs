@@ -127,6 +127,10 @@ impl Declarations {
         &mut self.header.imports
     }
 
+    pub fn mark_as_bundled(&mut self) {
+        self.header.is_bundled = true;
+    }
+
     /// Iterates over the unresolved type references in fields, methods and extensions.
     pub(super) fn type_references(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let in_fields = self.unresolved_fields.iter().map(|field| {

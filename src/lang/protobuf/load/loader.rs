@@ -219,6 +219,8 @@ impl ImportLoader<'_, '_> {
         let errors = self.errors_to_show(&file, std::mem::take(&mut parsed.syntax_errors))?;
         if let Some(text) = file.text {
             self.loaded.texts.insert(Arc::clone(&file.name), text);
+        } else {
+            parsed.declarations.mark_as_bundled();
         }
         if !errors.is_empty() {
             self.loaded.add_broken_file(file.name, errors);

@@ -11,7 +11,7 @@ use crate::wording::simple_name;
 pub enum Coverage {
     /// The file ships with Protobuf, so its version depends on the compiler.
     Nothing,
-    /// The file is a third-party import. Only changes that affect readers are reported.
+    /// The file is third-party code. Only changes that affect readers are reported.
     OnlyReadability,
     /// The file belongs to the project.
     Everything,
@@ -36,9 +36,9 @@ impl<'p> Places<'p> {
         let coverages = sets.map(|files| {
             let mut coverages = Vec::new();
             for id in files.pool().file_ids() {
-                let is_ignored = files.pool()[id].is_well_known() && !reports_well_known;
-                coverages.push(if is_ignored {
-                    Coverage::Nothing
+                let file = &files.pool()[id];
+                coverages.push(if file.is_well_known() && !reports_well_known {
+                    coverage_of_well_known(file)
                 } else {
                     coverage_by_owner(files, id)
                 });
@@ -57,7 +57,7 @@ impl<'p> Places<'p> {
     pub(super) fn of_roots(pools: OldNew<&'p Pool>, root_file: &File) -> Self {
         let coverage = |file: &File| {
             if file.is_well_known() && !root_file.is_well_known() {
-                Coverage::Nothing
+                coverage_of_well_known(file)
             } else {
                 Coverage::Everything
             }
@@ -69,14 +69,23 @@ impl<'p> Places<'p> {
         }
     }
 
-    /// Returns the higher of the two files' coverages.
+    /// Returns the higher of the two files' coverages. A project's copy of a well-known file is
+    /// only compared with another such copy.
     pub(super) fn coverage(&self, files: OldNew<Option<FileId>>) -> Coverage {
         let sides = self.coverages.as_ref().zip(files);
         let OldNew { old, new } = sides.map(|(coverages, file)| match file {
             Some(file) => coverages[file.index()],
             None => Coverage::Nothing,
         });
-        old.max(new)
+        match files.both().map(|ids| self.pools.get(ids)) {
+            Some(files)
+                if files.old.may_differ_by_compiler(files.new)
+                    && old.min(new) == Coverage::Nothing =>
+            {
+                Coverage::Nothing
+            }
+            _ => old.max(new),
+        }
     }
 
     /// Whether two files are versions of the same file, possibly under different names.
@@ -129,6 +138,14 @@ fn has_only_well_known_files(files: &FileSet) -> bool {
     !own_files.is_empty()
         && files.unread_count() == 0
         && own_files.iter().all(|id| files.pool()[*id].is_well_known())
+}
+
+fn coverage_of_well_known(file: &File) -> Coverage {
+    if file.is_from_compiler() {
+        Coverage::Nothing
+    } else {
+        Coverage::OnlyReadability
+    }
 }
 
 /// Returns a file's coverage based on who owns it. The user owns all input files, plus any imported

@@ -38,6 +38,8 @@ pub struct File {
     pub edition: i32,
     /// The format the file was read from.
     pub format: FileFormat,
+    /// Whether the source is built into `protoward`.
+    pub is_bundled: bool,
     /// Imports in source order, except that every `import option` comes last.
     pub imports: Vec<Import>,
     /// The syntax or edition, if the contract does not cover it.
@@ -66,6 +68,18 @@ impl File {
         }
         let is_related_package = package == "pb" || package.starts_with("google.protobuf.");
         is_related_package && self.is_in_protobuf_directory()
+    }
+
+    /// Whether both files are well-known, and can differ just because each compiler ships its own version.
+    pub fn may_differ_by_compiler(&self, other: &Self) -> bool {
+        self.is_well_known()
+            && other.is_well_known()
+            && (self.is_from_compiler() || other.is_from_compiler())
+    }
+
+    /// Whether this is a well-known file that a tool supplied, rather than the project's own copy.
+    pub fn is_from_compiler(&self) -> bool {
+        self.is_well_known() && (self.is_bundled || self.format == FileFormat::Descriptor)
     }
 
     /// Returns the paths of the file's `import public` statements.

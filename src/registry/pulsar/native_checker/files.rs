@@ -59,42 +59,51 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
 
 /// Returns the outermost messages whose full name no longer exists.
 fn lost_roots(diff: &Diff<'_>) -> Vec<NodePair> {
-    let displaced = diff.edits().filter(|edit| {
-        edit.changes
-            .iter()
-            .any(|change| change.property.is_identity() || change.property == Property::Package)
-    });
-    let nodes: HashMap<_, _> = displaced
-        .filter_map(|edit| match edit.node.declarations.old? {
-            ElementId::Message(old) => Some((old, edit.node)),
-            _ => None,
-        })
-        .collect();
-    if nodes.is_empty() {
+    let displaced = displaced_messages(diff);
+    if displaced.is_empty() {
         return Vec::new();
     }
 
     let OldNew { old, new } = diff.pools;
     let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
-    let mut lost = Vec::new();
     let outermost = outermost_messages(old);
-    for id in outermost
-        .iter()
-        .copied()
-        .filter(|&id| !kept.contains(&*old[id].name))
-        .sorted()
-    {
-        // A nested message has no edit of its own if it is lost with its parent, which may be reported already.
-        let mut parents = std::iter::successors(old[id].parent, |&parent| old[parent].parent);
-        let inherited = parents
-            .find_map(|parent| nodes.get(&parent).filter(|_| !outermost.contains(&parent)))
-            .map(|outer| NodePair {
+
+    let mut lost = Vec::new();
+    for &id in outermost.iter().sorted() {
+        if kept.contains(&*old[id].name) {
+            continue;
+        }
+        if let Some(&node) = displaced.get(&id) {
+            lost.push(node);
+            continue;
+        }
+
+        // A nested message that is lost with its parent has no edit of its own. If that parent is
+        // outermost, its finding is enough.
+        let parents = std::iter::successors(old[id].parent, |&parent| old[parent].parent);
+        let mut unreported = parents.filter(|parent| !outermost.contains(parent));
+        if let Some(parent) = unreported.find_map(|parent| displaced.get(&parent)) {
+            lost.push(NodePair {
                 declarations: OldNew::only_old(ElementId::Message(id)),
-                containers: outer.positions(),
+                containers: parent.positions(),
             });
-        lost.extend(nodes.get(&id).copied().or(inherited));
+        }
     }
     lost
+}
+
+/// Returns the old messages that were removed, renamed or moved.
+fn displaced_messages(diff: &Diff<'_>) -> HashMap<MessageId, NodePair> {
+    let mut displaced = HashMap::default();
+    for edit in diff.edits() {
+        let mut properties = edit.changes.iter().map(|change| &change.property);
+        if let Some(ElementId::Message(old)) = edit.node.declarations.old
+            && properties.any(|property| property.is_identity() || *property == Property::Package)
+        {
+            displaced.insert(old, edit.node);
+        }
+    }
+    displaced
 }
 
 /// Returns the messages that the `changed` ones lead to in only one version.

@@ -15,7 +15,7 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     // Detecting moves, package renames and shadowed routes requires whole packages.
     let changed = files.iter().filter(|file| file.is_changed);
     let changed_packages: HashSet<&str> = changed.flat_map(packages).collect();
-    // Changes to the well-known files are only reported if the input contains no other files, so
+    // The well-known files are only checked in full if the input contains no other files, so
     // every file must be parsed to find out.
     if changed_packages.contains("google.protobuf") {
         return vec![true; files.len()];

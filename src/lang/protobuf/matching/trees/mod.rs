@@ -378,31 +378,34 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         let candidates: OldNew<HashMap<_, _>> = self
             .unmatched()
             .map(|side| side.into_iter().map(|copy| (copy.id, copy)).collect());
-        let pairs = pairs.into_iter().filter_map(|ids| {
-            candidates
-                .as_ref()
-                .zip(ids)
-                .map(|(side, id)| side.get(&id).copied())
-                .both()
-        });
-        let (in_place, moved): (Vec<_>, Vec<_>) =
-            pairs.partition(|pair| places.is_same(pair.map(|side| side.file_id)));
-        for pair in in_place {
-            self.add_if_selected(pair);
-        }
 
+        let mut across_files = Vec::new();
+        for ids in pairs {
+            let (Some(&old), Some(&new)) =
+                (candidates.old.get(&ids.old), candidates.new.get(&ids.new))
+            else {
+                continue;
+            };
+            let pair = OldNew { old, new };
+            if places.is_same(pair.map(|side| side.file_id)) {
+                self.add_if_selected(pair);
+            } else {
+                across_files.push(pair);
+            }
+        }
+        self.rename_all_copies(&across_files);
+    }
+
+    /// Pairs the unmatched copies of each old name with those of the new name.
+    fn rename_all_copies(&mut self, renames: &[OldNew<Candidate<'p>>]) {
         let key = |copy: &Candidate<'p>| (copy.id.noun(), copy.name, copy.role());
-        let namesakes = self
+        let copies = self
             .unmatched()
             .map(|side| side.into_iter().into_group_map_by(key));
+
         let mut pairing = Pairing::default();
-        for names in moved.iter().map(|pair| pair.as_ref().map(key)).unique() {
-            if let Some(OldNew { old, new }) = namesakes
-                .as_ref()
-                .zip(names)
-                .map(|(side, name)| side.get(&name))
-                .both()
-            {
+        for keys in renames.iter().map(|pair| pair.as_ref().map(key)).unique() {
+            if let (Some(old), Some(new)) = (copies.old.get(&keys.old), copies.new.get(&keys.new)) {
                 pairing.add_successors(old, new);
                 self.settled.old.extend(old.iter().map(|copy| copy.id));
                 self.settled.new.extend(new.iter().map(|copy| copy.id));
