@@ -45,13 +45,13 @@ impl Schema {
 /// The number of used types that a digest covers.
 const MAX_DIGESTED_TYPES: usize = 32;
 
-/// Hashes a message, enum or service and the nearest types that it uses, or the base name and options of a
-/// file. Only meaningful within the current process, so that no input can be made to collide.
+/// Hashes a type, service or isolated extension and the nearest types that it uses, or the base name
+/// and options of a file. Only meaningful within the current process, so that no input can be made to collide.
 pub(super) fn digest(pool: &Pool, id: ElementId) -> u64 {
     static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
     let starts = match id {
-        ElementId::Message(message) => vec![message],
+        ElementId::Message(message) | ElementId::Field(message, ..) => vec![message],
         ElementId::Service(service) => pool[service]
             .methods
             .iter()
@@ -72,7 +72,7 @@ pub(super) fn digest(pool: &Pool, id: ElementId) -> u64 {
 /// Spells out a declaration independently of its pool. `Debug` cannot forget a new attribute.
 fn without_ids(pool: &Pool, id: ElementId) -> String {
     match id {
-        ElementId::Message(id) => {
+        ElementId::Message(id) | ElementId::Field(id, ..) => {
             let message = &pool[pool.with_extensions(id)];
             let fields = message.fields.iter().map(Field::options);
             let options: Vec<_> = fields

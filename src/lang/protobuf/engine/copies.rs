@@ -1,9 +1,6 @@
 //! Compares single declarations with their copies.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
-
-use itertools::Itertools;
 
 use super::ProtobufEngine;
 use super::compare::DiffChecker;
@@ -13,8 +10,8 @@ use crate::lang::pair::Pair;
 use crate::lang::protobuf::schema::ElementId;
 use crate::lang::protobuf::violation::RuleOptions;
 use crate::lang::protobuf::{Diff, FileSet, Matching};
-use crate::model::rules::copy_conflict::{self, CopySite};
-use crate::model::{FileViolation, OldNew};
+use crate::model::OldNew;
+use crate::model::rules::copy_conflict::CopySite;
 
 impl ProtobufEngine {
     /// Adds the findings about `ambiguities` to the comparison of everything else.
@@ -25,12 +22,6 @@ impl ProtobufEngine {
         checker: DiffChecker,
         certain: Pair,
     ) -> Pair {
-        let conflicts = self
-            .files_of_both(request.indices)
-            .map(extension_conflicts)
-            .unwrap_or_default();
-        let certain = certain.join(request.pair(conflicts.into_iter().map(Into::into)));
-
         let in_version = |&version: &usize, id| {
             Some(Declaration {
                 version,
@@ -49,47 +40,6 @@ impl ProtobufEngine {
         }
         .settle(&ambiguities, request, certain)
     }
-}
-
-/// Reports changes to the differing copies of an extension. A message can only have one of them, so
-/// the others are not compared.
-fn extension_conflicts(files: OldNew<&FileSet>) -> Vec<FileViolation> {
-    let copies = files.map(|files| {
-        let mut by_name: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
-        for (field, file) in files.pool().extension_copies() {
-            by_name
-                .entry((&field.name, field.number))
-                .or_default()
-                .insert((field.kind as u8, field.is_repeated), file);
-        }
-        by_name
-    });
-
-    let mut conflicts = Vec::new();
-    for (key @ (name, _), new) in &copies.new {
-        let Some(old) = copies
-            .old
-            .get(key)
-            .filter(|old| old.len() + new.len() > 2 && !old.keys().eq(new.keys()))
-        else {
-            continue;
-        };
-        if let Some((old, new)) = old
-            .iter()
-            .cartesian_product(new)
-            .find(|(old, new)| old.0 != new.0)
-        {
-            let sites = files
-                .zip(OldNew { old, new })
-                .map(|(files, (_, &file))| CopySite {
-                    name: name.to_string(),
-                    file: files.pool()[file].to_source_file(),
-                    location: files.locate(ElementId::File(file)),
-                });
-            conflicts.push(copy_conflict::conflict(sites, "their types differ"));
-        }
-    }
-    conflicts
 }
 
 struct Declaration<'a> {

@@ -221,6 +221,7 @@ fn build_pool(
 
     // Apply extensions last, since they can target an unknown type or a message in any file.
     add_unknown_types(&mut pool, unknown_types);
+    pool.isolated = isolate_extensions(&pool, &extensions_by_message);
     pool.extended = extend_messages(&pool, extensions_by_message);
     (pool, errors)
 }
@@ -287,6 +288,19 @@ fn add_unknown_types(pool: &mut Pool, unknown_types: UnknownTypes) {
             ..Message::default()
         }));
     }
+}
+
+fn isolate_extensions(
+    pool: &Pool,
+    extensions: &BTreeMap<MessageId, Vec<ExtensionField>>,
+) -> Vec<ExtendedMessage> {
+    let mut isolated = Vec::new();
+    for (&id, fields) in extensions {
+        for field in fields {
+            isolated.push(ExtendedMessage::isolating(id, &pool[id], field.clone()));
+        }
+    }
+    isolated
 }
 
 /// Creates a copy of each extended message that includes its extension fields. The result is sorted

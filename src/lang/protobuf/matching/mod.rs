@@ -32,6 +32,7 @@ pub use places::Coverage;
 use places::Places;
 pub use roots::former_root;
 use scopes::omissible_scopes;
+use trees::CopiedExtensions;
 
 use super::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for};
 use crate::lang::copies::Ambiguity;
@@ -58,6 +59,7 @@ pub struct Matching<'p> {
     /// The copies that can be matched in several ways, which are compared separately.
     pub ambiguities: Vec<Ambiguity<ElementId>>,
     is_incomplete: bool,
+    copied_extensions: CopiedExtensions<'p>,
     shared_pools: OldNew<&'p Arc<Pool>>,
     places: Places<'p>,
     types: TypePairs,
@@ -139,10 +141,19 @@ impl<'p> Matching<'p> {
 
     /// Returns the members that may have changed, each with its counterpart, if any.
     pub fn member_pairs<'m>(
-        &self,
+        &'m self,
         members: &'m OldNew<Members<'p>>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'m, 'p> {
-        members.pairs_to_compare(&self.places)
+        let pairs = members.pairs_to_compare(&self.places);
+        pairs.filter(|pair| !self.are_compared_as_copies(pair.map(|member| Some(member?.id))))
+    }
+
+    /// Whether members are extensions with several declarations, which are compared one by one.
+    pub fn are_compared_as_copies(&self, members: OldNew<Option<ElementId>>) -> bool {
+        let is_copied = |pool, id: Option<_>| {
+            id.is_none_or(|id| self.copied_extensions.is_representative(pool, id))
+        };
+        is_copied(self.pools.old, members.old) && is_copied(self.pools.new, members.new)
     }
 
     /// Whether two fields are extensions that have the same number, but nothing else in common.

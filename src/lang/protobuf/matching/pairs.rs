@@ -16,7 +16,8 @@ pub(super) struct TypePairs {
     /// queried for every field, and a `Vec` is faster than a set.
     predecessors: Vec<Option<Target>>,
     new_message_count: usize,
-    /// Additional pairs for new types that already have a predecessor.
+    /// Additional pairs for new types that already have a predecessor, and all pairs of isolated
+    /// extensions.
     further: HashSet<OldNew<Target>>,
     /// The pairs that were already known when they were declared.
     promoted: HashSet<OldNew<Target>>,
@@ -37,7 +38,7 @@ impl TypePairs {
 
     pub(super) fn contains(&self, types: OldNew<Target>) -> bool {
         let Some(index) = self.index_of(types.new) else {
-            return false;
+            return self.further.contains(&types);
         };
         match self.predecessors.get(index) {
             Some(Some(old)) => *old == types.old || self.further.contains(&types),
@@ -71,7 +72,7 @@ impl TypePairs {
     /// Adds a pair of types. Returns `false` if the pair was already present.
     fn insert(&mut self, types: OldNew<Target>) -> bool {
         let Some(index) = self.index_of(types.new) else {
-            return false;
+            return types.new != Target::Scalar && self.further.insert(types);
         };
         match self.predecessors[index] {
             Some(old) if old == types.old => false,
@@ -86,7 +87,7 @@ impl TypePairs {
     fn index_of(&self, new_type: Target) -> Option<usize> {
         match new_type {
             Target::Scalar => None,
-            Target::Message(id) => Some(id.index()),
+            Target::Message(id) => Some(id.index()).filter(|index| *index < self.new_message_count),
             Target::Enum(id) => Some(self.new_message_count + id.0 as usize),
         }
     }

@@ -7,6 +7,7 @@ use itertools::Itertools;
 
 use super::Matching;
 use super::places::Places;
+use super::trees::CopiedExtensions;
 use super::uses::UseSearch;
 use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Schema, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
@@ -48,6 +49,7 @@ impl<'p> Matching<'p> {
             added: Vec::new(),
             ambiguities: Vec::new(),
             is_incomplete: false,
+            copied_extensions: CopiedExtensions::default(),
             shared_pools: schemas.map(Schema::pool),
             places,
             types,

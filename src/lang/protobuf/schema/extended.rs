@@ -2,11 +2,10 @@
 //!
 //! The pool stores each extended message twice, under different ids: once as declared, and once
 //! with its extension fields merged in. This lets code inspect a message without knowing about
-//! extensions.
+//! extensions. Several files can declare the same extension, so each declaration also gets a
+//! message of its own, in which it can be compared with its copies.
 
 use std::collections::BTreeMap;
-
-use foldhash::HashSet;
 
 use super::declarations::{Field, Message};
 use super::ids::{FileId, MessageId};
@@ -25,12 +24,10 @@ pub struct ExtendedMessage {
     pub(super) original_id: MessageId,
     /// The location of each extension field, keyed by field index.
     pub(super) locations: BTreeMap<u32, ExtensionLocation>,
-    /// The copies of extensions that are left out of `message`, although they have another type.
-    pub(super) rivals: Vec<ExtensionField>,
 }
 
 /// An extension field whose type is resolved.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct ExtensionField {
     /// The field as it appears in the extended message.
     pub field: Field,
@@ -38,22 +35,15 @@ pub struct ExtensionField {
 }
 
 impl ExtensionField {
-    /// Identifies the extension and its type within a message, regardless of its file.
-    fn key(&self) -> impl Ord {
-        let Field {
-            number,
-            name,
-            kind,
-            is_repeated,
-            ..
-        } = &self.field;
-        (number, name, *kind as u8, is_repeated)
+    /// Identifies the extension within a message, regardless of its file.
+    fn key(&self) -> (i32, &str) {
+        (self.field.number, &self.field.name)
     }
 }
 
 /// The location of an extension field, which can be in a different file from the message it
 /// extends.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct ExtensionLocation {
     /// The file containing the `extend` block.
     pub file: FileId,
@@ -66,13 +56,7 @@ pub struct ExtensionLocation {
 impl ExtendedMessage {
     /// Creates a copy of `original` with `extensions` merged in. `id` is the id of `original`.
     pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
-        let mut extensions = sort_and_remove_conflicts(extensions, original);
-        let mut seen = HashSet::default();
-        let rivals = extensions
-            .extract_if(.., |extension| {
-                !seen.insert((extension.field.number, extension.field.name.clone()))
-            })
-            .collect();
+        let extensions = sort_and_remove_conflicts(extensions, original);
 
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
@@ -103,25 +87,23 @@ impl ExtendedMessage {
             message,
             original_id: id,
             locations,
-            rivals,
         }
     }
 
-    /// Returns the extension fields and their files, including the rivals.
-    pub fn all_copies(&self) -> impl Iterator<Item = (&Field, FileId)> {
-        let merged = self
-            .locations
-            .iter()
-            .map(|(&index, location)| (&self.message.fields[index as usize], location.file));
-        merged.chain(
-            self.rivals
-                .iter()
-                .map(|rival| (&rival.field, rival.location.file)),
-        )
+    /// Creates a copy of `original` whose only member is `extension`.
+    pub fn isolating(id: MessageId, original: &Message, extension: ExtensionField) -> Self {
+        let empty = Message {
+            name: original.name.clone(),
+            file: original.file,
+            parent: original.parent,
+            extensible: original.extensible,
+            ..Message::default()
+        };
+        Self::new(id, &empty, vec![extension])
     }
 }
 
-/// Sorts and deduplicates extensions by number, name and type, dropping any whose number is taken by a
+/// Sorts and deduplicates extensions by number and name, dropping any whose number is taken by a
 /// regular field.
 fn sort_and_remove_conflicts(
     mut extensions: Vec<ExtensionField>,

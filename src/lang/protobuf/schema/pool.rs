@@ -57,6 +57,8 @@ pub struct Pool {
     pub services: Vec<Service>,
     /// A copy of each extended message, with its extension fields. Sorted by the original's id.
     pub(in crate::lang::protobuf) extended: Vec<ExtendedMessage>,
+    /// A message for each declaration of an extension. Their ids follow those of `extended`.
+    pub(in crate::lang::protobuf) isolated: Vec<ExtendedMessage>,
 }
 
 impl Pool {
@@ -259,9 +261,15 @@ impl Pool {
         })
     }
 
-    /// Returns every distinct declaration of an extension, with its file.
-    pub fn extension_copies(&self) -> impl Iterator<Item = (&Field, FileId)> {
-        self.extended.iter().flat_map(ExtendedMessage::all_copies)
+    /// Returns a message for each declaration of an extension, which is its only field.
+    pub fn isolated_extensions(&self) -> impl Iterator<Item = MessageId> {
+        let start = self.messages.len() + self.extended.len();
+        (to_u32(start)..to_u32(start + self.isolated.len())).map(MessageId)
+    }
+
+    /// Whether `id` is one of the [`Self::isolated_extensions`].
+    pub fn is_isolated(&self, id: MessageId) -> bool {
+        id.index() >= self.messages.len() + self.extended.len()
     }
 
     /// Returns the location of the field at `index`, if it is an extension.
@@ -277,7 +285,9 @@ impl Pool {
     /// to an ordinary message.
     fn extended_message(&self, id: MessageId) -> Option<&ExtendedMessage> {
         let index = id.index().checked_sub(self.messages.len())?;
-        self.extended.get(index)
+        self.extended
+            .get(index)
+            .or_else(|| self.isolated.get(index - self.extended.len()))
     }
 }
 
@@ -300,9 +310,9 @@ impl Index<MessageId> for Pool {
     type Output = Message;
 
     fn index(&self, id: MessageId) -> &Message {
-        match id.index().checked_sub(self.messages.len()) {
+        match self.extended_message(id) {
             None => &self.messages[id.index()],
-            Some(index) => &self.extended[index].message,
+            Some(extended) => &extended.message,
         }
     }
 }

@@ -204,7 +204,9 @@ impl<'a> MessagePair<'a> {
         }
         let pair = self.pair(writer_index, reader_index);
         let ids = pair.ids().versions(self.direction);
-        if self.matching.are_unrelated_extensions(ids) {
+        if self.matching.are_unrelated_extensions(ids)
+            || self.matching.are_compared_as_copies(ids.map(Some))
+        {
             return None;
         }
         Some(pair)
@@ -213,7 +215,9 @@ impl<'a> MessagePair<'a> {
     /// Pairs a reader's field with the writer's field of the same name.
     pub fn by_name(&self, reader_index: u32) -> Option<FieldPair<'a>> {
         let writer_index = self.writer_index_of(&self.reader_field(reader_index).name)?;
-        Some(self.pair(writer_index, reader_index))
+        let pair = self.pair(writer_index, reader_index);
+        let ids = pair.ids().versions(self.direction);
+        (!self.matching.are_compared_as_copies(ids.map(Some))).then_some(pair)
     }
 
     /// Whether two fields with the same name are unrelated, because the old field still exists

@@ -9,7 +9,7 @@ use crate::model::to_u32;
 /// The maximum number of similarly named pairs considered per comparison.
 const MAX_PAIRS: usize = 2_000_000;
 
-/// A message, enum or service that may have a counterpart in the other version.
+/// A type, service or extension that may have a counterpart in the other version.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Candidate<'p> {
     pub(super) id: ElementId,
@@ -65,7 +65,12 @@ impl<'p> Candidate<'p> {
 
     /// Creates a candidate. Returns `None` if its file has errors, since the file's declarations
     /// are then incomplete.
-    fn new(files: &'p FileSet, id: ElementId, name: &'p str, file_id: FileId) -> Option<Self> {
+    pub(super) fn new(
+        files: &'p FileSet,
+        id: ElementId,
+        name: &'p str,
+        file_id: FileId,
+    ) -> Option<Self> {
         let file = &files.pool()[file_id];
         if file.is_broken {
             return None;

@@ -6,6 +6,7 @@
 
 mod candidate;
 mod names;
+mod extensions;
 mod moves;
 mod services;
 mod files;
@@ -19,6 +20,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use self::candidate::{Candidate, SearchBudget};
+pub(super) use self::extensions::CopiedExtensions;
 use self::files::match_files;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
@@ -39,6 +41,7 @@ impl<'p> Matching<'p> {
     /// `history` is used to distinguish renamed packages from new ones.
     pub fn of_files(files: OldNew<&'p FileSet>, history: &PackageHistory) -> Self {
         let places = Places::of_files(files);
+        let copied_extensions = CopiedExtensions::new(files);
         let DeclarationMatches {
             ambiguities,
             types,
@@ -46,7 +49,7 @@ impl<'p> Matching<'p> {
             methods,
             unmatched,
             is_incomplete,
-        } = match_declarations(files, &places, history);
+        } = match_declarations(files, &places, &copied_extensions, history);
 
         let file_matches = match_files(files, &places, declaration_pairs(&types, &services));
 
@@ -72,6 +75,7 @@ impl<'p> Matching<'p> {
             added,
             ambiguities,
             is_incomplete,
+            copied_extensions,
             shared_pools: files.map(FileSet::pool),
             places,
             types,
@@ -102,6 +106,7 @@ impl<'p> Matching<'p> {
             added: methods.added,
             ambiguities: Vec::new(),
             is_incomplete: false,
+            copied_extensions: CopiedExtensions::default(),
             shared_pools: files.map(FileSet::pool),
             places,
             types,
@@ -126,11 +131,13 @@ struct DeclarationMatches {
 fn match_declarations<'p>(
     files: OldNew<&'p FileSet>,
     places: &Places<'p>,
+    extensions: &CopiedExtensions<'p>,
     history: &PackageHistory,
 ) -> DeclarationMatches {
     let mut search = TreeSearch::new(files, places);
     search.match_full_names();
     search.match_extended_imports();
+    search.add_pairing(extensions.pairing());
     search.follow_uses();
 
     search.match_moved(&MoveSearch {
@@ -437,13 +444,18 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
-    /// Records a matched pair of types or services.
+    /// Records a matched pair of types, services or isolated extensions.
     fn add(&mut self, pair: OldNew<ElementId>) {
         if let (ElementId::Service(old), ElementId::Service(new)) = (pair.old, pair.new) {
             self.services.push(OldNew { old, new });
             self.settled.old.insert(pair.old);
             self.settled.new.insert(pair.new);
             self.methods.add_service(self.pools, OldNew { old, new });
+        } else if let (ElementId::Field(old, ..), ElementId::Field(new, ..)) = (pair.old, pair.new)
+        {
+            self.uses
+                .pairs
+                .add_used(OldNew { old, new }.map(Target::Message));
         } else {
             let types = self.pools.zip(pair).map(|(pool, id)| pool.owner(id));
             self.uses.add(types);

@@ -1,0 +1,90 @@
+//! Extensions that several files declare.
+//!
+//! An extension is normally compared as a member of the message that it extends. That message can
+//! hold only one copy, so copies are paired like top-level declarations instead.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+
+use super::candidate::Candidate;
+use crate::lang::copies::Pairing;
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::schema::{Aspect, ElementId, Pool};
+use crate::model::OldNew;
+
+/// The extensions that both versions declare, at least one of them more than once.
+#[derive(Debug, Default)]
+pub(in crate::lang::protobuf::matching) struct CopiedExtensions<'p>(
+    BTreeMap<ExtensionName<'p>, OldNew<Vec<Candidate<'p>>>>,
+);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct ExtensionName<'p> {
+    extendee: &'p str,
+    field: &'p str,
+}
+
+impl<'p> CopiedExtensions<'p> {
+    pub(super) fn new(files: OldNew<&'p FileSet>) -> Self {
+        let mut declared = files.map(|files| declarations(files).into_group_map());
+        let mut copied = BTreeMap::new();
+        for (name, mut old) in declared.old {
+            let Some(mut new) = declared.new.remove(&name) else {
+                continue;
+            };
+            if old.len() + new.len() > 2 && old.iter().chain(&new).any(concerns_input) {
+                // Any of them can end up in the checked message.
+                for copy in old.iter_mut().chain(&mut new) {
+                    copy.is_own = true;
+                }
+                copied.insert(name, OldNew { old, new });
+            }
+        }
+        Self(copied)
+    }
+
+    /// Pairs the copies of each extension. Those without a counterpart are neither added nor removed,
+    /// because another copy exists.
+    pub(super) fn pairing(&self) -> Pairing<Candidate<'p>> {
+        let mut pairing = Pairing::default();
+        for copies in self.0.values() {
+            pairing.add_name(copies);
+            let left = std::mem::take(&mut pairing.unpaired);
+            pairing.add_leftovers(left, copies, |_| true);
+            pairing.unpaired = OldNew::default();
+        }
+        pairing
+    }
+
+    /// Whether `id` is a member of an extended message that merely represents the copies.
+    pub fn is_representative(&self, pool: &'p Pool, id: ElementId) -> bool {
+        let ElementId::Field(message, index, _) = id else {
+            return false;
+        };
+        let name = ExtensionName {
+            extendee: &pool[message].name,
+            field: &pool[message].fields[index as usize].name,
+        };
+        !pool.is_isolated(message) && self.0.contains_key(&name)
+    }
+}
+
+fn declarations(files: &FileSet) -> impl Iterator<Item = (ExtensionName<'_>, Candidate<'_>)> {
+    let pool = files.pool();
+    pool.isolated_extensions().filter_map(move |message| {
+        let id = ElementId::Field(message, 0, Aspect::Whole);
+        let name = ExtensionName {
+            extendee: &pool[message].name,
+            field: &pool.field(id)?.name,
+        };
+        Some((name, Candidate::new(files, id, name.field, pool.file(id))?))
+    })
+}
+
+/// Whether the input declares the extension or the message that it extends.
+fn concerns_input(copy: &Candidate<'_>) -> bool {
+    let pool = copy.files.pool();
+    let extendee = pool.owner(copy.id).message();
+    copy.is_own || extendee.is_some_and(|id| copy.files.is_own(pool[id].file))
+}
