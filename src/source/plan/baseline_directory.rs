@@ -118,15 +118,15 @@ impl BaselineDirectory<'_> {
             .iter()
             .partition(|series| self.position_in(series).is_some());
 
-        if let Some(own) = containing.iter().find(|own| own.entries.len() > 1) {
-            return Ok(Some(own));
+        if let Some(series) = containing.iter().find(|series| series.entries.len() > 1) {
+            return Ok(Some(series));
         }
         if has_history {
             return self.select_by_types(others);
         }
         Ok(match (&containing[..], series) {
             // The directory itself is no baseline for one of its entries.
-            ([own, ..], _) => Some(own),
+            ([series, ..], _) => Some(series),
             ([], [only]) if is_first_version(only, children) => Some(only),
             _ => None,
         })

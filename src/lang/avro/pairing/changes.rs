@@ -26,6 +26,9 @@ const STEPS_PER_IMPORT: usize = 3;
 /// Identifies two definitions by the addresses of their shapes.
 type DefinitionIds = OldNew<*const AvroShape>;
 
+/// A [`RedirectedUse`] with only the role of its user.
+type RedirectKey<'a> = (&'a str, OldNew<&'a Path>, FileRole);
+
 /// Compares the outlines of paired types and caches the results.
 pub struct AvroChanges<'a> {
     /// The input that errors are attributed to.
@@ -36,7 +39,7 @@ pub struct AvroChanges<'a> {
     /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
     pub redirected: Vec<RedirectedUse<'a>>,
-    known_redirects: HashSet<(&'a str, OldNew<&'a Path>, FileRole)>,
+    known_redirects: HashSet<RedirectKey<'a>>,
     steps: usize,
 }
 
@@ -125,21 +128,21 @@ impl<'a> AvroChanges<'a> {
                     old: self.resolve(name, pair.old)?,
                     new: self.resolve(name, pair.new)?,
                 };
-                let Some(used) = resolved.both() else {
+                let Some(target) = resolved.both() else {
                     // A type that neither version has is from an `-I` directory, which they share.
                     differs |= resolved.old.is_some() || resolved.new.is_some();
                     continue;
                 };
 
-                if !self.irrelevant_to_users.contains(&ids(used)) && reached.insert(ids(used)) {
-                    pending.push(used);
-                } else if !is_vendored_for(pair.new.file, used.old.file) {
+                if !self.irrelevant_to_users.contains(&ids(target)) && reached.insert(ids(target)) {
+                    pending.push(target);
+                } else if !is_vendored_for(pair.new.file, target.old.file) {
                     // Only the rivals of a vendored type depend on its user.
                     continue;
                 }
-                for new in rival_definitions(name, used, pair.new) {
+                for new in rival_definitions(name, target, pair.new) {
                     let files = OldNew {
-                        old: used.old.file,
+                        old: target.old.file,
                         new,
                     };
                     self.add_redirected(RedirectedUse { name, files, user });
@@ -209,21 +212,21 @@ fn is_vendored_for(user: &Path, file: &Path) -> bool {
     is_test_or_third_party(&with_slashes(own_part.unwrap_or(file)), "")
 }
 
-/// Returns the other files that the build may take `name` from, which we resolved to `used`. A new
+/// Returns the other files that the build may take `name` from, which we resolved to `target`. A new
 /// copy must not decide what `user` is compared with.
 fn rival_definitions<'a>(
     name: &str,
-    used: OldNew<AvroDefinition<'a>>,
+    target: OldNew<AvroDefinition<'a>>,
     user: AvroDefinition<'a>,
 ) -> Vec<&'a Path> {
-    let OldNew { old, new } = used;
+    let OldNew { old, new } = target;
     let defines = |index: &AvroIndex, file: &Path| {
         index.files.contains_key(file) && index.outline(file).types.contains_key(name)
     };
     let has_appeared = |file: &Path| !defines(old.index, file);
     let remains = |file: &Path| defines(new.index, file);
     let is_vendored = |file: &Path| is_vendored_for(user.file, file);
-    let copies = used.map(|side| side.index.defining(name));
+    let copies = target.map(|side| side.index.defining(name));
 
     let mut rivals = Vec::new();
     if remains(old.file) {

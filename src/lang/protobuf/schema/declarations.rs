@@ -27,6 +27,7 @@ pub const IMPLEMENTATION_NUMBERS: Range<i32> = 19_000..20_000;
 
 /// A `.proto` file.
 #[derive(Debug, Default, PartialEq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct File {
     /// The import path.
     pub name: Arc<str>,

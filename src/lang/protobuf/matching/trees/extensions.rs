@@ -4,7 +4,9 @@
 //! hold only one copy, so copies are paired like top-level declarations instead.
 
 use std::collections::BTreeMap;
+use std::mem;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::candidate::Candidate;
@@ -44,16 +46,19 @@ impl<'p> CopiedExtensions<'p> {
         Self(copied)
     }
 
-    /// Pairs the copies of each extension. Those without a counterpart are neither added nor removed,
-    /// because another copy exists.
-    pub(super) fn pairing(&self) -> Pairing<Candidate<'p>> {
+    /// Pairs the copies of each extension. Only removed copies are left unpaired: another copy of an
+    /// existing extension adds nothing.
+    pub(super) fn pairing(&self, new: &Pool) -> Pairing<Candidate<'p>> {
+        let new_paths: HashSet<&str> = new.files.iter().map(|file| &*file.name).collect();
         let mut pairing = Pairing::default();
+        let mut removed = Vec::new();
         for copies in self.0.values() {
             pairing.add_name(copies);
-            let left = std::mem::take(&mut pairing.unpaired);
-            pairing.add_leftovers(left, copies, |_| true);
-            pairing.unpaired = OldNew::default();
+            let left = mem::take(&mut pairing.unpaired);
+            pairing.add_leftovers(left, copies, |old| !new_paths.contains(old.path()));
+            removed.extend(mem::take(&mut pairing.unpaired).old);
         }
+        pairing.unpaired.old = removed;
         pairing
     }
 

@@ -137,7 +137,9 @@ fn match_declarations<'p>(
     let mut search = TreeSearch::new(files, places);
     search.match_full_names();
     search.match_extended_imports();
-    search.add_pairing(extensions.pairing());
+    let mut pairing = extensions.pairing(search.pools.new);
+    let removed_extensions = std::mem::take(&mut pairing.unpaired.old);
+    search.add_pairing(pairing);
     search.follow_uses();
 
     search.match_moved(&MoveSearch {
@@ -155,6 +157,8 @@ fn match_declarations<'p>(
 
     search.match_redirected_imports();
 
+    // Extensions take no part in the search for renames.
+    search.renamed_or_gone.old.extend(removed_extensions);
     search.finish()
 }
 
