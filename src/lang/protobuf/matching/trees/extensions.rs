@@ -35,7 +35,7 @@ impl<'p> CopiedExtensions<'p> {
             let Some(mut new) = declared.new.remove(&name) else {
                 continue;
             };
-            if old.len() + new.len() > 2 && old.iter().chain(&new).any(concerns_input) {
+            if old.len() + new.len() > 2 {
                 // Any of them can end up in the checked message.
                 for copy in old.iter_mut().chain(&mut new) {
                     copy.is_own = true;
@@ -85,11 +85,4 @@ fn declarations(files: &FileSet) -> impl Iterator<Item = (ExtensionName<'_>, Can
         };
         Some((name, Candidate::new(files, id, name.field, pool.file(id))?))
     })
-}
-
-/// Whether the input declares the extension or the message that it extends.
-fn concerns_input(copy: &Candidate<'_>) -> bool {
-    let pool = copy.files.pool();
-    let extendee = pool.owner(copy.id).message();
-    copy.is_own || extendee.is_some_and(|id| copy.files.is_own(pool[id].file))
 }
