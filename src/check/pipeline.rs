@@ -20,8 +20,9 @@ use super::subject::Subject;
 use super::{coverage, summary};
 use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
-    AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostics, ErrorKind,
-    Finding, InputLog, Level, Matrix, RejectedClients, SubjectResult, Verdict,
+    AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
+    ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
+    Version,
 };
 use crate::registry::{CheckRequest, RegistryVerdict, SelectedPairs};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
@@ -181,54 +182,53 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     pairs.extend(coverage::validate(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
 
-    if let Some(hint) = &context.history.hint
-        && findings.iter().any(Finding::fails)
-    {
-        diagnostics.note(hint);
-    }
     let reused = reused.map(|index| context.version(index));
-    if let Some(version) = reused {
-        diagnostics.note(format!(
-            "already registered as {}, which is reused",
-            version.name()
-        ));
-    }
+    diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
     diagnostics.extend(mem::take(&mut registry.diagnostics));
+    let diagnostics = enforce_denied_rules(context, diagnostics);
 
+    let summary = summary::for_check(context, &pairs, &findings, &registry, &diagnostics);
     let comparisons = pairs
         .iter()
         .flat_map(|pair| summarize(context, pair))
         .collect();
-    let result = subject_result(
-        context,
-        comparisons,
-        findings,
-        diagnostics,
-        registry.verdict,
-    );
-    let summary = match Verdict::of(&result.findings, &result.diagnostics) {
-        Verdict::Compatible if context.history.before_edit.is_none() => summary::for_check(
-            context,
-            &pairs,
-            &result.findings,
-            &registry,
-            &result.diagnostics,
-        ),
-        _ => None,
-    };
-
-    let declared = context.declared_names(&result.findings);
     CheckResult {
-        subject: SubjectResult { summary, ..result },
+        declared: context.declared_names(&findings),
+        subject: subject_result(
+            context,
+            comparisons,
+            findings,
+            diagnostics,
+            registry.verdict,
+            summary,
+        ),
         compared_with: context.history.compared_with.clone(),
         is_new: context.history.is_new(),
         unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
         has_removals: pairs.iter().any(|pair| pair.rollout.has_removals),
         broker_line: summary::broker_line(context, &pairs),
         rejected_consumer: registry.rejected_consumer,
-        declared,
         reused_version: reused.and_then(|version| version.number),
     }
+}
+
+/// Returns the notes that depend on the outcome of a check. `reused` is the registry's identical version.
+fn notes(
+    context: &CheckContext<'_>,
+    findings: &[Finding],
+    reused: Option<&Arc<Version>>,
+) -> impl Iterator<Item = String> {
+    let hint = context.history.hint.clone();
+    let reuse =
+        reused.map(|version| format!("already registered as {}, which is reused", version.name()));
+    hint.filter(|_| findings.iter().any(Finding::fails))
+        .into_iter()
+        .chain(reuse)
+}
+
+fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) -> Diagnostics {
+    let proposed = context.version(context.last());
+    coverage::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin)
 }
 
 /// If the last version is an edit, drops the violations that it had before.
@@ -305,18 +305,18 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
         diagnostics.note(note);
     }
 
-    let result = subject_result(
-        context,
-        audit.comparisons,
-        all_findings,
-        diagnostics,
-        verdict,
-    );
+    let diagnostics = enforce_denied_rules(context, diagnostics);
+    let summary = summary::for_registry(context);
     AuditResult {
-        subject: SubjectResult {
-            summary: summary::for_registry(context),
-            ..result
-        },
+        accept_command: accept_command(context, &all_findings),
+        subject: subject_result(
+            context,
+            audit.comparisons,
+            all_findings,
+            diagnostics,
+            verdict,
+            summary,
+        ),
         sources: context
             .subject
             .inputs
@@ -328,6 +328,26 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
         matrix: audit.matrix.filter(|_| !history.has_no_schema()),
         rejected_clients,
     }
+}
+
+/// Returns the command that accepts the latest break between two files of a history.
+fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<String> {
+    let latest = findings.iter().rfind(|finding| finding.fails())?;
+    let closest = latest
+        .occurrences
+        .iter()
+        .min_by_key(|occurrence| occurrence.age)?;
+
+    // A version inside a saved response has no path of its own.
+    let inputs = &context.subject.inputs;
+    let path = |version: &Option<Arc<Version>>| match &version.as_ref()?.origin {
+        Origin::Path(path) if inputs.workspace().disk().exists(path.as_ref()).ok()? => {
+            Some(path.clone())
+        }
+        _ => None,
+    };
+    let (new, old) = (path(&closest.proposed)?, path(&closest.existing)?);
+    (new != old).then(|| inputs.suggest(&["accept", &new, "--against", &old, "--reason", "TEXT"]))
 }
 
 /// Returns the clients that the broker rejects, when auditing a topic.
@@ -384,25 +404,22 @@ fn findings(
     describer.findings(request.proposed, pairs, listed)
 }
 
-/// Builds the part of a result that checks and audits share, without a summary.
+/// Builds the part of a result that checks and audits share.
 fn subject_result(
     context: &CheckContext<'_>,
     comparisons: Vec<Comparison>,
     findings: Vec<Finding>,
     diagnostics: Diagnostics,
     verdict: RegistryVerdict,
+    summary: Option<Summary>,
 ) -> SubjectResult {
-    let proposed = Arc::clone(context.version(context.last()));
-    let diagnostics =
-        coverage::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin);
-
     SubjectResult {
         name: context
             .history
             .title
             .clone()
             .or_else(|| context.subject.name.clone()),
-        proposed,
+        proposed: Arc::clone(context.version(context.last())),
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,
         registry_strategy: context
@@ -416,8 +433,8 @@ fn subject_result(
         size: context.size(context.last()),
         comparisons,
         findings,
-        registry_accepts: verdict.accepts(&diagnostics),
+        registry_accepts: verdict.accepts(&context.history.violations, &diagnostics),
         diagnostics,
-        summary: None,
+        summary,
     }
 }

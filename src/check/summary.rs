@@ -6,12 +6,11 @@
 use super::context::CheckContext;
 use crate::lang::{Pair, Rollout};
 use crate::model::{
-    Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder,
+    Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder, Verdict,
 };
 use crate::registry::{Evaluation, RegistryVerdict};
 
-/// Returns the summary for a check whose verdict is compatible, or `None` if nothing can be
-/// promised.
+/// Returns the summary for a check, or `None` if nothing can be promised.
 pub fn for_check(
     context: &CheckContext<'_>,
     pairs: &[Pair],
@@ -19,6 +18,13 @@ pub fn for_check(
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
+    // The check of an edited version leaves out the breaks that it already had.
+    if Verdict::of(findings, diagnostics) != Verdict::Compatible
+        || context.history.before_edit.is_some()
+    {
+        return None;
+    }
+
     // The settings can make a check pass even though the broker or registry rejects the schema, so
     // report rejections first.
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {

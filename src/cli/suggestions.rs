@@ -11,40 +11,55 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{Parser, Subcommand};
 use itertools::Itertools;
 
-use self::Equivalent::{Advice, Arguments};
+use self::Equivalent::{Advice, Baseline, Flag, Format, Operand, Renamed};
 use super::args::{Cli, Command};
 use crate::model::Rule;
 use crate::output;
 use crate::vfs::shell_quote;
 
 /// What takes the place of a foreign option.
+#[derive(Clone, Copy)]
 enum Equivalent {
-    /// These arguments, in which `{}` stands for the option's value.
-    Arguments(&'static [&'static str]),
+    /// A baseline, which is the option's value after this prefix.
+    Baseline(&'static str),
+    /// The option's value as a positional argument.
+    Operand,
+    /// `--format`, with our name for the option's value.
+    Format,
+    /// This option, with the same value after a prefix.
+    Renamed {
+        name: &'static str,
+        prefix: &'static str,
+    },
+    /// These arguments, for an option without a value.
+    Flag(&'static [&'static str]),
     /// Advice, because no option does the same.
     Advice(&'static str),
 }
 
 const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
+    (&["--base", "--baseline", "--from", "--since"], Baseline("")),
+    (&["--subject"], Baseline("confluent:")),
+    (&["--topic"], Baseline("pulsar:")),
+    (&["--path", "--schema"], Operand),
+    (&["--error-format"], Format),
     (
-        &["--base", "--baseline", "--from", "--since"],
-        Arguments(&["--against", "{}"]),
+        &["--schema-registry-url", "--admin-url", "--url"],
+        renamed("--registry"),
     ),
-    (&["--subject"], Arguments(&["--against", "confluent:{}"])),
-    (&["--topic"], Arguments(&["--against", "pulsar:{}"])),
     (
-        &["--schema-registry-url", "--url"],
-        Arguments(&["--registry", "{}"]),
+        &["--exclude-path"],
+        Renamed {
+            name: "--exclude",
+            prefix: "./",
+        },
     ),
-    (&["--path", "--schema"], Arguments(&["{}"])),
-    (&["--exclude-path"], Arguments(&["--exclude", "./{}"])),
-    (&["--message"], Arguments(&["--root", "{}"])),
-    (&["--compatibility"], Arguments(&["--strategy", "{}"])),
-    (&["--error-format"], Arguments(&["--format", "{}"])),
-    (&["--json"], Arguments(&["--format", "json"])),
-    (&["--markdown"], Arguments(&["--format", "markdown"])),
-    (&["--cached"], Arguments(&["--staged"])),
-    (&["--strict"], Arguments(&["--deny", "warnings"])),
+    (&["--message"], renamed("--root")),
+    (&["--compatibility"], renamed("--strategy")),
+    (&["--json"], Flag(&["--format", "json"])),
+    (&["--markdown"], Flag(&["--format", "markdown"])),
+    (&["--cached"], Flag(&["--staged"])),
+    (&["--strict"], Flag(&["--deny", "warnings"])),
     (
         &["--ignore", "--except"],
         Advice(
@@ -53,6 +68,10 @@ const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
     ),
 ];
 
+const fn renamed(name: &'static str) -> Equivalent {
+    Renamed { name, prefix: "" }
+}
+
 /// The formats that have another name in buf.
 const FORMATS: [(&str, &str); 3] = [
     ("github-actions", "github"),
@@ -60,11 +79,16 @@ const FORMATS: [(&str, &str); 3] = [
     ("msvs", "short"),
 ];
 
-fn equivalent(option: &str) -> Option<&'static Equivalent> {
+fn equivalent(option: &str) -> Option<Equivalent> {
     let (_, equivalent) = EQUIVALENTS
         .iter()
         .find(|(names, _)| names.contains(&option))?;
-    Some(equivalent)
+    Some(*equivalent)
+}
+
+fn our_format(name: &str) -> &str {
+    let known = FORMATS.iter().find(|(foreign, _)| *foreign == name);
+    known.map_or(name, |(_, ours)| ours)
 }
 
 /// Returns a message with the corrected command line, or `None` if there is no good guess.
@@ -114,41 +138,77 @@ fn correction(typed: &[String]) -> Option<String> {
     }
 }
 
+/// Replaces foreign options with their equivalents.
 fn correct_options(typed: &[String]) -> Vec<String> {
-    let mut words = Vec::new();
-    let mut baselines = Vec::new();
-    let takes_operands = typed
+    let has_against_option = !typed
         .first()
-        .is_some_and(|command| ["audit", "diff", "inspect"].contains(&&**command));
+        .is_some_and(|command| matches!(&**command, "audit" | "diff" | "inspect"));
+    let mut words = Vec::new();
+    let mut paths = Vec::new();
+    let mut baselines = Vec::new();
     let mut typed = typed.iter().map(String::as_str);
     while let Some(word) = typed.next() {
-        let (name, value) = word.split_once('=').unzip();
-        let Some(Arguments(arguments)) = equivalent(name.unwrap_or(word)) else {
-            words.push(word.to_owned());
-            continue;
-        };
-
-        let takes_value = arguments.iter().any(|argument| argument.contains("{}"));
-        let value = takes_value
-            .then(|| value.or_else(|| typed.next()))
-            .flatten()
-            .unwrap_or("VALUE");
-        let format = FORMATS
-            .iter()
-            .find(|(foreign, _)| arguments[0] == "--format" && *foreign == value);
-        let filled = arguments
-            .iter()
-            .map(|argument| argument.replace("{}", format.map_or(value, |(_, ours)| ours)));
-        // `--against` consumes all paths that follow it.
-        match arguments[0] {
-            "--against" if takes_operands => words.insert(1, filled.skip(1).collect()),
-            "--against" => baselines.extend(filled),
-            "{}" => words.insert(words.len().min(1), value.to_owned()),
-            _ => words.extend(filled),
+        let (name, attached) = word.split_once('=').unzip();
+        let name = name.unwrap_or(word);
+        let mut value = || attached.or_else(|| typed.next()).unwrap_or("VALUE");
+        match equivalent(name) {
+            None if name == "--against" && !has_against_option => {
+                baselines.push(value().to_owned());
+            }
+            Some(Baseline(prefix)) => baselines.push([prefix, value()].concat()),
+            Some(Operand) => paths.push(value().to_owned()),
+            Some(Format) => words.extend(["--format", our_format(value())].map(str::to_owned)),
+            Some(Renamed { name, prefix }) => {
+                words.extend([name.to_owned(), [prefix, value()].concat()]);
+            }
+            Some(Flag(arguments)) => words.extend(arguments.iter().map(ToString::to_string)),
+            Some(Advice(_)) | None => words.push(word.to_owned()),
         }
     }
-    words.extend(baselines);
-    words
+    with_sources(&words, baselines, &paths)
+}
+
+/// Adds baselines and paths to a command line, where its command expects them.
+fn with_sources(words: &[String], baselines: Vec<String>, paths: &[String]) -> Vec<String> {
+    let (command, rest) = words.split_at(words.len().min(1));
+    let operand_count = rest
+        .iter()
+        .take_while(|word| !word.starts_with('-'))
+        .count();
+    let (mut operands, mut options) = (
+        rest[..operand_count].to_vec(),
+        rest[operand_count..].to_vec(),
+    );
+
+    match command.first().map(String::as_str) {
+        Some("audit") => operands.extend(baselines.into_iter().map(as_history)),
+        Some("diff") if operands.is_empty() && baselines.is_empty() && paths.len() == 1 => {
+            operands.push("OLD".to_owned());
+        }
+        Some("diff" | "inspect") => operands = [baselines, operands].concat(),
+        _ => {
+            // In buf, paths narrow the input.
+            operands.retain(|input| !paths.iter().any(|path| is_inside(path, input)));
+            // `--against` consumes all paths that follow it, so it comes last.
+            for baseline in baselines {
+                options.extend(["--against".to_owned(), baseline]);
+            }
+        }
+    }
+    [command, &operands, paths, &options].concat()
+}
+
+/// Turns a revision into the range that starts there, because an audit needs several versions.
+fn as_history(baseline: String) -> String {
+    if baseline.contains([':', '*']) || baseline.contains("..") || Path::new(&baseline).exists() {
+        baseline
+    } else {
+        baseline + ".."
+    }
+}
+
+fn is_inside(path: &str, directory: &str) -> bool {
+    directory == "." || Path::new(path).starts_with(directory)
 }
 
 /// Returns the intended command and its arguments.

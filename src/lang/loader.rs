@@ -91,10 +91,15 @@ impl Loader {
     /// Lists the schema files under a directory, sorted by name.
     pub fn list(&self, tree: &FileTree, directory: &Path) -> Result<DirectoryListing> {
         let files = tree.files_below(directory)?;
-        let has_only_tests = !files.is_empty()
-            && !files
-                .iter()
-                .any(|file| self.is_production(tree, directory, file));
+        let in_git = tree.index(directory)?.path_in_git.unwrap_or_default();
+        let is_production = |file: &DirectoryFile| {
+            !self
+                .options
+                .exclusions
+                .has_file(&in_git.join(&file.name), &in_git)
+                && self.is_production(tree, directory, file)
+        };
+        let has_only_tests = !files.is_empty() && !files.iter().any(is_production);
         Ok(DirectoryListing {
             path: directory.to_owned(),
             files,
@@ -102,21 +107,13 @@ impl Loader {
         })
     }
 
-    /// Whether a file is a schema that is neither excluded nor in a test or vendor directory.
+    /// Whether a file is a schema that is neither in an excluded package nor in a test or vendor directory.
     fn is_production(&self, tree: &FileTree, directory: &Path, file: &DirectoryFile) -> bool {
         let exclusions = &self.options.exclusions;
         let path = directory.join(&file.name);
         let Some(language) = Language::of(&path) else {
             return false;
         };
-        if file
-            .path_in_git
-            .iter()
-            .chain([&file.name])
-            .any(|path| exclusions.has_path(path))
-        {
-            return false;
-        }
         if !exclusions.has_namespaces() && !is_test_or_third_party(&file.name, "") {
             return true;
         }

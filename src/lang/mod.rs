@@ -32,7 +32,7 @@ use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
     Version,
 };
-use crate::vfs::{TreePath, has_suffix};
+use crate::vfs::{TreeDiff, TreePath, has_suffix};
 
 /// A schema language.
 #[derive(
@@ -231,18 +231,19 @@ pub struct LoadSelection {
 
 impl LoadSelection {
     /// Selects the files that a change between two directories can affect.
-    /// `None` if all files must be loaded.
+    /// `None` if all files must be loaded. Their `diff` saves reading unchanged files twice.
     pub fn affected(
         loader: &Loader,
         directories: OldNew<TreePath>,
         mut listings: OldNew<DirectoryListing>,
+        diff: Option<&TreeDiff>,
     ) -> Result<Option<OldNew<Self>>> {
         let sources = OldNew {
             old: &mut listings.old,
             new: &mut listings.new,
         }
         .map(|listing| listing.take_files(Language::Protobuf));
-        let Some(affected) = protobuf::affected_files(loader, directories, sources)? else {
+        let Some(affected) = protobuf::affected_files(loader, directories, sources, diff)? else {
             return Ok(None);
         };
 

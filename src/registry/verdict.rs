@@ -1,7 +1,7 @@
 //! The verdict of a registry on a proposed schema.
 
 use crate::lang::Pair;
-use crate::model::{Diagnostics, Rejection};
+use crate::model::{Diagnostics, FileViolation, Rejection};
 
 /// Whether a registry accepts a proposed schema. Variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,11 +15,14 @@ pub enum RegistryVerdict {
 }
 
 impl RegistryVerdict {
-    /// Whether the registry accepts the schema. `None` if unknown, for example after an error.
-    pub fn accepts(self, diagnostics: &Diagnostics) -> Option<bool> {
+    /// Whether the registry accepts the schema. `None` if unknown, for example after an error, or if
+    /// one of the `violations` of the inputs is undecided, such as that about a missing topic.
+    pub fn accepts(self, violations: &[FileViolation], diagnostics: &Diagnostics) -> Option<bool> {
+        let is_complete =
+            !diagnostics.has_errors() && !violations.iter().any(|violation| violation.is_undecided);
         match self {
             Self::Rejected => Some(false),
-            Self::Accepted | Self::Reused if !diagnostics.has_errors() => Some(true),
+            Self::Accepted | Self::Reused if is_complete => Some(true),
             _ => None,
         }
     }

@@ -7,6 +7,10 @@ use itertools::{EitherOrBoth, Itertools};
 
 use super::git::{ChangedPath, Snapshot};
 use crate::model::{OldNew, Result};
+use crate::parallel;
+
+/// The number of files to compare in one parallel task.
+const FILES_PER_TASK: usize = 32;
 
 /// What happened to a path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,24 +63,22 @@ impl ChangedFiles {
         Ok(changes)
     }
 
-    /// Compares two sorted listings.
-    pub(super) fn between(names: OldNew<Vec<String>>) -> Self {
-        let merged = names.old.into_iter().merge_join_by(names.new, Ord::cmp);
-        let paths = merged.map(|sides| match sides {
-            EitherOrBoth::Left(old) => (old.into(), FileChange::Deleted),
-            EitherOrBoth::Right(new) => (new.into(), FileChange::Added),
-            EitherOrBoth::Both(_, new) => (new.into(), FileChange::Edited),
+    /// Compares two sorted listings. `is_unchanged` is asked about the files that both have.
+    pub(super) fn between(
+        names: &OldNew<Vec<String>>,
+        is_unchanged: impl Fn(&str) -> bool + Sync,
+    ) -> Self {
+        let merged = names.old.iter().merge_join_by(&names.new, Ord::cmp);
+        let changes = parallel::map(merged.collect(), FILES_PER_TASK, |sides| match sides {
+            EitherOrBoth::Left(old) => Some((old.into(), FileChange::Deleted)),
+            EitherOrBoth::Right(new) => Some((new.into(), FileChange::Added)),
+            EitherOrBoth::Both(name, _) if is_unchanged(name) => None,
+            EitherOrBoth::Both(name, _) => Some((name.into(), FileChange::Edited)),
         });
         Self {
-            paths: paths.collect(),
+            paths: changes.into_iter().flatten().collect(),
             links: Vec::new(),
         }
-    }
-
-    /// Keeps only added and deleted files.
-    pub(super) fn without_edits(mut self) -> Self {
-        self.paths.retain(|_, change| *change != FileChange::Edited);
-        self
     }
 
     /// Records a file of the new version, which may have counted as deleted so far.

@@ -1,23 +1,22 @@
 //! Indexes the schema files of a repository or directory for import resolution.
 
 use std::cmp::Ordering;
-use std::path::Path;
 use std::sync::OnceLock;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::cache::Cache;
-use crate::model::{is_for_tests, is_test_or_third_party, with_slashes};
+use crate::model::is_for_tests;
 use crate::parallel::lock;
 
 /// The source files of a repository or directory. All paths are relative to it.
 #[derive(Debug)]
 pub struct FileIndex {
-    /// The regular files, sorted by reversed path so that files with the same name are adjacent.
+    /// The regular files, sorted by path.
     files: Vec<String>,
-    /// Indices into `files`, sorted by path.
-    alphabetical: OnceLock<Vec<usize>>,
+    /// Indices into `files`, sorted by reversed path so that files with the same name are adjacent.
+    by_ending: OnceLock<Vec<usize>>,
     /// The symlinks, sorted by path.
     symlinks: Vec<IndexedSymlink>,
 
@@ -62,17 +61,17 @@ pub enum MatchCertainty {
 
 impl FileIndex {
     pub fn new(mut files: Vec<String>, mut symlinks: Vec<IndexedSymlink>) -> Self {
-        files.sort_unstable_by(|one, other| compare_ends(one, other));
+        files.sort_unstable();
         symlinks.sort_unstable();
         Self {
             files,
             symlinks,
-            alphabetical: OnceLock::new(),
+            by_ending: OnceLock::new(),
             nearest: Cache::default(),
         }
     }
 
-    /// Returns the paths of all regular files, in arbitrary order.
+    /// Returns the paths of all regular files, in sorted order.
     pub fn files(&self) -> &[String] {
         &self.files
     }
@@ -95,15 +94,9 @@ impl FileIndex {
     }
 
     fn files_starting_with<'a>(&'a self, prefix: &str) -> impl Iterator<Item = &'a String> {
-        let order = self.alphabetical.get_or_init(|| {
-            (0..self.files.len())
-                .sorted_unstable_by_key(|&index| &self.files[index])
-                .collect()
-        });
-        let start = order.partition_point(|&index| *self.files[index] < *prefix);
-        order[start..]
+        let start = self.files.partition_point(|path| **path < *prefix);
+        self.files[start..]
             .iter()
-            .map(|&index| &self.files[index])
             .take_while(move |path| path.starts_with(prefix))
     }
 
@@ -114,39 +107,21 @@ impl FileIndex {
         Some(&self.symlinks[index.ok()?])
     }
 
-    /// Returns the files under `directory`, sorted by name. Omits [aliases](is_alias).
-    /// Returns `None` if there are no files or symlinks.
-    pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
+    /// Returns the files under `directory`, sorted by name. A symlink is a copy of its target.
+    pub fn below(&self, directory: &str) -> Vec<IndexedFile<'_>> {
         let mut found = Vec::new();
         for path in self.files_starting_with(directory) {
             if let Some(name) = path_from(directory, path) {
                 found.push(IndexedFile { name, path });
             }
         }
-
-        let mut has_symlinks = false;
-        let mut targets = HashSet::default();
-        for symlink in &self.symlinks {
-            let Some(name) = path_from(directory, &symlink.path) else {
-                continue;
-            };
-            has_symlinks = true;
-
-            let Some(path) = symlink.target.as_deref() else {
-                continue;
-            };
-            let is_listed = is_alias(symlink.path.as_ref(), path.as_ref(), directory.as_ref())
-                && self.file(path).is_some();
-            if !is_listed && targets.insert(path) {
+        for IndexedSymlink { path, target } in &self.symlinks {
+            if let (Some(name), Some(path)) = (path_from(directory, path), target) {
                 found.push(IndexedFile { name, path });
             }
         }
-
-        if found.is_empty() && !has_symlinks {
-            return None;
-        }
         found.sort_unstable();
-        Some(found)
+        found
     }
 
     /// Resolves `import` to a file whose path ends with it.
@@ -160,6 +135,16 @@ impl FileIndex {
 
     /// Like [`Self::find`], but also reports whether other files match.
     pub fn find_match(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
+        self.find_by_suffix(import, importer).or_else(|| {
+            let path = self.find_above_root(import, importer)?;
+            Some(ImportMatch {
+                path,
+                certainty: MatchCertainty::Only,
+            })
+        })
+    }
+
+    fn find_by_suffix(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
         let mut known = lock(&self.nearest);
         if !known.contains_key(import) {
             known.insert(import.to_owned(), self.nearest_files(import));
@@ -170,6 +155,7 @@ impl FileIndex {
                 .map(|&index| &*self.files[index])
                 .filter(|path| *path != importer)
         };
+
         for directory in directories(importer) {
             let mut best = best_in(directory);
             let Some(path) = best.next() else {
@@ -182,31 +168,32 @@ impl FileIndex {
             };
             return Some(ImportMatch { path, certainty });
         }
+        None
+    }
 
-        // The import may start with directories above the repository root, so retry without its
-        // leading components.
-        let shorter = import
+    /// Resolves an import that starts with directories above the repository root, by dropping them.
+    fn find_above_root(&self, import: &str, importer: &str) -> Option<&str> {
+        import
             .match_indices('/')
-            .map(|(slash, _)| &import[slash + 1..]);
-        shorter
-            .filter_map(|path| self.file(path))
+            .filter_map(|(slash, _)| self.file(&import[slash + 1..]))
             .find(|path| *path != importer)
-            .map(|path| ImportMatch {
-                path,
-                certainty: MatchCertainty::Only,
-            })
     }
 
     /// Returns the indices of the files whose trailing path components match `import`.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {
-        // Files are sorted by reversed path, so the matches are contiguous.
-        let first = self
-            .files
-            .partition_point(|path| compare_ends(path, import).is_lt());
+        let by_ending = self.by_ending.get_or_init(|| {
+            (0..self.files.len())
+                .sorted_unstable_by(|&one, &other| {
+                    compare_ends(&self.files[one], &self.files[other])
+                })
+                .collect()
+        });
+        let first =
+            by_ending.partition_point(|&index| compare_ends(&self.files[index], import).is_lt());
 
         let mut indices = Vec::new();
-        for (index, path) in self.files.iter().enumerate().skip(first) {
-            let Some(start) = path.strip_suffix(import) else {
+        for &index in &by_ending[first..] {
+            let Some(start) = self.files[index].strip_suffix(import) else {
                 break;
             };
             if start.is_empty() || start.ends_with('/') {
@@ -245,9 +232,7 @@ impl FileIndex {
     }
 
     fn file(&self, path: &str) -> Option<&str> {
-        let index = self
-            .files
-            .binary_search_by(|known| compare_ends(known, path));
+        let index = self.files.binary_search_by(|known| (**known).cmp(path));
         Some(&self.files[index.ok()?])
     }
 }
@@ -277,16 +262,6 @@ fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
 pub fn directories(path: &str) -> impl Iterator<Item = &str> {
     let slashes = path.rmatch_indices('/');
     slashes.map(|(slash, _)| &path[..slash]).chain([""])
-}
-
-/// Whether a check of `directory` covers a symlink by checking its target. That is not enough for a
-/// symlink that brings a test or vendored file into production.
-pub fn is_alias(symlink: &Path, target: &Path, directory: &Path) -> bool {
-    let is_production = |path: &Path| {
-        path.strip_prefix(directory)
-            .is_ok_and(|name| !is_test_or_third_party(&with_slashes(name), ""))
-    };
-    target.starts_with(directory) && (is_production(target) || !is_production(symlink))
 }
 
 #[cfg(test)]
@@ -361,15 +336,21 @@ mod tests {
     fn files_below_a_directory() {
         let index = index();
         let below = |directory| {
-            let files = index.below(directory)?;
-            Some(files.into_iter().map(|file| file.name).collect::<Vec<_>>())
+            let files = index.below(directory).into_iter();
+            files.map(|file| file.name).collect::<Vec<_>>()
         };
         assert_eq!(
-            below("api").expect("files"),
-            ["common/money.proto", "link.proto", "shop/order.proto"]
+            below("api"),
+            [
+                "common/money.proto",
+                "link.proto",
+                "more.proto",
+                "same.proto",
+                "shop/order.proto"
+            ]
         );
-        assert_eq!(below("").expect("files").len(), 7);
-        assert_eq!((below("ap"), below("out")), (None, Some(Vec::new())));
+        assert_eq!(below("").len(), 10);
+        assert!(below("ap").is_empty() && below("out").is_empty());
         assert!(index.contains("top.proto") && index.contains("api/link.proto"));
         assert!(!index.contains("order.proto"));
     }

@@ -24,7 +24,7 @@ pub use cache::{Cache, cached};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
-pub use file_index::{MatchCertainty, directories, is_alias};
+pub use file_index::{MatchCertainty, directories};
 pub use git::{
     Archive, ArchivedText, BaseCommit, BranchTip, ChangedFile, ChangedPath, CheckedRevision,
     EntryKind, Followed, LocatedPath, NamedCommits, OtherBranches, Presence, ReadPurpose,

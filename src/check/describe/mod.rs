@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use acceptance::{SuppressionStatus, Suppressor};
 use advice::Advice;
+use foldhash::HashSet;
 
 use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
@@ -68,6 +69,7 @@ impl<'a> Describer<'a> {
         }
 
         let advice = LazyCell::new(|| Advice::new(context, pairs));
+        let changed_now = changed_since_latest(pairs);
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
             // Skip usages for harmless changes. The referencing files may not have been parsed.
@@ -81,7 +83,7 @@ impl<'a> Describer<'a> {
                 Level::Error => advice.for_error(group, usage.as_ref()),
                 _ => None,
             };
-            findings.push(self.finding(group, usage.as_ref(), alternative));
+            findings.push(self.finding(group, usage.as_ref(), alternative, &changed_now));
         }
 
         if size.is_some() || context.history.versions[proposed].is_empty() {
@@ -95,6 +97,7 @@ impl<'a> Describer<'a> {
         group: &ViolationGroup<'_>,
         usage: Option<&Usage>,
         alternative: Option<String>,
+        changed_now: &HashSet<&str>,
     ) -> Finding {
         let main = group.main();
         let suppression_key = self.suppressor.suppression_key(group);
@@ -106,7 +109,8 @@ impl<'a> Describer<'a> {
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
-        let description = self.description(group, unaccepted.unwrap_or(main), alternative);
+        let description =
+            self.description(group, unaccepted.unwrap_or(main), alternative, changed_now);
 
         // Omit example values if the description is for a different violation or already states the
         // consequence, since they could contradict it.
@@ -156,9 +160,13 @@ impl<'a> Describer<'a> {
         group: &ViolationGroup<'_>,
         shown: LeveledViolation<'_>,
         alternative: Option<String>,
+        changed_now: &HashSet<&str>,
     ) -> Description {
-        let mut description =
-            self.adapt_help(group, shown.violation.node.describe(shown.violation));
+        let mut description = self.adapt_help(
+            group,
+            shown.violation.node.describe(shown.violation),
+            changed_now,
+        );
         description.alternatives.extend(alternative);
         description
             .alternatives
@@ -168,7 +176,12 @@ impl<'a> Describer<'a> {
 
     /// Returns the help text. The rule's own help explains how to fix the proposed version, which
     /// is no use if an existing version is at fault or the branch is merely out of date.
-    fn adapt_help(&self, group: &ViolationGroup<'_>, description: Description) -> Description {
+    fn adapt_help(
+        &self,
+        group: &ViolationGroup<'_>,
+        description: Description,
+        changed_now: &HashSet<&str>,
+    ) -> Description {
         let affects_latest = group
             .shown_violations()
             .any(|leveled| leveled.pair.existing.is_none() || leveled.pair.is_latest());
@@ -215,7 +228,8 @@ impl<'a> Describer<'a> {
         }
 
         // File-level violations already have version-specific help.
-        if affects_latest || main.violation.node.element().is_file_level {
+        let is_file_level = main.violation.node.element().is_file_level;
+        if affects_latest || is_file_level || changed_now.contains(&*main.violation.element) {
             return description;
         }
 
@@ -284,6 +298,15 @@ impl<'a> Describer<'a> {
             .filter_map(|leveled| leveled.violation.node.fixable())
             .find_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
     }
+}
+
+/// Returns the elements that the proposed version itself changes, which no older one is to blame for.
+fn changed_since_latest(pairs: &[Pair]) -> HashSet<&str> {
+    let violations = pairs
+        .iter()
+        .filter(|pair| pair.is_latest())
+        .flat_map(|pair| &pair.violations);
+    violations.map(|violation| &*violation.element).collect()
 }
 
 /// Determines whether a fix removes the finding, which requires resolving every violation at the

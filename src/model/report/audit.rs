@@ -89,6 +89,8 @@ pub struct AuditResult {
     pub matrix: Option<Matrix>,
     /// For a topic, the clients that the broker rejects.
     pub(crate) rejected_clients: Option<RejectedClients>,
+    /// The command that accepts the latest break, if the versions are files.
+    pub(crate) accept_command: Option<String>,
 }
 
 impl AuditResult {

@@ -83,7 +83,12 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
         print_answer(out, &answer, room);
     }
     text::print_notes(out, view);
-    text::print_help(out, view, Vec::new());
+    let accept = report
+        .histories
+        .iter()
+        .find_map(|result| result.accept_command.as_ref());
+    let hint = accept.map(|command| format!("if a change was intended, run `{command}`"));
+    text::print_help(out, view, Vec::from_iter(hint));
     print_summary(out, report);
 }
 

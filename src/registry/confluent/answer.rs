@@ -64,7 +64,7 @@ impl LiveRejection {
             None => reason.sentence.clone(),
         });
         let why = if reasons.is_empty() {
-            "no reason given; common causes are removed fields and messages".to_owned()
+            "no reason given; in Protobuf, common causes are removed fields and messages".to_owned()
         } else {
             wording::shorten(sentences.format("; ").to_string())
         };

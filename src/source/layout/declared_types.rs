@@ -59,7 +59,7 @@ impl DeclaredTypes {
         }
 
         let directory = Child::name_of(path);
-        let files = tree.files_below(path)?;
+        let files = tree.distinct_files_below(path)?;
         for file in &files {
             types.has_sources |= is_schema(file.name.as_ref());
             if is_schema(file.name.as_ref()) || files.len() == 1 {

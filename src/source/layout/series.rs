@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::declared_types::DeclaredTypes;
+use super::declared_types::{DeclaredTypes, TypeName};
 use super::entry::VersionEntry;
 use super::version_name::{self, VersionName};
 use crate::model::{ErrorKind, InputError, Result};
@@ -369,37 +369,62 @@ fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
         return vec![entries];
     }
 
-    let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
-    let mut by_suffix = HashMap::default();
-    let mut by_type = HashMap::default();
+    let mut groups = SuffixGroups::default();
     for entry in entries {
-        let suffix = (entry.extension().to_owned(), entry.name.suffix.clone());
-        let types = entry
-            .types
-            .names
-            .iter()
-            .map(|name| (suffix.0.clone(), name.clone()))
-            .collect_vec();
-        let is_open = |index: &&usize| {
-            groups[**index]
-                .last()
-                .is_some_and(|last| last.name.order() < entry.name.order())
-        };
-        let known = by_suffix.get(&suffix).or_else(|| {
-            types
-                .iter()
-                .filter_map(|name| by_type.get(name))
-                .find(is_open)
-        });
-        let index = known.copied().unwrap_or(groups.len());
-        by_suffix.insert(suffix, index);
-        by_type.extend(types.into_iter().map(|name| (name, index)));
-        match groups.get_mut(index) {
-            Some(group) => group.push(entry),
-            None => groups.push(vec![entry]),
-        }
+        groups.add(entry);
     }
-    groups
+    groups.entries
+}
+
+/// Entries grouped by their file type, and then by the text after their version.
+#[derive(Default)]
+struct SuffixGroups {
+    entries: Vec<Vec<VersionEntry>>,
+    /// The index of the latest group with each extension and suffix.
+    by_suffix: HashMap<(String, String), usize>,
+    /// The index of the latest group with each extension and declared type.
+    by_type: HashMap<(String, TypeName), usize>,
+}
+
+impl SuffixGroups {
+    /// Adds an entry, which must not be older than the previous one.
+    fn add(&mut self, entry: VersionEntry) {
+        let index = self.continued_by(&entry).unwrap_or(self.entries.len());
+        if index == self.entries.len() {
+            self.entries.push(Vec::new());
+        }
+
+        let extension = entry.extension();
+        self.by_suffix
+            .insert((extension.to_owned(), entry.name.suffix.clone()), index);
+        for name in &entry.types.names {
+            self.by_type
+                .insert((extension.to_owned(), name.clone()), index);
+        }
+        self.entries[index].push(entry);
+    }
+
+    /// Finds the group with the same suffix, or else one that shares a type and lacks this version.
+    /// The suffix can be a description, as in `1-initial` and `2-add-note`.
+    fn continued_by(&self, entry: &VersionEntry) -> Option<usize> {
+        let extension = entry.extension();
+        if let Some(&index) = self
+            .by_suffix
+            .get(&(extension.to_owned(), entry.name.suffix.clone()))
+        {
+            return Some(index);
+        }
+
+        let is_older = |last: &VersionEntry| last.name.order() < entry.name.order();
+        let names = entry.types.names.iter();
+        names
+            .filter_map(|name| {
+                self.by_type
+                    .get(&(extension.to_owned(), name.clone()))
+                    .copied()
+            })
+            .find(|&index| self.entries[index].last().is_some_and(is_older))
+    }
 }
 
 fn with_same_version(

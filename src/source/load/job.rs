@@ -119,7 +119,7 @@ impl<'a> JobLoader<'a> {
             old: list(&directories.old, &job.omitted.old)?,
             new: list(&directories.new, &job.omitted.new)?,
         };
-        LoadSelection::affected(loader, directories, listings)
+        LoadSelection::affected(loader, directories, listings, job.directory_diff.as_ref())
     }
 
     fn load_existing(

@@ -92,10 +92,10 @@ impl CommitPlanner<'_> {
                 continue;
             }
             let diff = self.tracked.diff_since(snapshot)?;
-            if let PathMove::Partial { drops_types } =
+            if let PathMove::Partial { needs_own_job } =
                 classify_move(self.context, &diff, OldNew { old, new })?
             {
-                if drops_types {
+                if needs_own_job {
                     self.job.former_paths.insert(diff.roots.new.join(&old).path);
                 }
                 new.clone_into(old);

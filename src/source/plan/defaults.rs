@@ -126,6 +126,16 @@ fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseC
         Some(name) => CheckedRevision::Named(name),
         None => CheckedRevision::WorkTree,
     };
+    let help = match source {
+        Source::Stdin => Some("pass `--against OLD`".to_owned()),
+        Source::Registry(_) => Some(format!(
+            "to check a schema, pass `SCHEMA --against {source}`"
+        )),
+        _ => None,
+    };
+    if let Some(help) = help {
+        return Err(usage(source, "nothing to compare with").help(help));
+    }
     match context.track(source) {
         Ok(tracked) => tracked.bases(checked),
         Err(_)

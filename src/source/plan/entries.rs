@@ -101,14 +101,15 @@ pub fn note_on_other_files(directory: &TreePath, histories: &[Series]) -> Result
         .flat_map(|history| &history.entries)
         .map(|entry| entry.place.location())
         .collect();
-    let top = directory.location();
     let mut others = directory.tree.files_below(&directory.path)?;
+    let is_in_version = |file: &PathBuf| file.ancestors().any(|path| versions.contains(path));
     others.retain(|file| {
         is_schema(file.name.as_ref())
-            && !top
+            && !directory
                 .join(&file.name)
-                .ancestors()
-                .any(|path| versions.contains(path))
+                .locations()
+                .iter()
+                .any(is_in_version)
     });
 
     let list = wording::list(others.iter().map(|file| &file.name));

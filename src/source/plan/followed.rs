@@ -8,11 +8,11 @@ use std::path::{Path, PathBuf};
 use super::defaults::Against;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use super::moves::{crossing_files, rival_imports};
-use crate::lang::{Language, is_schema};
+use crate::lang::{Language, SearchScope, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{EntryKind, NamedCommits, Snapshot, TrackedPath, is_alias, is_in_git_directory};
+use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -184,54 +184,65 @@ impl FollowedPath {
         }
         Ok(proposed)
     }
+}
 
-    /// Returns the schemas below this directory that are or were symlinks, and now have another target.
+/// Symlinks.
+impl FollowedPath {
+    /// Returns where the types of this path have their other versions.
     ///
-    /// The directory's own job reads a target inside it only under its real name, so it would miss the
-    /// change. Fails if a symlink leads nowhere, because its schema would appear to be deleted.
-    pub fn retargeted_symlinks(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
+    /// If a symlink switched between two directories that exist side by side, a search of the
+    /// repository would pair each of them with itself.
+    pub fn search_scope(&self) -> Result<SearchScope> {
+        let Some(new) = self.new.real_path(&self.new.path)? else {
+            return Ok(SearchScope::Repository);
+        };
+        for snapshot in &self.snapshots {
+            if let Some(old) = snapshot.real_path(&self.new.path)?
+                && old != new
+                && snapshot.is_dir(&old)?
+            {
+                let has_both = snapshot.real_path(&new)?.as_ref() == Some(&new)
+                    || self.new.real_path(&old)?.as_ref() == Some(&old);
+                if has_both {
+                    return Ok(SearchScope::Directory);
+                }
+            }
+        }
+        Ok(SearchScope::Repository)
+    }
+
+    /// Fails if a symlink below this directory no longer leads to its schema, which would appear to be
+    /// deleted, or if a new one leads nowhere.
+    pub fn ensure_symlinks_resolve(&self, context: &LoadContext<'_>) -> Result<()> {
         let (Some(ChangeScope { diff, checked }), Some(base)) =
             (&self.changes, self.snapshots.last())
         else {
-            return Ok(Vec::new());
+            return Ok(());
         };
+        if !self.new.place().is_dir()? {
+            return Ok(());
+        }
 
-        let mut retargeted = Vec::new();
-        for changed in &diff.files.links {
-            let path = Path::new(&changed.path);
-            let is_checked = is_schema(path)
-                && path.starts_with(checked)
-                && path != checked
-                && !context.exclusions().has_file(path, checked);
-            if !is_checked
-                || !matches!(
-                    changed.kinds.new,
-                    Some(EntryKind::File | EntryKind::Symlink)
-                )
-            {
+        let tracked_changes: BTreeSet<_> = diff.files.links.iter().map(|link| &link.path).collect();
+        let index = self.new.index()?.files;
+        for symlink in index.symlinks().iter().filter(|link| link.target.is_none()) {
+            let path = Path::new(&symlink.path);
+            if !path.starts_with(checked) || context.exclusions().has_file(path, checked) {
                 continue;
             }
-
-            let Some(new_target) = self
-                .new
-                .real_path(path)?
-                .filter(|target| !is_in_git_directory(target))
-            else {
+            // An unchanged target can be missing from a sparse checkout.
+            let lost_target = base
+                .real_file(path)?
+                .is_some_and(|old| diff.files.contains(&old));
+            if lost_target || tracked_changes.contains(&symlink.path) {
                 let origin = self.new.repository.origin_on_disk(path);
                 let message = format!(
                     "tracked symlink `{origin}` does not point to a schema in the repository"
                 );
                 let help = "replace the symlink with a file, or skip it with `--exclude`";
                 return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
-            };
-            let is_hidden = |target: &Path| target != path && is_alias(path, target, checked);
-            if let Some(old_target) = base.real_file(path)?
-                && old_target != new_target
-                && (is_hidden(&old_target) || is_hidden(&new_target))
-            {
-                retargeted.push(diff.roots.new.join(path).path);
             }
         }
-        Ok(retargeted)
+        Ok(())
     }
 }

@@ -41,6 +41,29 @@ pub(super) struct HistoryJobs {
     pub(super) separate: Option<SeparateSchemas>,
 }
 
+impl HistoryJobs {
+    /// Whether these jobs leave nothing to check for the job of the `whole` source.
+    pub(super) fn cover(&self, whole: &Job) -> bool {
+        // Only git knows the changes to imports, and only since the latest of several baselines.
+        let Some(scope) = whole
+            .proposed()
+            .and_then(|proposed| proposed.changes.as_ref())
+        else {
+            return false;
+        };
+        if self.jobs.is_empty() || whole.versions.len() > 2 {
+            return false;
+        }
+
+        let covered = &self.omitted.new;
+        let is_new_history = whole.versions.len() == 1
+            && scope
+                .files_in(&scope.checked)
+                .all(|file| covered.contains(&file));
+        is_new_history || !scope.has_changes_besides(covered)
+    }
+}
+
 /// The changed parts of a history directory that cannot be loaded as one schema.
 #[derive(Default)]
 pub(super) struct SeparateSchemas {
@@ -262,59 +285,48 @@ impl<'a> HistoryPlanner<'a> {
     /// Splits the named history directory into its entries.
     fn separate_schemas(
         &self,
-        ChangeScope { diff, checked }: &ChangeScope,
+        scope: &ChangeScope,
         named: &TreePath,
         histories: &[Series],
     ) -> Result<SeparateSchemas> {
-        let mut entries = histories
+        let ChangeScope { diff, checked } = scope;
+        let skipped = self.skipped_files(scope)?;
+        let has_changed_import = skipped
             .iter()
-            .flat_map(|history| &history.entries)
-            .map(|entry| entry.place.path.clone())
-            .collect_vec();
-        for child in named.tree.list(&named.path)? {
-            if (child.is_dir || is_schema(&child.path))
-                && !entries.iter().any(|entry| entry.starts_with(&child.path))
-            {
-                entries.push(child.path);
-            }
-        }
-        let in_diff = |entry: &Path| checked.join(entry.strip_prefix(&named.path).unwrap_or(entry));
+            .any(|(_, reason)| *reason == SkipReason::OnlyImported);
 
-        let mut separate = SeparateSchemas::default();
-        let mut has_changed_import = false;
-        for (file, change) in diff
-            .differing_below(checked)
-            .filter(|(file, _)| is_schema(file))
-        {
-            let reason = match change {
-                FileChange::Added => SkipReason::NoEarlierVersion,
-                _ if !self.declares_root(&diff.roots.old.join(file))? => SkipReason::OnlyImported,
-                FileChange::Deleted
-                    if file.strip_prefix(checked).is_ok_and(|inside| {
-                        inside
-                            .ancestors()
-                            .any(|path| VersionName::of_path(path).is_some())
-                    }) =>
-                {
-                    SkipReason::DeletedVersion
-                }
-                FileChange::Deleted | FileChange::Edited => continue,
-            };
-            has_changed_import |= reason == SkipReason::OnlyImported;
-            separate
-                .skipped
-                .push((diff.roots.new.join(file).location(), reason));
-        }
-
-        for entry in entries {
-            let path = in_diff(&entry);
+        let mut compared = Vec::new();
+        for entry in top_level_entries(named, histories)? {
+            let path = checked.join(entry.strip_prefix(&named.path).unwrap_or(&entry));
             let old = diff.roots.old.join(&path);
             let is_affected = has_changed_import || diff.differing_below(&path).next().is_some();
             if is_affected && old.exists()? && self.declares_root(&old)? {
-                separate.compared.push(entry);
+                compared.push(entry);
             }
         }
-        Ok(separate)
+        Ok(SeparateSchemas { compared, skipped })
+    }
+
+    /// Returns the locations of the changed files that cannot be compared as separate schemas.
+    fn skipped_files(&self, scope: &ChangeScope) -> Result<Vec<(PathBuf, SkipReason)>> {
+        let ChangeScope { diff, checked } = scope;
+        let is_in_version = |file: &Path| {
+            let mut inner_paths = file.ancestors().take_while(|path| path != checked);
+            inner_paths.any(|path| VersionName::of_path(path).is_some())
+        };
+
+        let mut skipped = Vec::new();
+        for (file, change) in diff.differing_below(checked) {
+            let reason = match change {
+                _ if !is_schema(file) => continue,
+                FileChange::Added => SkipReason::NoEarlierVersion,
+                _ if !self.declares_root(&diff.roots.old.join(file))? => SkipReason::OnlyImported,
+                FileChange::Deleted if is_in_version(file) => SkipReason::DeletedVersion,
+                FileChange::Deleted | FileChange::Edited => continue,
+            };
+            skipped.push((diff.roots.new.join(file).location(), reason));
+        }
+        Ok(skipped)
     }
 
     fn declares_root(&self, place: &TreePath) -> Result<bool> {
@@ -322,4 +334,17 @@ impl<'a> HistoryPlanner<'a> {
         let types = DeclaredTypes::scan(self.context, place)?;
         Ok(roots.is_empty() || roots.iter().any(|root| types.contains(root)))
     }
+}
+
+/// Returns the paths of the versions in a directory, and of its other schemas and subdirectories.
+fn top_level_entries(directory: &TreePath, histories: &[Series]) -> Result<Vec<PathBuf>> {
+    let versions = histories.iter().flat_map(|history| &history.entries);
+    let mut entries = versions.map(|entry| entry.place.path.clone()).collect_vec();
+    for child in directory.tree.list(&directory.path)? {
+        let holds_version = entries.iter().any(|entry| entry.starts_with(&child.path));
+        if (child.is_dir || is_schema(&child.path)) && !holds_version {
+            entries.push(child.path);
+        }
+    }
+    Ok(entries)
 }

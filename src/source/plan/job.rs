@@ -29,10 +29,12 @@ pub struct Job {
     /// The files of the existing and the last version that are accounted for as versions of a history,
     /// relative to the directory.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
+    /// The files whose contents may differ, if the job compares two directories other than a path and its past.
+    pub directory_diff: Option<TreeDiff>,
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
     pub beside: Vec<PathBuf>,
-    /// The paths that moved here in part. They need jobs of their own for the types that they dropped.
+    /// The paths that moved here in part. They need jobs of their own for their other changes.
     pub former_paths: BTreeSet<PathBuf>,
     /// The history directory whose names must agree with the version numbers inside its files.
     pub ordered_by: Option<Origin>,
@@ -148,6 +150,17 @@ impl Job {
         self.versions
             .last()
             .filter(|last| last.role == VersionRole::Proposed)
+    }
+
+    /// Returns the changed files, if the job compares a path with its git history, or two directories.
+    pub fn changes(&self) -> Option<ChangeScope> {
+        match &self.directory_diff {
+            Some(diff) => Some(ChangeScope {
+                diff: diff.clone(),
+                checked: PathBuf::new(),
+            }),
+            None => self.proposed()?.changes.clone(),
+        }
     }
 
     /// Plans a version of the checked path. With files [beside](Self::beside) it, even a path without

@@ -12,7 +12,6 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
-use crate::wording::simple_name;
 
 /// Returns the files outside `checked` that lost a type if it gained one, and the reverse.
 pub fn crossing_files(
@@ -40,7 +39,10 @@ pub fn crossing_files(
             continue;
         }
         for (file, _) in outside {
-            if TypeFlow::scan(context, diff, file, language)?.concerns(&total) {
+            // A move can leave a symlink behind, which seems to keep the types.
+            if leads_into(diff, file, checked)
+                || TypeFlow::scan(context, diff, file, language)?.concerns(&total)
+            {
                 crossing.push(file.to_owned());
             }
         }
@@ -48,14 +50,23 @@ pub fn crossing_files(
     Ok(crossing)
 }
 
+/// Whether the new version of `path` is at or below `target`, once symlinks are resolved.
+fn leads_into(diff: &TreeDiff, path: &Path, target: &Path) -> bool {
+    let target = diff.roots.new.join(target).location();
+    let locations = diff.roots.new.join(path).locations();
+    locations
+        .iter()
+        .any(|location| location.starts_with(&target))
+}
+
 /// What became of a path whose files git found at another one.
 pub enum PathMove {
     /// The new path takes the place of the old one.
     Whole,
-    /// Files stayed behind, or copies from elsewhere were merged in.
+    /// Files stayed behind, copies from elsewhere were merged in, or the new path is only a symlink.
     Partial {
-        /// Whether the old path lost types that did not arrive at the new one.
-        drops_types: bool,
+        /// Whether the old path has changes that the new one does not show.
+        needs_own_job: bool,
     },
 }
 
@@ -65,6 +76,13 @@ pub fn classify_move(
     diff: &TreeDiff,
     paths: OldNew<&Path>,
 ) -> Result<PathMove> {
+    let [old, new] = [paths.old, paths.new].map(|path| diff.roots.new.join(path));
+    let is_symlink_to_old = new.locations().contains(&old.location());
+    if is_symlink_to_old {
+        let needs_own_job = diff.files.below(paths.old).next().is_some();
+        return Ok(PathMove::Partial { needs_own_job });
+    }
+
     let (mut moved, mut elsewhere) = (TypeFlow::default(), TypeFlow::default());
     for (file, _) in diff.files.all() {
         let Some(language) = Language::of(file) else {
@@ -87,13 +105,9 @@ pub fn classify_move(
     if !is_merge && !is_split {
         return Ok(PathMove::Whole);
     }
-
-    let arrived: BTreeSet<_> = moved.gained.iter().map(|name| simple_name(name)).collect();
-    let drops_types = moved
-        .lost
-        .iter()
-        .any(|name| !arrived.contains(simple_name(name)));
-    Ok(PathMove::Partial { drops_types })
+    Ok(PathMove::Partial {
+        needs_own_job: !moved.lost.is_subset(&moved.gained),
+    })
 }
 
 /// Whether a Protobuf file is still in the old directory, and would seem removed from the new one.

@@ -4,8 +4,8 @@
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
-//! 3. Further jobs compare changed versions in history directories with their predecessors, and
-//!    retargeted symlinks with their old targets. A path that moved only in part can get one, too.
+//! 3. Further jobs compare changed versions in history directories with their predecessors.
+//!    A path that moved only in part can get one, too.
 //!
 //! The jobs of an audit have only a baseline. Afterwards, `files` verifies that the jobs
 //! leave out no changed file.
@@ -19,7 +19,6 @@ use super::existing::BaselinePlanner;
 use super::followed::FollowedPath;
 use super::histories::{HistoryJobs, HistoryPlanner};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use crate::lang::SearchScope;
 use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -114,6 +113,13 @@ impl Planner<'_> {
             Err(error) => error,
         };
 
+        if error.kind == ErrorKind::NoRepository
+            && let Some(place) = self.context.locate(source)?
+            && !place.exists()?
+        {
+            return Err(place.tree.missing(&place.path));
+        }
+
         // A history directory provides its own baseline.
         let is_unknown =
             error.kind == ErrorKind::NoRevision && !self.context.inputs.environment.is_ci();
@@ -143,67 +149,49 @@ impl Planner<'_> {
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
+        if let Some(followed) = &followed {
+            followed.ensure_symlinks_resolve(self.context)?;
+        }
         let whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.base);
-        let changes = self.changes_of(&whole)?;
+        let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
-
-        let is_new = whole.versions.len() == 1;
-        let is_unknown_to_git = is_new
-            && changes
-                .as_ref()
-                .is_none_or(|scope| scope.files_in(&scope.checked).next().is_none());
-        if is_unknown_to_git && self.add_all_histories(source)? {
+        if is_unknown_to_git(&whole, changes.as_ref()) && self.add_all_histories(source)? {
             return Ok(());
         }
 
-        let HistoryJobs {
-            jobs,
-            violations,
-            omitted,
-            separate,
-        } = match &changes {
+        let histories = match &changes {
             Some(scope) if !source.is_tree() => {
                 HistoryPlanner::new(self.context, self.options, source)?.plan_changes(scope)?
             }
             _ => HistoryJobs::default(),
         };
-        let needs_whole = jobs.is_empty()
-            || whole.versions.len() > 2
-            || changes.is_some_and(|scope| {
-                scope.has_changes_besides(&omitted.new)
-                    && (!is_new
-                        || scope
-                            .files_in(&scope.checked)
-                            .any(|file| !omitted.new.contains(&file)))
-            });
-        self.plan.jobs.extend(jobs);
+        let needs_whole = !histories.cover(&whole);
+        self.plan.jobs.extend(histories.jobs);
 
         let mut parts = Vec::from_iter(whole.former_paths.clone());
-        if let Some(followed) = &followed {
-            parts.extend(followed.retargeted_symlinks(self.context)?);
-            // A root is found under its real name.
-            parts.retain(|_| self.options.extent == Extent::Files);
-        }
-        if let Some(separate) = separate {
+        if let Some(separate) = histories.separate {
             parts.extend(separate.compared);
             self.plan.skipped.extend(separate.skipped);
         } else if needs_whole {
+            let omitted = histories.omitted;
             self.push(source, Job { omitted, ..whole }, followed.as_ref())?;
         }
         if let Some(last) = self.plan.jobs.last_mut() {
-            last.violations.extend(violations);
+            last.violations.extend(histories.violations);
         }
 
-        for part in parts.into_iter().map(|path| source.with_path(path)) {
-            let followed = self.follow(&part, against)?;
-            self.push(
-                &part,
-                self.job(&part, against, followed.as_ref())?,
-                followed.as_ref(),
-            )?;
+        for path in parts {
+            self.add_part(&source.with_path(path), against)?;
         }
         Ok(())
+    }
+
+    /// Adds a single job for a path that belongs to a proposed source.
+    fn add_part(&mut self, part: &Source, against: &Against<'_>) -> Result<()> {
+        let followed = self.follow(part, against)?;
+        let job = self.job(part, against, followed.as_ref())?;
+        self.push(part, job, followed.as_ref())
     }
 
     fn follow(&self, source: &Source, against: &Against<'_>) -> Result<Option<FollowedPath>> {
@@ -235,7 +223,7 @@ impl Planner<'_> {
         if let Some(followed) = followed
             && options.extent == Extent::Files
         {
-            job.scope = SearchScope::Repository;
+            job.scope = followed.search_scope()?;
             job.beside = followed.files_beside(context)?;
         }
         BaselinePlanner {
@@ -255,25 +243,18 @@ impl Planner<'_> {
             changes,
             ..proposed
         });
-        Ok(job)
-    }
 
-    /// Returns the changed files, if a job compares a path with its git history, or two directories.
-    fn changes_of(&self, job: &Job) -> Result<Option<ChangeScope>> {
-        if let Some(changes) = job.proposed().and_then(|proposed| proposed.changes.clone()) {
-            return Ok(Some(changes));
+        if let Some(directories) = job.directories()
+            && job.versions.len() == 2
+            && options.extent == Extent::Files
+            && job.changes().is_none()
+        {
+            job.directory_diff = Some(TreeDiff::of_directories(
+                directories,
+                context.inputs.max_size,
+            )?);
         }
-        match job.directories() {
-            Some(directories)
-                if job.versions.len() == 2 && self.options.extent == Extent::Files =>
-            {
-                Ok(Some(ChangeScope {
-                    diff: TreeDiff::of_directories(directories)?,
-                    checked: PathBuf::new(),
-                }))
-            }
-            _ => Ok(None),
-        }
+        Ok(job)
     }
 
     /// Adds the job of `source`. Fails if it only seems new, because git cannot know its path.
@@ -335,4 +316,10 @@ impl Planner<'_> {
             .skipped
             .extend(locations.map(|location| (location, reason)));
     }
+}
+
+/// Whether git has neither an earlier state of a job's path nor any new files there, as if it is ignored.
+fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
+    job.versions.len() == 1
+        && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())
 }

@@ -12,7 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::layout::{Intent, Series, TypeName, VersionEntry, VersionName};
+use crate::source::layout::{Intent, Series, TypeName, VersionEntry};
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
 /// The number of deleted versions among which an identical one is searched.
@@ -82,28 +82,9 @@ impl<'a> VersionChanges<'a> {
         intent: Intent,
     ) -> Result<Self> {
         let ChangeScope { diff, checked } = scope;
-        let histories_around = |root, files: Vec<&Path>| {
-            let inputs = files
-                .into_iter()
-                .filter(|file| is_input_name(file) || context.inputs.input_type.is_some());
-            let mut found = Series::around(context, root, inputs, |directory| {
-                Some(if directory == checked {
-                    intent
-                } else {
-                    Intent::Discovered
-                })
-            })?;
-            found.retain(|(_, series)| series.is_history());
-            Result::<_>::Ok(found)
-        };
 
-        // Outside git, every file is listed as edited. Reading one is cheaper than scanning its series.
-        let changed = diff.files.below(checked).filter(|(file, change)| {
-            *change != FileChange::Edited
-                || VersionName::of_path(file).is_none()
-                || diff.differs(file)
-        });
-        let new = histories_around(&diff.roots.new, changed.map(|(file, _)| file).collect())?;
+        let changed = diff.files.below(checked);
+        let new = histories_around(context, &diff.roots.new, changed, checked, intent)?;
 
         // A version can have moved here from anywhere.
         let searched = if new.is_empty() {
@@ -115,7 +96,8 @@ impl<'a> VersionChanges<'a> {
             .files
             .below(searched)
             .filter(|(_, change)| *change == FileChange::Deleted);
-        let old = histories_around(&diff.roots.old, deleted.map(|(file, _)| file).collect())?;
+        let old = histories_around(context, &diff.roots.old, deleted, checked, intent)?;
+
         Ok(Self {
             context,
             scope,
@@ -265,6 +247,31 @@ impl<'a> VersionChanges<'a> {
             _ => Ok(true),
         }
     }
+}
+
+/// Returns the histories that contain one of the changed `files`, each with its directory. Paths are
+/// relative to `root`, and `intent` applies to the `checked` one.
+fn histories_around<'f>(
+    context: &LoadContext<'_>,
+    root: &TreePath,
+    files: impl Iterator<Item = (&'f Path, FileChange)>,
+    checked: &Path,
+    intent: Intent,
+) -> Result<Vec<(PathBuf, Series)>> {
+    let inputs = files
+        .map(|(file, _)| file)
+        .filter(|file| is_input_name(file) || context.inputs.input_type.is_some());
+    let intent_for = |directory: &Path| {
+        Some(if directory == checked {
+            intent
+        } else {
+            Intent::Discovered
+        })
+    };
+
+    let mut found = Series::around(context, root, inputs, intent_for)?;
+    found.retain(|(_, series)| series.is_history());
+    Ok(found)
 }
 
 /// Drops the changes inside an added or deleted version, which are part of it.

@@ -159,7 +159,7 @@ impl Repository {
         self.raw_diff(&std::iter::once("--cached").chain(commit).collect_vec())
     }
 
-    /// Returns the modified and untracked files, excluding ignored files.
+    /// Returns the modified and untracked files, excluding ignored files and those with merge conflicts.
     pub fn unstaged_files(&self) -> Result<Vec<String>> {
         let output = self.output(&[
             "ls-files",
@@ -168,7 +168,16 @@ impl Repository {
             "--others",
             "--exclude-standard",
         ])?;
-        Ok(output.split_terminator('\0').map(str::to_owned).collect())
+        let unmerged = self.output(&["ls-files", "-z", "--unmerged"])?;
+        let unmerged: HashSet<_> = unmerged
+            .split('\0')
+            .filter_map(|entry| Some(entry.split_once('\t')?.1))
+            .collect();
+
+        let files = output
+            .split_terminator('\0')
+            .filter(|file| !unmerged.contains(file));
+        Ok(files.map(str::to_owned).collect())
     }
 
     /// Runs `git diff` with the arguments that select its two sides.

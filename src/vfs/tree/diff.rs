@@ -2,6 +2,8 @@
 
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
 use super::TreePath;
 use super::checkout::TrackedPath;
@@ -20,15 +22,33 @@ pub struct TreeDiff {
 }
 
 impl TreeDiff {
-    /// Compares the listings of two directories. Every file that both have counts as edited.
-    pub fn of_directories(roots: OldNew<TreePath>) -> Result<Self> {
-        let files = Arc::new(compare_listings(&roots)?);
+    /// Compares two directories. A file that both have counts as edited, unless it is cheap to tell that
+    /// it was not.
+    pub fn of_directories(roots: OldNew<TreePath>, max_size: MaxSize) -> Result<Self> {
+        let names = list_both(&roots)?;
+        let limit_for_both = 2 * max_size.bytes();
+        let total_size = AtomicU64::new(0);
+        let read = |root: &TreePath, name: &str| {
+            let path = root.path.join(name);
+            // Loading reports a directory that is too large.
+            if !root.tree.is_cheap_to_read(&path) || total_size.load(Relaxed) > limit_for_both {
+                return None;
+            }
+            let text = root.tree.read(&path, max_size).ok()?;
+            total_size.fetch_add(text.len() as u64, Relaxed);
+            Some(text)
+        };
+        let is_unchanged = |name: &str| {
+            read(&roots.old, name).is_some_and(|old| read(&roots.new, name) == Some(old))
+        };
+
+        let files = Arc::new(ChangedFiles::between(&names, is_unchanged));
         Ok(Self { roots, files })
     }
 
     /// Like [`Self::of_directories`], but only lists added and deleted files.
     pub fn of_names(roots: OldNew<TreePath>) -> Result<Self> {
-        let files = Arc::new(compare_listings(&roots)?.without_edits());
+        let files = Arc::new(ChangedFiles::between(&list_both(&roots)?, |_| true));
         Ok(Self { roots, files })
     }
 
@@ -71,11 +91,11 @@ impl TreeDiff {
     }
 }
 
-fn compare_listings(roots: &OldNew<TreePath>) -> Result<ChangedFiles> {
-    Ok(ChangedFiles::between(OldNew {
+fn list_both(roots: &OldNew<TreePath>) -> Result<OldNew<Vec<String>>> {
+    Ok(OldNew {
         old: file_names(&roots.old)?,
         new: file_names(&roots.new)?,
-    }))
+    })
 }
 
 fn file_names(root: &TreePath) -> Result<Vec<String>> {

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
 use super::{FileTree, TreePath};
@@ -79,9 +81,7 @@ impl FileTree {
             files, path_in_git, ..
         } = self.index(directory)?;
         let prefix = path_in_git.as_deref().map(with_slashes);
-        let found = files
-            .below(prefix.as_deref().unwrap_or_default())
-            .unwrap_or_default();
+        let found = files.below(prefix.as_deref().unwrap_or_default());
         Ok(found
             .into_iter()
             .map(|file| DirectoryFile {
@@ -89,6 +89,18 @@ impl FileTree {
                 path_in_git: prefix.is_some().then(|| file.path.to_owned()),
             })
             .collect())
+    }
+
+    /// Like [`Self::files_below`], but lists a file only once if symlinks in git give it several names.
+    pub fn distinct_files_below(&self, directory: &Path) -> Result<Vec<DirectoryFile>> {
+        let mut files = self.files_below(directory)?;
+        let mut seen = HashSet::default();
+        files.retain(|file| {
+            file.path_in_git
+                .clone()
+                .is_none_or(|real| seen.insert(real))
+        });
+        Ok(files)
     }
 }
 
@@ -103,7 +115,7 @@ impl TreePath {
         else {
             return Ok(Vec::new());
         };
-        let found = files.below(&with_slashes(&directory)).unwrap_or_default();
+        let found = files.below(&with_slashes(&directory));
         let outside = found
             .iter()
             .filter(|file| !Path::new(file.path).starts_with(&directory));

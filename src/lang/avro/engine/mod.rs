@@ -242,10 +242,7 @@ impl Engine for AvroEngine {
                 .iter()
                 .filter(|file| file.is_checked(exclusions))
                 .count();
-            let regular_files = set
-                .checked_files()
-                .filter(|(file, _)| !set.index().symlink_targets.contains_key(*file));
-            size.excluded = regular_files.count().saturating_sub(size.files);
+            size.excluded = set.checked_files().count().saturating_sub(size.files);
         }
 
         let is_directory = |index| matches!(self.set(index), Some(AvroSet::Directory(_)));

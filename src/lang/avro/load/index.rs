@@ -24,7 +24,6 @@ pub(super) const MIN_PARALLEL_FILES: usize = 64;
 pub struct AvroIndex {
     /// Includes every imported file, regardless of its name or location.
     pub files: BTreeMap<PathBuf, IndexEntry>,
-    pub symlink_targets: HashMap<PathBuf, PathBuf>,
     /// Set if unchanged files are missing from a sparse partial clone.
     pub unfetched: Option<Incomplete>,
     /// For each file with imports, the file that each import resolves to.
@@ -60,7 +59,10 @@ impl ImportTarget {
 /// A file in an [`AvroIndex`].
 #[derive(Debug)]
 pub struct IndexEntry {
+    /// For a symlink in git, this is the target.
     pub origin: Origin,
+    /// The path of the target in the index, if this is a symlink in git.
+    pub symlink_target: Option<PathBuf>,
     pub text: Arc<ScannedText>,
     /// Whether the file may contain secrets, in which case it must not be quoted.
     pub is_confidential: bool,

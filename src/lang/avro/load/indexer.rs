@@ -46,12 +46,7 @@ pub(super) fn index_repository(loader: &Loader, tracked: &TrackedPath) -> Result
                 .filter(|symlink| is_avro(&symlink.path))
             {
                 if let Some(target) = &symlink.target {
-                    let path = Path::new(&symlink.path);
-                    indexer
-                        .index
-                        .symlink_targets
-                        .insert(path.to_owned(), target.into());
-                    indexer.add(path, None)?;
+                    indexer.add_symlink(symlink.path.as_ref(), target.as_ref())?;
                 }
             }
             indexer.finish()
@@ -160,6 +155,7 @@ impl<'a> Indexer<'a> {
                     file.as_ref(),
                     IndexEntry {
                         origin: tree.editable(&path),
+                        symlink_target: None,
                         text,
                         is_confidential: false,
                     },
@@ -187,6 +183,20 @@ impl<'a> Indexer<'a> {
 
     /// Adds a file. `form` is set if an import statement names the file.
     fn add(&mut self, file: &Path, form: Option<AvroForm>) -> Result<()> {
+        self.insert(file, self.read(file, form)?)
+    }
+
+    /// Adds a symlink as a copy of its target, where findings and fixes belong.
+    fn add_symlink(&mut self, symlink: &Path, target: &Path) -> Result<()> {
+        let entry = IndexEntry {
+            origin: self.tree.editable(&self.locate(target).path),
+            symlink_target: Some(target.to_owned()),
+            ..self.read(symlink, None)?
+        };
+        self.insert(symlink, entry)
+    }
+
+    fn read(&self, file: &Path, form: Option<AvroForm>) -> Result<IndexEntry> {
         let TreePath { tree, path } = &self.locate(file);
         let is_plain = is_avro(path) && !tree.is_symlink(path)?;
         let max_size = self.loader.options.max_size;
@@ -201,12 +211,12 @@ impl<'a> Indexer<'a> {
 
         let form =
             form.unwrap_or_else(|| AvroForm::detect(file, bytes.as_deref().unwrap_or_default()));
-        let entry = IndexEntry {
+        Ok(IndexEntry {
             origin: tree.editable(path),
+            symlink_target: None,
             text: ScannedText::new(form, bytes),
             is_confidential: !is_plain && tree.is_confidential(path, is_schema)?,
-        };
-        self.insert(file, entry)
+        })
     }
 
     /// Adds a file to the index. Fails if the combined size of all files exceeds the limit.
@@ -234,9 +244,11 @@ impl<'a> Indexer<'a> {
 
         let search_path = IdlSearchPath::new(self.tree, &self.top, &self.loader.options)?;
         while let Some(importer) = pending.pop() {
+            let symlink_target = self.index.files[&importer].symlink_target.clone();
+            let real_importer = symlink_target.as_ref().unwrap_or(&importer);
             let mut targets = Vec::new();
             for import in self.index.outline(&importer).imports.clone() {
-                let target = self.find_import(&import.path, &importer, &search_path)?;
+                let target = self.find_import(&import.path, real_importer, &search_path)?;
                 if let ImportTarget::File(file) = &target
                     && !self.index.files.contains_key(file)
                 {
@@ -312,8 +324,11 @@ impl<'a> Indexer<'a> {
             return false;
         };
         let defined = &entry.text.outline().types;
-        let needed = &self.index.outline(importer).names.missing;
-        !defined.is_empty() && !needed.iter().any(|name| defined.contains_key(name))
+        let importer = self.index.files.get(importer);
+        let mut needed = importer
+            .into_iter()
+            .flat_map(|entry| &entry.text.outline().names.missing);
+        !defined.is_empty() && !needed.any(|name| defined.contains_key(name))
     }
 
     /// Returns the index path for an imported file. A file outside the indexed directory is

@@ -114,6 +114,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     let mut set = AvroFiles::new(importer, version, checked, Some(scope));
     if let Some(selection) = directory.selection {
         set.omitted.clone_from(&selection.omitted);
+        set.beside.clone_from(&selection.beside);
     }
     Ok(AvroSet::Directory(set))
 }

@@ -48,6 +48,8 @@ pub struct AvroFiles {
     pub checked: PathBuf,
     /// Files that are not part of this version, relative to `checked`.
     pub omitted: BTreeSet<PathBuf>,
+    /// See [`LoadSelection::beside`](crate::lang::LoadSelection::beside).
+    pub beside: Vec<PathBuf>,
     /// Where to look for other versions of the checked types. `None` for a collection, whose index
     /// contains only the file and its imports.
     pub scope: Option<SearchScope>,
@@ -143,6 +145,7 @@ impl AvroFiles {
             version: Arc::clone(version),
             checked,
             omitted: BTreeSet::new(),
+            beside: Vec::new(),
             scope,
             documents: Mutex::default(),
             extracted_size: AtomicUsize::new(0),
@@ -163,6 +166,20 @@ impl AvroFiles {
         files.filter(|(file, _)| {
             file.starts_with(&self.checked) && !is_outside(file) && !self.omits(file)
         })
+    }
+
+    /// Returns the path of an indexed file relative to the checked one, unless it is outside. The
+    /// symlink that a move left behind has the path of its target.
+    pub fn checked_path<'f>(&'f self, file: &'f Path) -> Option<&'f Path> {
+        if let Ok(inside) = file.strip_prefix(&self.checked) {
+            return Some(inside);
+        }
+        let target = self.index().files[file].symlink_target.as_ref()?;
+        let inside = target.strip_prefix(&self.checked).ok()?;
+        self.beside
+            .iter()
+            .any(|moved| moved == file)
+            .then_some(inside)
     }
 
     pub fn omits(&self, file: &Path) -> bool {
@@ -215,9 +232,14 @@ impl AvroFiles {
 
     /// Returns the unique type that matches `root`, falling back to the only file.
     fn choose_root(&self, root: AvroRoot<'_>) -> Result<Arc<AvroDocument>> {
+        // A symlink is no alternative to its target.
+        let files = self
+            .checked_files()
+            .unique_by(|(_, entry)| &entry.origin)
+            .collect_vec();
         let mut names = Vec::new();
         let mut candidates = Vec::new();
-        for (file, entry) in self.checked_files() {
+        for &(file, entry) in &files {
             for name in &entry.text.outline().names.defined {
                 let is_root = match root {
                     AvroRoot::Named(root) => name == root || simple_name(name) == root,
@@ -233,7 +255,7 @@ impl AvroFiles {
         if let [(file, name)] = candidates[..] {
             return self.parse(file, Some(name));
         }
-        if let (AvroRoot::Like(_), Ok((file, _))) = (root, self.checked_files().exactly_one()) {
+        if let (AvroRoot::Like(_), [(file, _)]) = (root, &files[..]) {
             return self.parse(file, None);
         }
 

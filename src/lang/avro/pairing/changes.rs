@@ -219,33 +219,61 @@ fn rival_definitions<'a>(
     target: OldNew<AvroDefinition<'a>>,
     user: AvroDefinition<'a>,
 ) -> Vec<&'a Path> {
-    let OldNew { old, new } = target;
-    let defines = |index: &AvroIndex, file: &Path| {
-        index.files.contains_key(file) && index.outline(file).types.contains_key(name)
+    let mut rivals = if defines(target.new.index, target.old.file, name) {
+        rivals_of_remaining(name, target, user)
+    } else {
+        other_successors(name, target)
     };
-    let has_appeared = |file: &Path| !defines(old.index, file);
-    let remains = |file: &Path| defines(new.index, file);
+    rivals.retain(|file| *file != target.new.file);
+    rivals
+}
+
+/// Returns the rivals of a definition that is still in its old file.
+fn rivals_of_remaining<'a>(
+    name: &str,
+    OldNew { old, new }: OldNew<AvroDefinition<'a>>,
+    user: AvroDefinition<'a>,
+) -> Vec<&'a Path> {
+    let has_appeared = |file: &Path| !defines(old.index, file, name);
     let is_vendored = |file: &Path| is_vendored_for(user.file, file);
-    let copies = target.map(|side| side.index.defining(name));
 
     let mut rivals = Vec::new();
-    if remains(old.file) {
-        if has_appeared(new.file) {
-            rivals.push(old.file);
-        }
-        // A plain schema has no imports that would choose between vendored copies.
-        let is_by_name = !user.index.is_collection(user.file) && user.file != new.file;
-        if is_by_name && is_vendored(old.file) && copies.old.iter().all(|file| remains(file)) {
-            let nearest = new.index.equally_near(name, user.file);
-            rivals.extend(nearest.filter(|file| has_appeared(file) && is_vendored(file)));
-        }
-    } else if copies.old.len() <= 1 && has_appeared(new.file) {
-        // The only definition moved, and any top-level copy can be its successor.
-        let top_level = &new.index.outline(new.file).names.defined;
-        if top_level.iter().any(|defined| defined == name) {
-            rivals.extend(copies.new.iter().map(PathBuf::as_path));
-        }
+    if has_appeared(new.file) {
+        rivals.push(old.file);
     }
-    rivals.retain(|file| *file != new.file);
+
+    // A plain schema has no imports that would choose between vendored copies.
+    let is_by_name = !user.index.is_collection(user.file) && user.file != new.file;
+    let all_remain = || {
+        old.index
+            .defining(name)
+            .iter()
+            .all(|file| defines(new.index, file, name))
+    };
+    if is_by_name && is_vendored(old.file) && all_remain() {
+        let nearest = new.index.equally_near(name, user.file);
+        rivals.extend(nearest.filter(|file| has_appeared(file) && is_vendored(file)));
+    }
     rivals
+}
+
+/// If the only definition of a name moved, returns all top-level copies. Any can be its successor.
+fn other_successors<'a>(
+    name: &str,
+    OldNew { old, new }: OldNew<AvroDefinition<'a>>,
+) -> Vec<&'a Path> {
+    let has_moved = old.index.defining(name).len() <= 1 && !defines(old.index, new.file, name);
+    let top_level = &new.index.outline(new.file).names.defined;
+    if !has_moved || !top_level.iter().any(|defined| defined == name) {
+        return Vec::new();
+    }
+    new.index
+        .defining(name)
+        .iter()
+        .map(PathBuf::as_path)
+        .collect()
+}
+
+fn defines(index: &AvroIndex, file: &Path, name: &str) -> bool {
+    index.files.contains_key(file) && index.outline(file).types.contains_key(name)
 }

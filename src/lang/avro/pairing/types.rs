@@ -12,7 +12,6 @@ use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::loader::SearchScope;
 use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
-use crate::vfs::is_alias;
 use crate::wording::simple_name;
 
 /// One version of a named type, or the top level of a file that is compared as a whole.
@@ -229,7 +228,7 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
             continue;
         };
         let checked_path = match set.scope {
-            Some(_) => file.strip_prefix(&set.checked).ok(),
+            Some(_) => set.checked_path(file),
             None => Some(Path::new("")),
         };
 
@@ -250,16 +249,11 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
 
 /// Returns the path by which a file is paired, or `None` if it is not part of the version.
 fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
-    let index = set.index();
-    let is_alias = index.symlink_targets.get(file).is_some_and(|target| {
-        is_alias(file, target, &set.checked) && index.files.contains_key(target)
-    });
-
     match set.scope {
         // The versions of a collection can have different file names, such as `v1.avdl` and
         // `v2.avdl`.
         None if file == set.checked => Some(Path::new("")),
-        Some(_) if is_outside(file) || is_alias || set.omits(file) => None,
+        Some(_) if is_outside(file) || set.omits(file) => None,
         None | Some(SearchScope::Repository) => Some(file),
         Some(SearchScope::Directory) => file.strip_prefix(&set.checked).ok(),
     }

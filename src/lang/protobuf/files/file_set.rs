@@ -7,6 +7,7 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::hash::Hash;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use itertools::Itertools;
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::lang::protobuf::schema::{
-    DescriptorPath, ElementId, File, FileId, Import, LinkError, MessageId, Pool,
+    DescriptorPath, ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
@@ -408,7 +409,14 @@ impl FileSet {
         self.top_files()
             .iter()
             .flat_map(|file| self.pool.top_level_messages(*file))
+            .unique_by(|id| self.identity(*id))
             .collect()
+    }
+
+    /// Returns a key that a message shares only with itself, seen through a symlink.
+    fn identity(&self, id: MessageId) -> impl Clone + Eq + Hash {
+        let Message { name, file, .. } = &self.pool[id];
+        (name, self.path(*file).unwrap_or(&self.pool[*file].name))
     }
 
     /// Finds a root message by its full name or by an alias that the broker accepts, such as
@@ -447,6 +455,7 @@ impl FileSet {
             .iter()
             .copied()
             .filter(|id| self.is_own(pool[*id].file))
+            .unique_by(|id| self.identity(*id))
             .collect();
 
         match in_own_files[..] {

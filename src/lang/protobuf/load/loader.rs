@@ -32,6 +32,7 @@ const MIN_PARALLEL_FILES: usize = 8;
 pub enum InputSources {
     /// Files in a repository or on disk.
     Files {
+        directory: TreePlace,
         files: Vec<NamedFile>,
         /// The counts of changed and skipped files, or `None` if `files` covers the whole
         /// directory.
@@ -45,6 +46,21 @@ pub enum InputSources {
         /// The file's text under `name`, plus any imports fetched from the same registry.
         texts: HashMap<String, SourceText>,
     },
+}
+
+impl InputSources {
+    /// Returns the [`FileSet::prefix`].
+    fn path_prefix(&self) -> String {
+        match self {
+            Self::Files { directory, .. } => directory.join("").path.to_string(),
+            Self::Text { name, place, .. } => {
+                let prefix = place
+                    .as_ref()
+                    .and_then(|place| place.path.strip_suffix(name));
+                prefix.unwrap_or_default().to_owned()
+            }
+        }
+    }
 }
 
 /// Loads an input's source files and their transitive imports.
@@ -66,7 +82,10 @@ pub fn load(
     let mut loader = ImportLoader {
         input,
         resolver,
-        loaded: LoadedFiles::default(),
+        loaded: LoadedFiles {
+            prefix: sources.path_prefix(),
+            ..LoadedFiles::default()
+        },
     };
 
     let mut queue = loader.queue_sources(sources)?;
@@ -148,7 +167,10 @@ impl ImportLoader<'_, '_> {
                 let mut queue = Vec::with_capacity(files.len());
                 for NamedFile { name, place } in files {
                     let text = self.resolver.source_text(&place)?;
-                    queue.push(self.loaded.record_own_file(name, Some(text), Some(place)));
+                    queue.push(
+                        self.loaded
+                            .record_file(name.into(), Some(text), Some(place)),
+                    );
                 }
                 Ok(queue)
             }
@@ -159,7 +181,7 @@ impl ImportLoader<'_, '_> {
             } => {
                 let text = texts.remove(&name);
                 self.loaded.registry_texts = texts;
-                Ok(vec![self.loaded.record_own_file(name, text, place)])
+                Ok(vec![self.loaded.record_file(name.into(), text, place)])
             }
         }
     }
@@ -355,9 +377,8 @@ struct LoadedFiles {
     names_by_place: HashMap<TreePlace, Arc<str>>,
     /// All assigned names, including files with no location.
     taken_names: HashSet<Arc<str>>,
-    /// The prefix that turns the names of the input's own files into paths: `proto/` if
-    /// `proto/shop/order.proto` is named `shop/order.proto`.
-    path_prefix: Option<String>,
+    /// See [`FileSet::prefix`].
+    prefix: String,
     /// The total size of the files in bytes.
     size: u64,
     declaration_count: usize,
@@ -384,22 +405,6 @@ impl LoadedFiles {
         ImportTarget::New(self.record_file(import.into(), text, place))
     }
 
-    /// Like [`Self::record_file`], but for the input's own files. Also infers [`Self::path_prefix`]
-    /// from the first file whose path ends with its name.
-    fn record_own_file(
-        &mut self,
-        name: String,
-        text: Option<SourceText>,
-        place: Option<TreePlace>,
-    ) -> QueuedFile {
-        if self.path_prefix.is_none()
-            && let Some(place) = &place
-        {
-            self.path_prefix = place.path.strip_suffix(&name).map(str::to_owned);
-        }
-        self.record_file(name.into(), text, place)
-    }
-
     /// Registers a file under `name` and returns its queue entry.
     fn record_file(
         &mut self,
@@ -409,7 +414,12 @@ impl LoadedFiles {
     ) -> QueuedFile {
         self.taken_names.insert(Arc::clone(&name));
         if let Some(place) = &place {
-            self.names_by_place.insert(place.clone(), Arc::clone(&name));
+            // A file and the symlinks to it share a location. Imports mean the file itself.
+            let imported_name = self.names_by_place.entry(place.clone());
+            let imported_name = imported_name.or_insert_with(|| Arc::clone(&name));
+            if place.path.strip_prefix(&self.prefix) == Some(&name) {
+                *imported_name = Arc::clone(&name);
+            }
         }
         QueuedFile {
             name,
@@ -483,7 +493,7 @@ impl LoadedFiles {
         let (pool, link_errors) = link(self.declarations, root_file);
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
-        files.prefix = self.path_prefix.unwrap_or_default();
+        files.prefix = self.prefix;
         files.add_errors(self.broken_files, link_errors, input);
         files
     }

@@ -96,7 +96,11 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
 
     let selection = chosen.map(|chosen| chosen.selection);
     let files = loader::load(
-        InputSources::Files { files, selection },
+        InputSources::Files {
+            directory: resolver.place_of_directory(directory.path)?,
+            files,
+            selection,
+        },
         resolver.files_beside(
             directory.path,
             directory

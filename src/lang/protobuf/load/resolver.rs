@@ -12,6 +12,9 @@
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
+use foldhash::HashSet;
+use memchr::memchr2;
+
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::lang::loader::{Loader, highest_importable_directory};
@@ -33,7 +36,9 @@ pub struct ImportResolver<'a> {
     import_directories: Vec<TreePlace>,
     /// The files that the fallback searches. For a single file, they are listed on demand.
     file_index: OnceCell<Option<TreeIndex>>,
-    /// Caches the canonical location for each lookup, or `None` if no file exists there.
+    /// The input's own files, which need no lookup.
+    own_files: HashSet<TreePlace>,
+    /// Caches the canonical location for each other lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
 }
 
@@ -42,6 +47,7 @@ pub struct ImportResolver<'a> {
 pub struct NamedFile {
     /// The path relative to the input directory.
     pub name: String,
+    /// For a symlink in git, this is the target.
     pub place: TreePlace,
 }
 
@@ -58,6 +64,7 @@ impl<'a> ImportResolver<'a> {
             trees: vec![input_tree],
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
+            own_files: HashSet::default(),
             lookups: Cache::default(),
         };
         for path in &loader.options.import_paths {
@@ -152,7 +159,7 @@ impl<'a> ImportResolver<'a> {
         if place.tree >= self.trees.len() {
             return Ok(None);
         }
-        let file = cached(&self.lookups, place, || self.file_at(place))?;
+        let file = self.look_up(place)?;
         Ok(file.filter(|file| file == place))
     }
 
@@ -183,17 +190,31 @@ impl<'a> ImportResolver<'a> {
         file.path.rsplit('/').next().unwrap_or_default()
     }
 
+    /// Returns the location of the input `directory`. In git, that is its real path.
+    pub fn place_of_directory(&self, directory: &Path) -> Result<TreePlace> {
+        if self.is_in_own_repository(directory)?
+            && let Some(Some(index)) = self.file_index.get()
+            && let Some(path) = &index.path_in_git
+        {
+            return Ok(TreePlace::in_input_tree(with_slashes(path)));
+        }
+        self.place_of(directory)
+    }
+
+    /// A symlink can point into another repository, whose paths are not relative to this tree.
+    fn is_in_own_repository(&self, directory: &Path) -> Result<bool> {
+        let ImportTree { files, top, .. } = self.input_tree();
+        let real = files.real_path(directory)?;
+        Ok(real.and_then(|real| files.root_around(&real)) == files.real_path(top)?)
+    }
+
     /// Computes the tree location of each of the `files` in `directory`.
     pub fn named_files<'f>(
         &self,
         directory: &Path,
         files: impl IntoIterator<Item = &'f DirectoryFile>,
     ) -> Result<Vec<NamedFile>> {
-        // A symlink can point into another repository, whose paths are not relative to this tree.
-        let tree = self.input_tree();
-        let real = tree.files.real_path(directory)?;
-        let is_same_repository = real.and_then(|real| tree.files.root_around(&real))
-            == tree.files.real_path(&tree.top)?;
+        let is_same_repository = self.is_in_own_repository(directory)?;
         let directory = self.place_of(directory)?;
 
         let files = files.into_iter().map(|file| NamedFile {
@@ -223,7 +244,7 @@ impl<'a> ImportResolver<'a> {
                 .count();
             let up = input.iter().skip(shared).map(|_| "..".as_ref());
             let name = with_slashes(&up.chain(file.iter().skip(shared)).collect::<PathBuf>());
-            let place = self.existing_file(&TreePlace::in_input_tree(with_slashes(file)))?;
+            let place = self.look_up(&TreePlace::in_input_tree(with_slashes(file)))?;
             found.extend(place.map(|place| NamedFile { name, place }));
         }
         Ok(found)
@@ -233,11 +254,8 @@ impl<'a> ImportResolver<'a> {
     pub fn prepare_to_read(&mut self, files: &[NamedFile]) -> Result<()> {
         let tree = &mut self.trees[INPUT_TREE];
         tree.files = tree.files.for_reading(files.len())?;
-
-        let lookups = files
-            .iter()
-            .map(|file| (file.place.clone(), Some(file.place.clone())));
-        lock(&self.lookups).extend(lookups);
+        self.own_files
+            .extend(files.iter().map(|file| file.place.clone()));
         Ok(())
     }
 
@@ -359,12 +377,20 @@ impl<'a> ImportResolver<'a> {
         except: Option<&TreePlace>,
     ) -> Result<Option<TreePlace>> {
         for place in candidates {
-            let file = cached(&self.lookups, &place, || self.file_at(&place))?;
+            let file = self.look_up(&place)?;
             if file.is_some() && file.as_ref() != except {
                 return Ok(file);
             }
         }
         Ok(None)
+    }
+
+    /// Like [`Self::file_at`], but cached.
+    fn look_up(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
+        if self.own_files.contains(place) {
+            return Ok(Some(place.clone()));
+        }
+        cached(&self.lookups, place, || self.file_at(place))
     }
 
     /// Returns the canonical location of the file at `place`. Resolving symlinks avoids loading a
@@ -401,8 +427,9 @@ impl<'a> ImportResolver<'a> {
 
 /// Whether `path` is a valid import path, which cannot escape its base directory.
 pub fn is_import_path(path: &str) -> bool {
-    let has_only_names = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
-    has_only_names && !path.contains(['\\', '\0']) && !Path::new(path).is_absolute()
+    let is_name =
+        |part: &[u8]| !matches!(part, b"" | b"." | b"..") && memchr2(b'\\', b'\0', part).is_none();
+    path.as_bytes().split(|&byte| byte == b'/').all(is_name) && !Path::new(path).is_absolute()
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Scans two directories to find changed files and build their import graph.
 //!
 //! Imports are resolved with the same [`ImportResolver`] used for loading. An unchanged file is
-//! scanned once, and is only read twice if git cannot confirm that it is unchanged.
+//! scanned once, and is only read twice if no diff confirms that it is unchanged.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,6 +26,8 @@ const FILES_PER_TASK: usize = 32;
 
 /// The source files in two directories, plus their transitive imports.
 pub(super) struct ImportGraph {
+    /// The location of the new directory.
+    directory: TreePlace,
     pub(super) files: Vec<GraphFile>,
 }
 
@@ -59,21 +61,18 @@ pub(super) struct ImportedFile {
     pub(super) is_public: bool,
 }
 
-impl GraphFile {
-    /// Whether the latest version of the file matches `exclusions`.
-    pub(super) fn is_excluded(&self, exclusions: &Exclusions) -> bool {
-        let place = self.places.new.as_ref().or(self.places.old.as_ref());
-        let package = self.packages.new.as_ref().or(self.packages.old.as_ref());
+impl ImportGraph {
+    /// Whether the latest version of a file in the directories matches `exclusions`.
+    pub(super) fn is_excluded(&self, file: &GraphFile, exclusions: &Exclusions) -> bool {
+        let has_path = |name: &String| {
+            exclusions.has_path(name) || exclusions.has_path(&self.directory.join(name).path)
+        };
+        let package = file.packages.new.as_ref().or(file.packages.old.as_ref());
 
-        self.name
-            .as_ref()
-            .is_some_and(|name| exclusions.has_path(name))
-            || place.is_some_and(|place| exclusions.has_path(&place.path))
+        (exclusions.has_paths() && file.name.as_ref().is_some_and(has_path))
             || package.is_some_and(|package| exclusions.has_namespace(package))
     }
-}
 
-impl ImportGraph {
     /// Scans two directories. Returns `None` if either has no source files or a submodule changed.
     ///
     /// Fails if the files cannot be listed or exceed the input size limit.
@@ -81,6 +80,7 @@ impl ImportGraph {
         loader: &Loader,
         directories: &OldNew<TreePath>,
         sources: OldNew<Vec<DirectoryFile>>,
+        diff: Option<&TreeDiff>,
     ) -> Result<Option<Self>> {
         if sources.old.is_empty() || sources.new.is_empty() {
             return Ok(None);
@@ -113,9 +113,17 @@ impl ImportGraph {
             return Ok(None);
         }
         let origin = directories.new.tree.origin(&directories.new.path);
-        builder.scan_all(git_changes.as_ref(), loader.options.max_size, &origin)?;
+        let changes = KnownChanges {
+            in_git: git_changes.as_ref(),
+            in_directories: diff,
+        };
+        builder.scan_all(changes, loader.options.max_size, &origin)?;
 
         Ok(Some(Self {
+            directory: builder
+                .resolvers
+                .new
+                .place_of_directory(&directories.new.path)?,
             files: builder.files,
         }))
     }
@@ -130,6 +138,33 @@ fn locate_sources(
     let files = resolver.named_files(&directory.path, sources)?;
     resolver.prepare_to_read(&files)?;
     Ok(files)
+}
+
+/// What is known about the changed files without reading them.
+#[derive(Clone, Copy)]
+struct KnownChanges<'a> {
+    /// By path in the repository.
+    in_git: Option<&'a TreeDiff>,
+    /// By path in the directories.
+    in_directories: Option<&'a TreeDiff>,
+}
+
+impl KnownChanges<'_> {
+    /// Whether both versions of `file` are known to have the same text.
+    fn rule_out(self, file: &GraphFile) -> bool {
+        let Some(OldNew { old, new }) = file.places.as_ref().map(Option::as_ref).both() else {
+            return false;
+        };
+        let omits = |diff: Option<&TreeDiff>, path: &str| {
+            diff.is_some_and(|diff| !diff.files.contains(path.as_ref()))
+        };
+
+        (old == new && new.is_in_input_tree() && omits(self.in_git, &new.path))
+            || file
+                .name
+                .as_ref()
+                .is_some_and(|name| omits(self.in_directories, name))
+    }
 }
 
 struct GraphBuilder<'a> {
@@ -180,7 +215,7 @@ impl GraphBuilder<'_> {
     /// previous batch is recorded.
     fn scan_all(
         &mut self,
-        changes: Option<&TreeDiff>,
+        changes: KnownChanges<'_>,
         max_size: MaxSize,
         origin: &Origin,
     ) -> Result<()> {
@@ -222,11 +257,9 @@ impl GraphBuilder<'_> {
     }
 
     /// Determines which versions of `file` need to be read.
-    fn texts_of(&self, file: &GraphFile, git_changes: Option<&TreeDiff>) -> FileTexts {
+    fn texts_of(&self, file: &GraphFile, changes: KnownChanges<'_>) -> FileTexts {
         if let Some(place) = &file.places.new
-            && file.places.old == file.places.new
-            && place.is_in_input_tree()
-            && git_changes.is_some_and(|diff| !diff.files.contains((*place.path).as_ref()))
+            && changes.rule_out(file)
         {
             return FileTexts::Same(self.resolvers.new.source_text(place).ok());
         }
@@ -319,7 +352,7 @@ impl Age {
 
 /// The contents of a file's versions. `None` means missing or unreadable.
 enum FileTexts {
-    /// Git reports that both versions are identical.
+    /// Both versions are known to be identical.
     Same(Option<SourceText>),
     /// Both versions must be read and compared.
     Separate(OldNew<Option<SourceText>>),

@@ -16,7 +16,7 @@ use super::resolver::NamedFile;
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::FileSelection;
 use crate::model::{Exclusions, Incomplete, OldNew, Result};
-use crate::vfs::{DirectoryFile, TreePath};
+use crate::vfs::{DirectoryFile, TreeDiff, TreePath};
 
 /// The files that must be parsed to compare two directories.
 pub struct AffectedFiles {
@@ -39,8 +39,9 @@ pub fn affected_files(
     loader: &Loader,
     directories: OldNew<TreePath>,
     sources: OldNew<Vec<DirectoryFile>>,
+    diff: Option<&TreeDiff>,
 ) -> Result<Option<AffectedFiles>> {
-    let Some(import_graph) = ImportGraph::new(loader, &directories, sources)? else {
+    let Some(import_graph) = ImportGraph::new(loader, &directories, sources, diff)? else {
         return Ok(None);
     };
     let files = &import_graph.files;
@@ -92,7 +93,7 @@ fn chosen_files(
         let Some(name) = &file.name else {
             continue;
         };
-        let is_excluded = file.is_excluded(exclusions);
+        let is_excluded = import_graph.is_excluded(file, exclusions);
         if file.is_changed && !is_excluded {
             chosen.selection.changed += 1;
         }
