@@ -3,6 +3,7 @@
 //! A deleted file matches an added file if they have the same base name and the new file contains
 //! most of the old top-level declarations.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -13,7 +14,7 @@ use itertools::Itertools;
 use super::candidate::{Candidate, SearchBudget};
 use super::files::last_part;
 use super::moves::MoveSearch;
-use crate::lang::copies::gains_version;
+use crate::lang::copies::{Definition, gains_version};
 use crate::lang::protobuf::schema::{ElementId, FileId};
 use crate::model::{OldNew, shared_parts};
 
@@ -76,9 +77,16 @@ fn shared_declarations<'c, 'p>(
             candidate.name_in_package(),
         )
     };
+    // A declaration whose full name already existed was copied, not renamed.
+    let old_names: LazyCell<HashSet<_>, _> = LazyCell::new(|| {
+        let checked = Candidate::all(search.files.old).filter(|old| old.is_own);
+        checked.map(|old| (old.name, old.role())).collect()
+    });
+    let is_copy = |new: &Candidate<'p>| old_names.contains(&(new.name, new.role()));
+
     let OldNew { old, new } = candidates.as_ref().map(|side| side.iter().copied());
     let deleted = old.filter(|old| !search.files.new.has_own_file(old.path()));
-    let added = new.filter(|new| !search.files.old.has_own_file(new.path()));
+    let added = new.filter(|new| !search.files.old.has_own_file(new.path()) && !is_copy(new));
     let added = added.into_group_map_by(|new| key(new));
 
     let mut by_files: BTreeMap<_, Shared<'c, 'p>> = BTreeMap::new();
