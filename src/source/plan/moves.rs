@@ -21,15 +21,20 @@ pub fn crossing_files(
 ) -> Result<Vec<PathBuf>> {
     let mut crossing = Vec::new();
     for language in Language::all() {
-        let changed = || diff.files.all().filter(|(file, _)| language.owns(file));
-        let (inside, outside): (Vec<_>, Vec<_>) =
-            changed().partition(|(file, _)| file.starts_with(checked));
+        let changed = || {
+            let files = diff.files.all().map(|(file, _)| file);
+            files.filter(|file| language.owns(file))
+        };
+        let outside = changed()
+            .filter(|file| !file.starts_with(checked))
+            .collect_vec();
         if outside.is_empty() {
             continue;
         }
 
         let mut total = TypeFlow::default();
-        for (file, _) in inside {
+        let is_read = read_by(diff, checked)?;
+        for file in changed().filter(|file| is_read(file)) {
             let flow = TypeFlow::scan(context, diff, file, language)?;
             total.gained.extend(flow.gained);
             total.lost.extend(flow.lost);
@@ -38,7 +43,7 @@ pub fn crossing_files(
         if total.gained.is_empty() && total.lost.is_empty() {
             continue;
         }
-        for (file, _) in outside {
+        for file in outside {
             // A move can leave a symlink behind, which seems to keep the types.
             if leads_into(diff, file, checked)
                 || TypeFlow::scan(context, diff, file, language)?.concerns(&total)
@@ -48,6 +53,21 @@ pub fn crossing_files(
         }
     }
     Ok(crossing)
+}
+
+/// Returns a test for the files that a check of `checked` reads, directly or through a symlink.
+fn read_by(diff: &TreeDiff, checked: &Path) -> Result<impl Fn(&Path) -> bool> {
+    let place = diff.roots.new.join(checked);
+    let mut locations = BTreeSet::from_iter(place.locations());
+    if place.is_dir()? {
+        locations.extend(place.linked_files()?);
+    }
+    let root = diff.roots.new.location();
+    Ok(move |file: &Path| {
+        root.join(file)
+            .ancestors()
+            .any(|path| locations.contains(path))
+    })
 }
 
 /// Whether the new version of `path` is at or below `target`, once symlinks are resolved.

@@ -168,18 +168,11 @@ impl AvroFiles {
         })
     }
 
-    /// Returns the path of an indexed file relative to the checked one, unless it is outside. The
-    /// symlink that a move left behind has the path of its target.
-    pub fn checked_path<'f>(&'f self, file: &'f Path) -> Option<&'f Path> {
-        if let Ok(inside) = file.strip_prefix(&self.checked) {
-            return Some(inside);
-        }
-        let target = self.index().files[file].symlink_target.as_ref()?;
-        let inside = target.strip_prefix(&self.checked).ok()?;
-        self.beside
-            .iter()
-            .any(|moved| moved == file)
-            .then_some(inside)
+    /// Whether `file` is the symlink that a move into the checked path left behind. It would hide the move.
+    pub fn is_left_behind(&self, file: &Path) -> bool {
+        let target = self.index().files[file].symlink_target.as_ref();
+        target.is_some_and(|target| target.starts_with(&self.checked))
+            && self.beside.iter().any(|moved| moved == file)
     }
 
     pub fn omits(&self, file: &Path) -> bool {

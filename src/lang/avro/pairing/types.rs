@@ -228,7 +228,7 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
             continue;
         };
         let checked_path = match set.scope {
-            Some(_) => set.checked_path(file),
+            Some(_) => file.strip_prefix(&set.checked).ok(),
             None => Some(Path::new("")),
         };
 
@@ -253,7 +253,7 @@ fn paired_path<'f>(set: &AvroFiles, file: &'f Path) -> Option<&'f Path> {
         // The versions of a collection can have different file names, such as `v1.avdl` and
         // `v2.avdl`.
         None if file == set.checked => Some(Path::new("")),
-        Some(_) if is_outside(file) || set.omits(file) => None,
+        Some(_) if is_outside(file) || set.omits(file) || set.is_left_behind(file) => None,
         None | Some(SearchScope::Repository) => Some(file),
         Some(SearchScope::Directory) => file.strip_prefix(&set.checked).ok(),
     }
