@@ -3,7 +3,6 @@
 //! A deleted file matches an added file if they have the same base name and the new file contains
 //! most of the old top-level declarations.
 
-use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,6 +14,7 @@ use super::candidate::{Candidate, SearchBudget};
 use super::files::last_part;
 use super::moves::MoveSearch;
 use crate::lang::copies::{Definition, gains_version};
+use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{ElementId, FileId};
 use crate::model::{OldNew, shared_parts};
 
@@ -77,17 +77,14 @@ fn shared_declarations<'c, 'p>(
             candidate.name_in_package(),
         )
     };
-    // A declaration whose full name already existed was copied, not renamed.
-    let old_names: LazyCell<HashSet<_>, _> = LazyCell::new(|| {
-        let checked = Candidate::all(search.files.old).filter(|old| old.is_own);
-        checked.map(|old| (old.name, old.role())).collect()
-    });
-    let is_copy = |new: &Candidate<'p>| old_names.contains(&(new.name, new.role()));
-
-    let OldNew { old, new } = candidates.as_ref().map(|side| side.iter().copied());
-    let deleted = old.filter(|old| !search.files.new.has_own_file(old.path()));
-    let added = new.filter(|new| !search.files.old.has_own_file(new.path()) && !is_copy(new));
-    let added = added.into_group_map_by(|new| key(new));
+    let deleted = candidates
+        .old
+        .iter()
+        .copied()
+        .filter(|old| !search.files.new.has_own_file(old.path()));
+    let added = possible_destinations(search.files.old, &candidates.new)
+        .into_iter()
+        .into_group_map_by(|new| key(new));
 
     let mut by_files: BTreeMap<_, Shared<'c, 'p>> = BTreeMap::new();
     for old in deleted {
@@ -104,6 +101,24 @@ fn shared_declarations<'c, 'p>(
     }
     by_files.retain(|(old, new), _| !search.history.files_existed_together(old, new));
     by_files.into_values().collect()
+}
+
+/// Returns the `new` declarations that are in added files. One whose full name already existed was
+/// copied rather than renamed, so it is left out.
+fn possible_destinations<'c, 'p>(
+    old: &'p FileSet,
+    new: &[&'c Candidate<'p>],
+) -> Vec<&'c Candidate<'p>> {
+    let mut added = new.to_vec();
+    added.retain(|new| !old.has_own_file(new.path()));
+    if added.is_empty() {
+        return added;
+    }
+
+    let checked = Candidate::all(old).filter(|old| old.is_own);
+    let old_names: HashSet<_> = checked.map(|old| (old.name, old.role())).collect();
+    added.retain(|new| !old_names.contains(&(new.name, new.role())));
+    added
 }
 
 /// Whether most of the `size` top-level declarations of the old file are shared.
