@@ -1,10 +1,11 @@
 //! The paths that differ between two versions of a repository or directory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use itertools::{EitherOrBoth, Itertools};
 
+use super::file_index::FileIndex;
 use super::git::{ChangedPath, Snapshot};
 use crate::model::{OldNew, Result};
 use crate::parallel;
@@ -22,9 +23,11 @@ pub enum FileChange {
 }
 
 /// The only paths that can differ, relative to the repository or directory.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct ChangedFiles {
     paths: BTreeMap<PathBuf, FileChange>,
+    /// Those paths that only repeat, through a symlink, the change at another one.
+    mirrored: BTreeSet<PathBuf>,
     /// Details for those paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }
@@ -77,8 +80,38 @@ impl ChangedFiles {
         });
         Self {
             paths: changes.into_iter().flatten().collect(),
-            links: Vec::new(),
+            ..Self::default()
         }
+    }
+
+    /// Adds the schemas that changed behind symlinks. Git only lists a symlink whose own text changed.
+    pub(super) fn through_symlinks(&self, indexes: OldNew<&FileIndex>) -> Self {
+        let mut changes = self.clone();
+        for symlink in indexes.old.symlinks().iter().chain(indexes.new.symlinks()) {
+            let targets = indexes.map(|index| index.real_file(&symlink.path));
+            let Some(target) = targets.new.or(targets.old) else {
+                continue;
+            };
+            let is_target_changed = self.contains(target.as_ref());
+            let change = match targets {
+                OldNew { old: None, .. } => FileChange::Added,
+                OldNew { new: None, .. } => FileChange::Deleted,
+                OldNew { old, new } if old != new || is_target_changed => FileChange::Edited,
+                _ => continue,
+            };
+
+            let path = Path::new(&symlink.path);
+            changes.paths.insert(path.to_owned(), change);
+            if is_target_changed && !self.contains(path) {
+                changes.mirrored.insert(path.to_owned());
+            }
+        }
+        changes
+    }
+
+    /// Whether `path` leads through a symlink to a file whose change is listed as well.
+    pub fn is_mirrored(&self, path: &Path) -> bool {
+        self.mirrored.contains(path)
     }
 
     /// Records a file of the new version, which may have counted as deleted so far.

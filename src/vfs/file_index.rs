@@ -1,14 +1,20 @@
-//! Indexes the schema files of a repository or directory for import resolution.
+//! Indexes the schema files of a repository or directory, to list them and to resolve imports.
+//!
+//! A symlink is a copy of its target. Git stores a symlink to a directory as one entry, but a compiler
+//! sees all files behind it, and so does the index.
 
 use std::cmp::Ordering;
 use std::sync::OnceLock;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::cache::Cache;
-use crate::model::is_for_tests;
+use crate::model::{ErrorKind, InputError, Origin, Result, is_for_tests};
 use crate::parallel::lock;
+
+/// The maximum total length of the paths behind symlinks to directories, in bytes.
+const MAX_LINKED_BYTES: usize = 64 << 20;
 
 /// The source files of a repository or directory. All paths are relative to it.
 #[derive(Debug)]
@@ -17,19 +23,29 @@ pub struct FileIndex {
     files: Vec<String>,
     /// Indices into `files`, sorted by reversed path so that files with the same name are adjacent.
     by_ending: OnceLock<Vec<usize>>,
-    /// The symlinks, sorted by path.
+    /// The symlinks to files, and the files behind symlinks to directories. Sorted by path.
     symlinks: Vec<IndexedSymlink>,
+    /// The symlinks that are not named like a source file, and so can lead to a directory. Sorted by path.
+    directory_symlinks: Vec<IndexedSymlink>,
 
     /// Cached results of [`Self::nearest_files`], keyed by import.
     nearest: Cache<String, NearestFiles>,
 }
 
-/// A symlink with a source file extension.
+/// A path that is a symlink or leads through one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexedSymlink {
     pub path: String,
-    /// The target file, or `None` if it is outside the repository.
+    /// The real path, or `None` if it is missing or outside the repository.
     pub target: Option<String>,
+}
+
+impl IndexedSymlink {
+    /// Returns the target, unless it contains the symlink and would form a loop.
+    pub fn followed_target(&self) -> Option<&str> {
+        let target = self.target.as_deref();
+        target.filter(|target| path_from(target, &self.path).is_none())
+    }
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -66,9 +82,75 @@ impl FileIndex {
         Self {
             files,
             symlinks,
+            directory_symlinks: Vec::new(),
             by_ending: OnceLock::new(),
             nearest: Cache::default(),
         }
+    }
+
+    /// Adds the files behind `symlinks`. Fails with an error at `origin` if there are too many.
+    pub fn with_directory_symlinks(
+        mut self,
+        mut symlinks: Vec<IndexedSymlink>,
+        origin: &Origin,
+    ) -> Result<Self> {
+        symlinks.sort_unstable();
+        symlinks.dedup();
+        self.directory_symlinks = symlinks;
+
+        let mut linked = Vec::new();
+        let mut bytes_left = MAX_LINKED_BYTES;
+        for symlink in &self.directory_symlinks {
+            let Some(files) = self.files_behind(symlink, &mut bytes_left) else {
+                let message = "its symlinks to directories lead to too many files";
+                let error = InputError::new(ErrorKind::TooLarge, origin, message);
+                return Err(error.help(format!("remove some, such as `{}`", symlink.path)));
+            };
+            linked.extend(files);
+        }
+        self.symlinks.extend(linked);
+        self.symlinks.sort_unstable();
+        Ok(self)
+    }
+
+    /// Lists the files that a symlink to a directory leads to. Returns `None` if their paths need more
+    /// than `bytes_left`.
+    fn files_behind(
+        &self,
+        outer: &IndexedSymlink,
+        bytes_left: &mut usize,
+    ) -> Option<Vec<IndexedSymlink>> {
+        let mut files = Vec::new();
+        // Directories that link to each other have exponentially many paths. One through each symlink is
+        // enough to notice every change.
+        let mut followed = HashSet::default();
+        let mut pending = vec![(outer.path.clone(), outer)];
+        while let Some((directory, symlink)) = pending.pop() {
+            let target = symlink.followed_target();
+            let Some(target) = target.filter(|target| path_from(target, &outer.path).is_none())
+            else {
+                continue;
+            };
+
+            let mut path_of = |name: &str| {
+                *bytes_left =
+                    bytes_left.checked_sub(directory.len() + target.len() + name.len())?;
+                Some(format!("{directory}/{name}"))
+            };
+            for file in self.below(target) {
+                files.push(IndexedSymlink {
+                    path: path_of(file.name)?,
+                    target: Some(file.path.to_owned()),
+                });
+            }
+            for (name, inner) in symlinks_below(&self.directory_symlinks, target) {
+                let path = path_of(name)?;
+                if followed.insert(&inner.path) {
+                    pending.push((path, inner));
+                }
+            }
+        }
+        Some(files)
     }
 
     /// Returns the paths of all regular files, in sorted order.
@@ -80,17 +162,26 @@ impl FileIndex {
         &self.symlinks
     }
 
+    pub fn directory_symlinks(&self) -> &[IndexedSymlink] {
+        &self.directory_symlinks
+    }
+
     /// Whether a path is a source or a symlink to one.
     pub fn contains(&self, path: &str) -> bool {
         self.file(path).is_some() || self.symlink(path).is_some()
     }
 
+    /// Returns the real path of a source, or of a symlink to one.
+    pub fn real_file(&self, path: &str) -> Option<&str> {
+        self.file(path)
+            .or_else(|| self.symlink(path)?.target.as_deref())
+    }
+
     /// Whether there is a file or symlink under `directory`.
     pub fn has_any_below(&self, directory: &str) -> bool {
-        let mut paths = self
-            .files_starting_with(directory)
-            .chain(self.symlinks.iter().map(|symlink| &symlink.path));
-        paths.any(|path| path_from(directory, path).is_some())
+        let mut files = self.files_starting_with(directory);
+        files.any(|path| path_from(directory, path).is_some())
+            || symlinks_below(&self.symlinks, directory).next().is_some()
     }
 
     fn files_starting_with<'a>(&'a self, prefix: &str) -> impl Iterator<Item = &'a String> {
@@ -115,8 +206,8 @@ impl FileIndex {
                 found.push(IndexedFile { name, path });
             }
         }
-        for IndexedSymlink { path, target } in &self.symlinks {
-            if let (Some(name), Some(path)) = (path_from(directory, path), target) {
+        for (name, symlink) in symlinks_below(&self.symlinks, directory) {
+            if let Some(path) = &symlink.target {
                 found.push(IndexedFile { name, path });
             }
         }
@@ -235,6 +326,18 @@ impl FileIndex {
         let index = self.files.binary_search_by(|known| (**known).cmp(path));
         Some(&self.files[index.ok()?])
     }
+}
+
+/// Returns those of the sorted `symlinks` that are under `directory`, with their paths relative to it.
+fn symlinks_below<'s>(
+    symlinks: &'s [IndexedSymlink],
+    directory: &str,
+) -> impl Iterator<Item = (&'s str, &'s IndexedSymlink)> {
+    let start = symlinks.partition_point(|symlink| *symlink.path < *directory);
+    symlinks[start..]
+        .iter()
+        .take_while(move |symlink| symlink.path.starts_with(directory))
+        .filter_map(move |symlink| Some((path_from(directory, &symlink.path)?, symlink)))
 }
 
 /// Sort key for the files that match an import, best first.

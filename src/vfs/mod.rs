@@ -24,11 +24,11 @@ pub use cache::{Cache, cached};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
-pub use file_index::{MatchCertainty, directories};
+pub use file_index::{IndexedSymlink, MatchCertainty, directories};
 pub use git::{
     Archive, ArchivedText, BaseCommit, BranchTip, ChangedFile, ChangedPath, CheckedRevision,
-    EntryKind, Followed, LocatedPath, NamedCommits, OtherBranches, Presence, ReadPurpose,
-    RenamedFile, Repository, Snapshot, Trace, is_commit_id, name_or_head, shell_quote, short_id,
+    Followed, LocatedPath, NamedCommits, OtherBranches, Presence, ReadPurpose, RenamedFile,
+    Repository, Snapshot, Trace, is_commit_id, name_or_head, shell_quote, short_id,
 };
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;

@@ -16,7 +16,7 @@ const ARCHIVES: [&str; 4] = ["archive", "attic", "deprecated", "legacy"];
 
 /// One definition of a name, in one version.
 pub trait Definition: Copy {
-    type Path: Eq + Hash + AsRef<Path>;
+    type Path: Ord + Hash + AsRef<Path>;
 
     /// Identifies the file across versions.
     fn path(self) -> Self::Path;
@@ -223,6 +223,12 @@ impl<D: Definition> Pairing<D> {
 
     /// Puts each definition into at least one pair. The `gone` ones are identical, so any will do.
     fn add_interchangeable(&mut self, gone: &[D], appeared: &[D]) {
+        // Copies that move together keep their order, so the findings name the expected files.
+        let [gone, appeared] = &[gone, appeared].map(|copies| {
+            let by_path = copies.iter().copied().sorted_by_key(|copy| copy.path());
+            by_path.collect_vec()
+        });
+
         let mut by_file: HashMap<_, _> = group_by(gone, D::file_digest).into_iter().collect();
         let mut paired = HashSet::default();
         let mut other_new = Vec::new();

@@ -1,5 +1,7 @@
 //! Runs the rules on the diff between two versions of a schema.
 
+use itertools::Itertools;
+
 use super::diff::Diff;
 use super::matching::IncompleteMatching;
 use super::options::has_uncompared_options;
@@ -44,9 +46,11 @@ impl RuleResults {
         let audience = Audience::new(diff.matching, &request);
         rules::handle_edits(diff, &|old| audience.reads_as_json(old), &mut violations);
 
+        // The copies of a type share their additions, as they share findings.
         let additions = diff
             .edits()
-            .filter(|edit| added::is_plain_addition(edit, &violations));
+            .filter(|edit| added::is_plain_addition(edit, &violations))
+            .unique_by(|edit| edit.node.element(diff.pools));
         let matching = diff.matching;
         Self {
             unlisted_additions: additions.count(),

@@ -183,7 +183,7 @@ pub enum Property {
     Syntax,
     /// The files that a file imports with `import public`.
     PublicImports,
-    /// The opaque contents of a file, symlink or submodule.
+    /// The opaque contents of a file or submodule.
     Content,
     /// A Protobuf option, such as `go_package` or `(acme.auth)`, or an Avro attribute, such as
     /// `doc` or `logicalType`.

@@ -1,4 +1,4 @@
-//! File-level violations, which apply to whole schemas, files, symlinks, submodules and settings
+//! File-level violations, which apply to whole schemas, files, submodules and settings
 //! rather than to declarations.
 //!
 //! They are rare, so their description and location are computed eagerly.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{json_files, links};
+use super::{json_files, submodules};
 use crate::history::{Baseline, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
@@ -149,7 +149,7 @@ impl<'a> JobLoader<'a> {
 
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
-                match links::changed(self.context, changes, last) {
+                match submodules::changed(self.context, changes, last) {
                     Ok(found) => history.violations.extend(
                         found
                             .into_iter()
@@ -266,7 +266,7 @@ impl<'a> JobLoader<'a> {
         {
             history
                 .violations
-                .extend(links::changed(self.context, changes, proposed)?);
+                .extend(submodules::changed(self.context, changes, proposed)?);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files

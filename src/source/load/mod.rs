@@ -10,7 +10,7 @@
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
 
-mod links;
+mod submodules;
 mod json_files;
 mod job;
 mod loaded;

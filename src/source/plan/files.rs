@@ -132,7 +132,7 @@ impl<'p> Candidate<'p> {
         let schemas = diff
             .files
             .below(checked.unwrap_or(Path::new("")))
-            .filter(|(path, _)| is_schema(path));
+            .filter(|(path, _)| is_schema(path) && !diff.files.is_mirrored(path));
         schemas.map(move |(path, change)| Self {
             diff,
             path,

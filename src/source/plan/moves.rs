@@ -33,8 +33,7 @@ pub fn crossing_files(
         }
 
         let mut total = TypeFlow::default();
-        let is_read = read_by(diff, checked)?;
-        for file in changed().filter(|file| is_read(file)) {
+        for file in changed().filter(|file| file.starts_with(checked)) {
             let flow = TypeFlow::scan(context, diff, file, language)?;
             total.gained.extend(flow.gained);
             total.lost.extend(flow.lost);
@@ -53,21 +52,6 @@ pub fn crossing_files(
         }
     }
     Ok(crossing)
-}
-
-/// Returns a test for the files that a check of `checked` reads, directly or through a symlink.
-fn read_by(diff: &TreeDiff, checked: &Path) -> Result<impl Fn(&Path) -> bool> {
-    let place = diff.roots.new.join(checked);
-    let mut locations = BTreeSet::from_iter(place.locations());
-    if place.is_dir()? {
-        locations.extend(place.linked_files()?);
-    }
-    let root = diff.roots.new.location();
-    Ok(move |file: &Path| {
-        root.join(file)
-            .ancestors()
-            .any(|path| locations.contains(path))
-    })
 }
 
 /// Whether the new version of `path` is at or below `target`, once symlinks are resolved.

@@ -19,6 +19,7 @@ use super::existing::BaselinePlanner;
 use super::followed::FollowedPath;
 use super::histories::{HistoryJobs, HistoryPlanner};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
+use crate::lang::SearchScope;
 use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -223,7 +224,7 @@ impl Planner<'_> {
         if let Some(followed) = followed
             && options.extent == Extent::Files
         {
-            job.scope = followed.search_scope()?;
+            job.scope = SearchScope::Repository;
             job.beside = followed.files_beside(context)?;
         }
         BaselinePlanner {

@@ -16,7 +16,7 @@ const ABSENT_MODE: &str = "000000";
 
 /// A path that git lists as changed. A working tree file can be listed even if only its
 /// modification time changed.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct ChangedPath {
     pub path: String,
     /// The entry kind on each side, or `None` if the path is absent.

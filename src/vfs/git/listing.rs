@@ -2,17 +2,18 @@
 //! skips ignored files.
 
 use std::collections::BTreeSet;
+use std::fs::FileType;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashSet;
 
 use super::repository::{LIST_INDEX, Repository};
-use super::snapshot::Snapshot;
+use super::snapshot::{Snapshot, SymlinkSource};
 use crate::model::{Result, with_slashes};
 use crate::parallel;
 use crate::vfs::disk;
-use crate::vfs::file_index::{FileIndex, IndexedSymlink};
+use crate::vfs::file_index::{FileIndex, IndexedSymlink, directories};
 use crate::vfs::paths::is_in_git_directory;
 
 /// The `git ls-files -v` status of an ordinary tracked file.
@@ -40,21 +41,44 @@ const MIN_PARALLEL_FILES: usize = 1_000;
 /// ```text
 /// commit:        100644 blob 8ab686e…<TAB>shop/order.proto
 /// index:         100644 8ab686e… 0<TAB>shop/order.proto
-/// working tree:  H shop/order.proto
+/// working tree:  H 100644 8ab686e… 0<TAB>shop/order.proto
+/// untracked:     ? shop/cart.proto
 /// ```
 pub struct Listing {
     /// NUL-terminated records.
     text: Arc<str>,
-    /// Separates a record's details from its path.
-    separator: char,
 }
 
 /// One record of a [`Listing`].
 struct ListedFile<'l> {
-    /// The text before the path. It starts with the file mode in a snapshot, and is a status letter
-    /// in the working tree.
+    /// The status letter, which only files in the working tree have.
+    status: Option<&'l str>,
+    /// The rest of the text before the path. It starts with the file mode, and is empty for an
+    /// untracked file.
     details: &'l str,
     path: &'l str,
+}
+
+impl<'l> ListedFile<'l> {
+    fn parse(record: &'l str) -> Option<Self> {
+        let (status, rest) = match record.split_at_checked(1) {
+            Some((letter, rest)) if rest.starts_with(' ') => (Some(letter), &rest[1..]),
+            _ => (None, record),
+        };
+        let (details, path) = match status {
+            Some(UNTRACKED) => ("", rest),
+            _ => rest.split_once('\t')?,
+        };
+        Some(Self {
+            status,
+            details,
+            path,
+        })
+    }
+
+    fn is_tracked_symlink(&self) -> bool {
+        self.details.starts_with(SYMLINK_MODE_PREFIX)
+    }
 }
 
 impl Listing {
@@ -77,7 +101,7 @@ impl Listing {
     /// Returns the untracked files of a working tree.
     pub fn untracked(&self) -> impl Iterator<Item = &str> {
         self.files()
-            .filter(|file| file.details == UNTRACKED)
+            .filter(|file| file.status == Some(UNTRACKED))
             .map(|file| file.path)
     }
 
@@ -85,15 +109,14 @@ impl Listing {
     /// or `--skip-worktree`, or have conflicts.
     pub fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
         self.files()
-            .filter(|file| ![TRACKED, UNTRACKED].contains(&file.details))
+            .filter(|file| !matches!(file.status, Some(TRACKED | UNTRACKED)))
             .map(|file| file.path)
     }
 
     fn files(&self) -> impl Iterator<Item = ListedFile<'_>> {
         self.text
             .split_terminator('\0')
-            .filter_map(|record| record.split_once(self.separator))
-            .map(|(details, path)| ListedFile { details, path })
+            .filter_map(ListedFile::parse)
     }
 }
 
@@ -102,14 +125,12 @@ impl Repository {
     pub fn work_tree_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.output(&self.work_tree_listing_args())?,
-            separator: ' ',
         })
     }
 
     /// Starts [`Self::work_tree_files`] in the background.
     pub(super) fn prefetch_work_tree_files(&self) {
         self.start_in_background(&self.work_tree_listing_args());
-        self.start_in_background(READ_SYMLINK_SETTING);
     }
 
     /// Whether git checks out symlinks as symlinks, rather than as text files.
@@ -118,8 +139,8 @@ impl Repository {
     }
 
     fn work_tree_listing_args(&self) -> Vec<&'static str> {
-        // `-v` prefixes each path with a status letter.
-        let mut args = vec!["ls-files", "-z", "-v", "--cached"];
+        // `-v` prefixes each record with a status letter.
+        let mut args = vec!["ls-files", "-z", "-v", "--stage"];
         // Hooks skip untracked files, which won't be committed.
         if !self.environment.is_hook() {
             args.extend(["--others", "--exclude-standard"]);
@@ -144,7 +165,6 @@ impl Repository {
         ];
         Ok(Listing {
             text: self.output(&args)?,
-            separator: ' ',
         })
     }
 
@@ -152,7 +172,6 @@ impl Repository {
     pub fn tracked_paths(&self) -> Result<HashSet<String>> {
         let listing = Listing {
             text: self.output(LIST_INDEX)?,
-            separator: '\t',
         };
         Ok(listing.paths().map(str::to_owned).collect())
     }
@@ -166,7 +185,9 @@ impl Repository {
         let mut left_out = BTreeSet::new();
         if disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             let listing = self.work_tree_files()?;
-            let skipped = listing.files().filter(|file| file.details == SKIP_WORKTREE);
+            let skipped = listing
+                .files()
+                .filter(|file| file.status == Some(SKIP_WORKTREE));
             left_out = skipped.map(|file| file.path.into()).collect();
         }
         Ok(self.left_out.get_or_init(|| left_out))
@@ -179,38 +200,32 @@ impl Repository {
         let listing = self.work_tree_files()?;
         let left_out = self.left_out_files()?;
 
-        // Without `core.symlinks`, only the index knows which files are symlinks.
-        let text_symlinks = if self.supports_symlinks()? {
-            None
-        } else {
-            Some(Snapshot::of_index(self)?.index_files()?)
-        };
-
-        let paths: Vec<&str> = listing
-            .paths()
-            .filter(|path| self.file_types.is_schema(path.as_ref()))
-            .collect();
-        let file_types = parallel::map(paths, MIN_PARALLEL_FILES, |path| {
-            (path, disk::file_type(&top.join(path)).map_err(Box::new))
+        // The index still has the files of a directory until the symlink that replaced it is staged.
+        let directory_symlinks = self.directory_symlinks(&listing)?;
+        let replaced: HashSet<&str> = directory_symlinks.iter().map(|link| &*link.path).collect();
+        let schemas = listing.files().filter(|file| {
+            self.file_types.is_schema(file.path.as_ref())
+                && !directories(file.path).any(|directory| replaced.contains(directory))
         });
 
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
-        for (path, file_type) in file_types {
-            let is_text_symlink = text_symlinks
-                .as_ref()
-                .is_some_and(|index| index.symlink(path).is_some());
-            match file_type.map_err(|boxed| *boxed)? {
+        for (file, file_type) in self.with_file_types(schemas.collect())? {
+            let path = file.path;
+            match file_type {
                 Some(file_type) => {
-                    if is_text_symlink && let Some(symlink) = self.text_symlink(path)? {
+                    if self.is_text_symlink(&file)?
+                        && let Some(symlink) = self.text_symlink(path)?
+                    {
                         symlinks.push(symlink);
                     } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
                         symlinks.push(IndexedSymlink {
                             path: path.to_owned(),
-                            target: symlink_target(top, path)?,
+                            target: symlink_target(top, path)?
+                                .filter(|target| top.join(target).is_file()),
                         });
                     }
                 }
@@ -225,7 +240,58 @@ impl Repository {
 
         // Keep non-UTF-8 names. Failing when they are read is better than silently skipping them.
         files.extend(self.without_deleted(&not_utf8)?);
-        Ok(FileIndex::new(files, symlinks))
+        FileIndex::new(files, symlinks).with_directory_symlinks(directory_symlinks, &self.origin())
+    }
+
+    /// Resolves the symlinks in the working tree that are not named like a schema.
+    fn directory_symlinks(self: &Arc<Self>, listing: &Listing) -> Result<Vec<IndexedSymlink>> {
+        let candidates = listing.files().filter(|file| {
+            (file.is_tracked_symlink() || file.status == Some(UNTRACKED))
+                && !self.file_types.is_schema(file.path.as_ref())
+        });
+        let is_sparse = !self.left_out_files()?.is_empty();
+
+        let mut symlinks = Vec::new();
+        for (file, file_type) in self.with_file_types(candidates.collect())? {
+            let exists = match file_type {
+                Some(file_type) if file_type.is_file() => self.is_text_symlink(&file)?,
+                Some(file_type) => file_type.is_symlink(),
+                None => file.status == Some(SKIP_WORKTREE),
+            };
+            if !exists {
+                continue;
+            }
+
+            // The system can follow neither a text file, nor a symlink to an omitted directory.
+            let target = if file.is_tracked_symlink() && (is_sparse || !self.supports_symlinks()?) {
+                Snapshot::of_index(self)?.directory_target(file.path, SymlinkSource::WorkTree)?
+            } else {
+                symlink_target(self.directory(), file.path)?
+            };
+            let path = file.path.to_owned();
+            symlinks.push(IndexedSymlink { path, target });
+        }
+        Ok(symlinks)
+    }
+
+    /// Looks up what `files` are on disk, without following symlinks. `None` stands for a missing file.
+    fn with_file_types<'l>(
+        &self,
+        files: Vec<ListedFile<'l>>,
+    ) -> Result<Vec<(ListedFile<'l>, Option<FileType>)>> {
+        let results = parallel::map(files, MIN_PARALLEL_FILES, |file| {
+            let file_type = disk::file_type(&self.directory().join(file.path))?;
+            Ok((file, file_type))
+        });
+        let results = results.into_iter();
+        results
+            .collect::<Result<_, Box<_>>>()
+            .map_err(|error| *error)
+    }
+
+    /// Whether git checks out `file` as a text that contains its target.
+    fn is_text_symlink(&self, file: &ListedFile<'_>) -> Result<bool> {
+        Ok(file.is_tracked_symlink() && !self.supports_symlinks()?)
     }
 
     /// Resolves a symlink that was checked out as text. Returns `None` if an unstaged edit broke it,
@@ -258,14 +324,11 @@ impl Repository {
 
 /// Resolves a working tree symlink to a path relative to `top`.
 ///
-/// Returns `None` unless the target is a file inside the working tree.
+/// Returns `None` unless the target is inside the working tree.
 fn symlink_target(top: &Path, symlink: &str) -> Result<Option<String>> {
     let Some(real_path) = disk::real(&top.join(symlink))? else {
         return Ok(None);
     };
-    if !real_path.is_file() {
-        return Ok(None);
-    }
     let Ok(target) = real_path.strip_prefix(top) else {
         return Ok(None);
     };
@@ -281,7 +344,6 @@ impl Snapshot {
     pub fn all_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.repository.output(&self.listing_args())?,
-            separator: '\t',
         })
     }
 
@@ -302,7 +364,8 @@ impl Snapshot {
         if !repository.is_partial()? || !repository.work_tree_lacks(path)? {
             return Ok(false);
         }
-        Ok(Self::of_index(repository)?.object_id(path)? == self.object_id(path)?)
+        let id = |snapshot: &Self| -> Result<_> { Ok(snapshot.entry(path)?.map(|entry| entry.id)) };
+        Ok(id(&Self::of_index(repository)?)? == id(self)?)
     }
 
     fn listing_args(&self) -> Vec<&str> {
@@ -318,22 +381,35 @@ impl Snapshot {
 
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
-        for file in listing
-            .files()
-            .filter(|file| self.repository.file_types.is_schema(file.path.as_ref()))
-        {
-            if file.details.starts_with(FILE_MODE_PREFIX) {
-                files.push(file.path.to_owned());
-            } else if file.details.starts_with(SYMLINK_MODE_PREFIX) {
-                let target = self.real_file(Path::new(file.path))?;
+        let mut directory_symlinks = Vec::new();
+        for file in listing.files() {
+            let path = Path::new(file.path);
+            let is_schema = self.repository.file_types.is_schema(path);
+            let symlink = |target| IndexedSymlink {
+                path: file.path.to_owned(),
+                target,
+            };
 
-                symlinks.push(IndexedSymlink {
-                    path: file.path.to_owned(),
-                    target: target.as_deref().map(with_slashes),
-                });
+            if is_schema && file.details.starts_with(FILE_MODE_PREFIX) {
+                files.push(file.path.to_owned());
+            } else if is_schema && file.is_tracked_symlink() {
+                symlinks.push(symlink(self.real_file(path)?.as_deref().map(with_slashes)));
+            } else if file.is_tracked_symlink() {
+                let target = self.directory_target(file.path, SymlinkSource::Objects)?;
+                directory_symlinks.push(symlink(target));
             }
         }
-        Ok(FileIndex::new(files, symlinks))
+        FileIndex::new(files, symlinks)
+            .with_directory_symlinks(directory_symlinks, &self.repository.origin())
+    }
+
+    /// Resolves a symlink that may lead to a directory. A sparse partial clone lacks most symlinks, so
+    /// one that is unchanged and was not fetched counts as broken.
+    fn directory_target(&self, symlink: &str, source: SymlinkSource) -> Result<Option<String>> {
+        match self.real_path_with(symlink.as_ref(), source) {
+            Err(_) if self.is_outside_sparse_checkout(symlink.as_ref())? => Ok(None),
+            target => Ok(target?.as_deref().map(with_slashes)),
+        }
     }
 
     /// Converts an on-disk directory to a repository-relative path.

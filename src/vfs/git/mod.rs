@@ -44,7 +44,7 @@ pub use commits::{
 pub use discovery::{LocatedPath, Repositories};
 pub use listing::Listing;
 pub use log::ChangedFile;
-pub use objects::{EntryKind, short_id};
+pub use objects::short_id;
 pub use refs::is_commit_id;
 pub use repository::Repository;
 pub use snapshot::Snapshot;

@@ -188,7 +188,7 @@ impl Repository {
         Ok(setting.is_some())
     }
 
-    /// Returns a command that fetches the schemas that a partial clone lacks, and the file `also`.
+    /// Returns a command that fetches the schemas and symlinks that a partial clone lacks, and the file `also`.
     /// `None` if the clone is complete.
     pub fn fetch_schemas_command(&self, also: Option<&str>) -> Result<Option<String>> {
         // `remote.origin.partialclonefilter blob:none`
@@ -207,17 +207,16 @@ impl Repository {
         };
         let remote = shell_quote(remote);
 
-        let patterns = self
-            .file_types
-            .schema_suffixes
-            .iter()
-            .map(|suffix| format!("*{suffix}"));
-        let paths = patterns
-            .chain(also.map(str::to_owned))
-            .map(|path| shell_quote(&format!(":/{path}")))
-            .join(" ");
+        // A symlink can lead to schemas, and only its mode tells it from other files.
+        let suffixes = self.file_types.schema_suffixes.iter();
+        let endings = suffixes
+            .copied()
+            .chain(also)
+            .map(|ending| ending.replace(|c: char| !c.is_alphanumeric() && c != '/', "."))
+            .join("|");
+        let pattern = shell_quote(&format!(" 120000 |({endings})\"?$"));
         let fetch_files = format!(
-            "git log --all --full-history -m --raw --no-abbrev --no-renames --diff-filter=d --format= -- {paths} \
+            "git log --all -m --raw --no-abbrev --no-renames --diff-filter=d --format= | grep -iE {pattern} \
              | cut -d' ' -f4 | sort -u | git -c fetch.negotiationAlgorithm=noop fetch --stdin {remote}"
         );
         if filter.starts_with("blob:") {

@@ -33,9 +33,9 @@ pub struct Snapshot {
 
 /// Where the targets of symlinks are read from.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum SymlinkSource {
+pub(super) enum SymlinkSource {
     Objects,
-    /// The text files that stand for symlinks if `core.symlinks` is off.
+    /// The working tree, if it has the symlink. Without `core.symlinks`, that is a text file.
     WorkTree,
 }
 
@@ -141,15 +141,22 @@ impl Snapshot {
         Ok(self.kind(path)? == Some(EntryKind::Directory))
     }
 
-    /// Whether the last component of `path` is a symlink. Fails if the parent does not exist.
+    /// Whether the last component of `path` is a symlink.
     pub fn is_symlink(&self, path: &Path) -> Result<bool> {
-        let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
-            return Ok(false);
-        };
-
-        let directory = self.directory_at(parent)?;
-        let entry = directory.get(&*name.to_string_lossy());
+        let entry = self.entry(path)?;
         Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Symlink))
+    }
+
+    /// Looks up `path` without following its last component.
+    pub(super) fn entry(&self, path: &Path) -> Result<Option<TreeEntry>> {
+        let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
+            return Ok(None);
+        };
+        if !self.is_dir(parent)? {
+            return Ok(None);
+        }
+        let directory = self.directory_at(parent)?;
+        Ok(directory.get(&*name.to_string_lossy()).cloned())
     }
 
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
@@ -187,7 +194,7 @@ impl Snapshot {
 
     /// Resolves the symlinks in `path`. Returns `None` if it does not exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
-        Ok(self.resolve(path)?.map(|resolved| resolved.real_path))
+        self.real_path_with(path, SymlinkSource::Objects)
     }
 
     /// Like [`Self::real_path`], but returns `None` for a directory.
@@ -198,10 +205,18 @@ impl Snapshot {
         }
     }
 
-    /// Like [`Self::real_path`], but sees unstaged edits to symlinks that were checked out as text.
+    /// Like [`Self::real_path`], but sees unstaged edits to symlinks.
     /// The result is always tracked, so it cannot be a secret.
     pub fn real_path_in_work_tree(&self, path: &Path) -> Result<Option<PathBuf>> {
-        let resolved = self.resolve_with(path, SymlinkSource::WorkTree)?;
+        self.real_path_with(path, SymlinkSource::WorkTree)
+    }
+
+    pub(super) fn real_path_with(
+        &self,
+        path: &Path,
+        source: SymlinkSource,
+    ) -> Result<Option<PathBuf>> {
+        let resolved = self.resolve_with(path, source)?;
         Ok(resolved.map(|resolved| resolved.real_path))
     }
 
@@ -311,13 +326,21 @@ impl Snapshot {
         source: SymlinkSource,
     ) -> Result<SymlinkTarget> {
         let on_disk = self.repository.directory().join(path);
-        let is_text = source == SymlinkSource::WorkTree
-            && disk::file_type(&on_disk)?.is_some_and(|found| found.is_file());
-        let content = if is_text {
-            disk::read(&on_disk, MaxSize::default())?
-        } else {
-            self.repository
-                .read_object(&symlink.id, || self.origin(path), MaxSize::default())?
+        let checked_out = match source {
+            SymlinkSource::Objects => None,
+            SymlinkSource::WorkTree => disk::file_type(&on_disk)?,
+        };
+        let content = match checked_out {
+            Some(found) if found.is_file() => disk::read(&on_disk, MaxSize::default())?,
+            Some(found) if found.is_symlink() => {
+                let target = disk::symlink_target(&on_disk)?.unwrap_or_default();
+                target.into_os_string().into_encoded_bytes()
+            }
+            _ => {
+                let origin = || self.origin(path);
+                self.repository
+                    .read_object(&symlink.id, origin, MaxSize::default())?
+            }
         };
         if content.len() > MAX_SYMLINK_LENGTH {
             return Ok(SymlinkTarget::Broken);

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{FileTree, Storage, Tree, TreePath, Workspace};
-use crate::model::{Incomplete, MissingData, OldNew, Origin, Result};
+use crate::model::{Incomplete, MissingData, OldNew, Origin, Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::ChangedFiles;
 use crate::vfs::git::{Archive, Listing, LocatedPath, RenamedFile, Repository, Snapshot};
@@ -154,16 +154,31 @@ impl TrackedPath {
 }
 
 impl FileTree {
-    /// Finds the repository containing `path`, if any. Symlinks to directories are resolved,
-    /// because git only knows files by their real paths.
+    /// Finds the repository containing `path`, if any. A symlink to a directory is resolved, unless the
+    /// index of the repository lists the files behind it.
     pub fn track(&self, path: &Path) -> Result<Option<TrackedPath>> {
-        let real = if self.is_dir(path)? {
-            self.real_path(path)?
-        } else {
-            None
+        if !self.is_dir(path)? {
+            return self.locate(path.to_owned());
+        }
+        let real = self.real_path(path)?.unwrap_or_else(|| path.to_owned());
+        let Some(mut tracked) = self.locate(real)? else {
+            return Ok(None);
         };
-        let path = real.unwrap_or_else(|| path.to_owned());
 
+        if let Some(spelled) = self.path_below(&tracked.top().path, path)
+            && spelled != tracked.path
+            && tracked.real_path(&spelled)?.as_ref() == Some(&tracked.path)
+            && tracked
+                .index()?
+                .files
+                .has_any_below(&with_slashes(&spelled))
+        {
+            tracked.path = spelled;
+        }
+        Ok(Some(tracked))
+    }
+
+    fn locate(&self, path: PathBuf) -> Result<Option<TrackedPath>> {
         let repositories = self.repositories();
         let located = match &self.0.storage {
             Storage::Git(snapshot) => Some(LocatedPath {

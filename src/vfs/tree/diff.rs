@@ -106,13 +106,21 @@ fn file_names(root: &TreePath) -> Result<Vec<String>> {
 impl TrackedPath {
     /// Compares the whole repository with `old`.
     pub fn diff_since(&self, old: &Snapshot) -> Result<TreeDiff> {
-        Ok(TreeDiff {
-            roots: OldNew {
-                old: self.in_snapshot(old).top(),
-                new: self.top(),
-            },
-            files: self.tree.workspace().changes(old, &self.tree)?,
-        })
+        let mut files = self.tree.workspace().changes(old, &self.tree)?;
+        let old = self.in_snapshot(old);
+        let indexes = OldNew {
+            old: &*old.index()?.files,
+            new: &*self.index()?.files,
+        };
+        if !indexes.old.symlinks().is_empty() || !indexes.new.symlinks().is_empty() {
+            files = Arc::new(files.through_symlinks(indexes));
+        }
+
+        let roots = OldNew {
+            old: old.top(),
+            new: self.top(),
+        };
+        Ok(TreeDiff { roots, files })
     }
 
     /// Returns the default baseline of this tree, which the user calls `checked`.

@@ -26,10 +26,12 @@ struct PendingDirectory {
     /// The path relative to the walk's root, with a trailing `/`. Empty for the root itself.
     prefix: String,
     depth: usize,
+    /// The real paths of the directories in which the walk followed a symlink to get here.
+    linked_from: Vec<PathBuf>,
 }
 
-/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files and
-/// symlinked directories, which could form a cycle.
+/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files, and
+/// symlinks that form a loop.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     let mut found = Vec::new();
     let mut name_count = 0;
@@ -37,6 +39,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         path: start.to_owned(),
         prefix: String::new(),
         depth: 0,
+        linked_from: Vec::new(),
     }];
 
     while !pending.is_empty() {
@@ -81,17 +84,15 @@ impl PendingDirectory {
         let mut contents = DirectoryContents::default();
         for Child { name, path, is_dir } in tree.list(&self.path)? {
             contents.name_count += 1;
-            if name.starts_with('.') || (is_dir && tree.is_symlink(&path)?) {
+            if name.starts_with('.') {
                 continue;
             }
 
             let relative = [&*self.prefix, &name].concat();
             if is_dir {
-                contents.directories.push(Self {
-                    path,
-                    prefix: relative + "/",
-                    depth: self.depth + 1,
-                });
+                contents
+                    .directories
+                    .extend(self.enter(tree, path, relative + "/")?);
             } else if filter(&path) {
                 // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
                 // converted lossily.
@@ -102,5 +103,23 @@ impl PendingDirectory {
             }
         }
         Ok(contents)
+    }
+
+    /// Returns a subdirectory, unless it is a symlink to a directory that contains the way here.
+    fn enter(&self, tree: &FileTree, path: PathBuf, prefix: String) -> Result<Option<Self>> {
+        let mut linked_from = self.linked_from.clone();
+        if tree.is_symlink(&path)? {
+            linked_from.extend(tree.real_path(&self.path.join("."))?);
+            let target = tree.real_path(&path)?.unwrap_or_default();
+            if linked_from.iter().any(|outer| outer.starts_with(&target)) {
+                return Ok(None);
+            }
+        }
+        Ok(Some(Self {
+            path,
+            prefix,
+            depth: self.depth + 1,
+            linked_from,
+        }))
     }
 }

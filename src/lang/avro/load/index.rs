@@ -86,6 +86,15 @@ impl ScannedText {
         })
     }
 
+    /// Returns a text with the same bytes. It gets its own outline, whose address identifies its types.
+    pub(super) fn copy(&self, form: AvroForm) -> Arc<Self> {
+        Arc::new(Self {
+            form,
+            bytes: self.bytes.clone(),
+            outline: OnceLock::new(),
+        })
+    }
+
     /// Returns the size in bytes.
     pub(super) fn size(&self) -> u64 {
         self.bytes.as_deref().map_or(0, <[u8]>::len) as u64
@@ -131,12 +140,15 @@ impl AvroIndex {
             .is_some_and(|entry| entry.text.form.is_collection())
     }
 
-    /// Whether both indexes have the same paths and contents.
+    /// Whether both indexes have the same paths and contents. The target of a symlink counts, since it
+    /// decides where the names in the file resolve.
     pub fn is_same(&self, other: &Self) -> bool {
         let mut pairs = self.files.iter().zip(&other.files);
         self.files.len() == other.files.len()
             && pairs.all(|((path, entry), (other_path, other))| {
-                path == other_path && entry.text.is_same(&other.text)
+                path == other_path
+                    && entry.symlink_target == other.symlink_target
+                    && entry.text.is_same(&other.text)
             })
     }
 
@@ -177,9 +189,9 @@ impl AvroIndex {
         self.outline(file).imports.iter().zip(targets)
     }
 
-    /// Returns the file that provides the type `name` to `user`. Prefers the longest common
-    /// directory prefix, then the shortest path. A test copy is a last resort, unless `user` is in
-    /// the same test directory.
+    /// Returns the file that provides the type `name` to `user`. Prefers the longest common directory
+    /// prefix with `user`, then with its target if it is a symlink, and then the shortest path. A test
+    /// copy is a last resort, unless `user` is in the same test directory.
     pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
         if let [only] = self.defining(name) {
             return Some(only);
@@ -191,11 +203,17 @@ impl AvroIndex {
 
     /// Returns the files that [`Self::nearest`] can only tell apart by the length of their paths.
     pub fn equally_near(&self, name: &str, user: &Path) -> impl Iterator<Item = &Path> + use<'_> {
-        let nearest = self.defining(name).iter().min_set_by_key(|file| {
+        let distance = |file: &Path, user: &Path| {
             let shared = file.ancestors().find(|around| user.starts_with(around));
             let shared = shared.unwrap_or(Path::new(""));
             let is_foreign_fixture = is_for_tests(file) && !is_for_tests(shared);
             (is_foreign_fixture, Reverse(shared.iter().count()))
+        };
+        let entry = self.files.get(user);
+        let target = entry.and_then(|entry| entry.symlink_target.as_deref());
+        let nearest = self.defining(name).iter().min_set_by_key(|file| {
+            let from_target = target.map(|target| distance(file, target));
+            (distance(file, user), from_target)
         });
         nearest.into_iter().map(PathBuf::as_path)
     }

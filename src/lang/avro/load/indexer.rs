@@ -188,10 +188,20 @@ impl<'a> Indexer<'a> {
 
     /// Adds a symlink as a copy of its target, where findings and fixes belong.
     fn add_symlink(&mut self, symlink: &Path, target: &Path) -> Result<()> {
+        let path = self.locate(target).path;
+        let (text, is_confidential) = match self.index.files.get(target) {
+            Some(known) => (known.text.copy(AvroForm::detect(symlink, &[])), false),
+            None if self.tree.may_be_unfetched(&path)? => return Ok(()),
+            None => {
+                let entry = self.read(symlink, None)?;
+                (entry.text, entry.is_confidential)
+            }
+        };
         let entry = IndexEntry {
-            origin: self.tree.editable(&self.locate(target).path),
+            origin: self.tree.editable(&path),
             symlink_target: Some(target.to_owned()),
-            ..self.read(symlink, None)?
+            text,
+            is_confidential,
         };
         self.insert(symlink, entry)
     }

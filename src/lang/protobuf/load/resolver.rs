@@ -190,7 +190,7 @@ impl<'a> ImportResolver<'a> {
         file.path.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns the location of the input `directory`. In git, that is its real path.
+    /// Returns the location of the input `directory`. In git, that is its path in the index.
     pub fn place_of_directory(&self, directory: &Path) -> Result<TreePlace> {
         if self.is_in_own_repository(directory)?
             && let Some(Some(index)) = self.file_index.get()

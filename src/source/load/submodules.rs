@@ -1,8 +1,7 @@
-//! Reports changed submodules and symlinks to directories, if they contain schemas.
+//! Reports changed submodules, if they contain schemas.
 //!
-//! Checks don't follow either. Schemas in submodules belong to other repositories, and symlink
-//! targets are compared at their real location. Whether a submodule matters depends on the imports,
-//! so this is only known after loading.
+//! Those belong to other repositories, so checks do not compare them. Whether a submodule matters
+//! depends on the imports, and is only known after loading.
 
 use std::path::Path;
 
@@ -14,51 +13,42 @@ use crate::model::rules::not_compared;
 use crate::model::{FileViolation, OldNew, Result, SourceFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
-use crate::vfs::{ChangedPath, EntryKind, Snapshot, TrackedPath, shell_quote, short_id};
+use crate::vfs::{ChangedPath, Snapshot, TrackedPath, short_id};
 
-/// Reports the links among `changes` that may affect the `loaded` version.
+/// Reports the submodules among `changes` that may affect the `loaded` version.
 pub(super) fn changed(
     context: &LoadContext<'_>,
     changes: &ChangeScope,
     loaded: &LoadedVersion,
 ) -> Result<Vec<FileViolation>> {
     let ChangeScope { diff, checked } = changes;
-    let OldNew { old, new } = &diff.roots;
-    let (Some(old), Some(new)) = (old.tree.track(&old.path)?, new.tree.track(&new.path)?) else {
+    let root = &diff.roots.new;
+    let Some(new) = root.tree.track(&root.path)? else {
         return Ok(Vec::new());
     };
-    let links = Links { old, new, checked };
+    let superproject = Superproject { new, checked };
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
     for changed in &diff.files.links {
         let path = Path::new(&changed.path);
-        let violation = match changed.kinds.old {
-            _ if context.exclusions().has_file(path, checked) => None,
-            Some(EntryKind::Submodule) => links.submodule_change(changed, &schemas)?,
-            Some(EntryKind::Symlink)
-                if changed.kinds.new.is_some() && !is_schema(path) && links.is_checked(path) =>
-            {
-                links.symlink_change(path)?
-            }
-            _ => None,
-        };
-        violations.extend(
-            violation
-                .map(|violation| violation.in_file(&links.new.repository.origin_on_disk(path))),
-        );
+        if changed.was_submodule()
+            && !context.exclusions().has_file(path, checked)
+            && let Some(violation) = superproject.submodule_change(changed, &schemas)?
+        {
+            violations.push(violation.in_file(&superproject.new.repository.origin_on_disk(path)));
+        }
     }
     Ok(violations)
 }
 
-/// Two states of a repository, and the checked path.
-struct Links<'a> {
-    old: TrackedPath,
+/// The new state of the repository that contains the submodules, and the checked path in it.
+struct Superproject<'a> {
     new: TrackedPath,
     checked: &'a Path,
 }
 
-impl Links<'_> {
+impl Superproject<'_> {
     /// Describes a changed submodule. Returns `None` if its schemas are known to be unchanged, or
     /// if it is neither in the checked directory nor imported by `schemas`.
     fn submodule_change(
@@ -153,36 +143,6 @@ impl Links<'_> {
             .unwrap_or(submodule.as_ref());
         let is_unused = imports.iter().all(|import| import.is_from_tests);
         is_unused.then(|| SourceFile::new(format!("{}/", with_slashes(relative)), ""))
-    }
-
-    /// Describes a changed symlink. Returns `None` if its old target contained no schemas.
-    fn symlink_change(&self, symlink: &Path) -> Result<Option<FileViolation>> {
-        let Some(old_target) = self.old.real_path(symlink)? else {
-            return Ok(None);
-        };
-        let new_target = self.new.real_path(symlink)?;
-
-        if new_target.as_ref() == Some(&old_target) {
-            return Ok(None);
-        }
-        let old_files = self.old.all_files()?;
-        if !old_files
-            .below(&old_target)
-            .any(|file| is_schema(file.as_ref()))
-        {
-            return Ok(None);
-        }
-
-        let path = with_slashes(symlink);
-        let argument = shell_quote(self.new.repository.origin_on_disk(symlink).path());
-        let message = format!("symlink `{path}` now points to different schemas");
-        let help = format!("run `protoward check {argument}`, then accept this change");
-        let targets = OldNew {
-            old: with_slashes(&old_target),
-            new: with_slashes(&new_target.unwrap_or_default()),
-        };
-        let change = not_compared::change(&path, message, help);
-        Ok(Some(change.with_content(targets)))
     }
 
     /// Whether `path` is strictly below the checked directory.
