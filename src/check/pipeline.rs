@@ -338,16 +338,17 @@ fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<St
         .iter()
         .min_by_key(|occurrence| occurrence.age)?;
 
-    // A version inside a saved response has no path of its own.
-    let inputs = &context.subject.inputs;
-    let path = |version: &Option<Arc<Version>>| match &version.as_ref()?.origin {
-        Origin::Path(path) if inputs.workspace().disk().exists(path.as_ref()).ok()? => {
-            Some(path.clone())
-        }
-        _ => None,
+    let origins = [&closest.proposed, &closest.existing].map(|version| {
+        let version = version.as_ref()?;
+        Some(&version.origin)
+    });
+    let [Some(Origin::Path(new)), Some(Origin::Path(old))] = origins else {
+        return None;
     };
-    let (new, old) = (path(&closest.proposed)?, path(&closest.existing)?);
-    (new != old).then(|| inputs.suggest(&["accept", &new, "--against", &old, "--reason", "TEXT"]))
+
+    // The versions of a saved response share its path.
+    let inputs = &context.subject.inputs;
+    (new != old).then(|| inputs.suggest(&["accept", new, "--against", old, "--reason", "TEXT"]))
 }
 
 /// Returns the clients that the broker rejects, when auditing a topic.

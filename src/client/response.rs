@@ -124,9 +124,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
 
     // Unnumbered list items still need distinct names in reports.
     let origin = match position {
-        Some(position) if number.is_none() => {
-            file.origin.with_suffix(&format!(" (item {position})"))
-        }
+        Some(position) if number.is_none() => file.origin.embedded(format!(" (item {position})")),
         _ => file.origin.clone(),
     };
     let version = Arc::new(Version::new(origin, number));
@@ -307,7 +305,7 @@ pub(super) fn parse_confluent_text(
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(ResponseSchema::ProtobufSource),
         "AVRO" => {
-            let file = AvroFile::new(version.origin.with_suffix(&format!("#{name}.avsc")), text);
+            let file = AvroFile::new(version.origin.embedded(format!("#{name}.avsc")), text);
             let document = Arc::new(AvroDocument::new(file, Vec::new()));
             Ok(ResponseSchema::Avro { version, document })
         }

@@ -387,13 +387,13 @@ impl VersionFiles<'_> {
         let mut texts = foldhash::HashMap::default();
         for file in built_in {
             let origin = origin_of_file(&file.import, version);
-            let text = SourceText::embedded(origin, file.text.clone());
+            let text = SourceText::new(origin, file.text.clone());
             texts.insert(file.import.clone(), text);
         }
         // A reference replaces a built-in file with the same name.
         for (name, response) in self.by_name {
             let origin = origin_of_file(&name, version);
-            texts.insert(name, SourceText::embedded(origin, response.text.clone()));
+            texts.insert(name, SourceText::new(origin, response.text.clone()));
         }
 
         let sources = InputSources::Text {
@@ -438,7 +438,7 @@ fn file_name_of(response: &Response) -> String {
 
 /// Returns the origin of a file within a version, such as `responses.json#money.proto`.
 fn origin_of_file(name: &str, version: &Version) -> Origin {
-    version.origin.with_suffix(&format!("#{name}"))
+    version.origin.embedded(format!("#{name}"))
 }
 
 /// Reports an unresolved reference. We can't substitute a file from disk, because it may have

@@ -23,6 +23,13 @@ pub enum Origin {
     },
     /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
     Registry(String),
+    /// One of several schemas in a registry's response, which cannot be named or edited on its own.
+    Embedded {
+        /// Where the response was read from.
+        response: Box<Origin>,
+        /// The text that follows the response in messages: `#order.proto`, or ` (item 2)`.
+        suffix: String,
+    },
 }
 
 impl Origin {
@@ -33,6 +40,7 @@ impl Origin {
             Self::Path(path) | Self::Registry(path) => path.clone(),
             Self::Staged(path) => format!("git::{path}"),
             Self::Commit { revision, path } => format!("git:{revision}:{path}"),
+            Self::Embedded { response, suffix } => response.argument() + suffix,
         }
     }
 
@@ -45,11 +53,25 @@ impl Origin {
         }
     }
 
-    /// Returns the path without the revision. It is empty for standard input and registries.
+    /// Returns the path without the revision. It is empty for standard input and registries. An embedded
+    /// schema has the path of its response.
     pub fn path(&self) -> &str {
         match self {
             Self::Stdin | Self::Registry(_) => "",
+            Self::Embedded { response, .. } => response.path(),
             Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } => path,
+        }
+    }
+
+    pub(crate) const fn is_embedded(&self) -> bool {
+        matches!(self, Self::Embedded { .. })
+    }
+
+    /// Returns the response around an embedded schema, and any other origin itself.
+    pub(crate) fn outermost(&self) -> &Self {
+        match self {
+            Self::Embedded { response, .. } => response.outermost(),
+            _ => self,
         }
     }
 
@@ -60,22 +82,18 @@ impl Origin {
 
     /// Returns the origin of a file in this directory.
     pub(crate) fn join(&self, name: &Path) -> Self {
-        let separator = if self.path().is_empty() { "" } else { "/" };
-        self.with_suffix(&format!("{separator}{}", with_slashes(name)))
+        let mut joined = self.clone();
+        if let Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } = &mut joined {
+            *path = with_slashes(&Path::new(path).join(name));
+        }
+        joined
     }
 
-    /// Appends a suffix that identifies one of several schemas in a file:
-    /// `schemas.json#order.proto`, `schemas.json (item 2)`.
-    pub(crate) fn with_suffix(&self, suffix: &str) -> Self {
-        match self {
-            Self::Stdin => Self::Path(format!("{self}{suffix}")),
-            Self::Path(path) => Self::Path(format!("{path}{suffix}")),
-            Self::Staged(path) => Self::Staged(format!("{path}{suffix}")),
-            Self::Commit { revision, path } => Self::Commit {
-                revision: revision.clone(),
-                path: format!("{path}{suffix}"),
-            },
-            Self::Registry(name) => Self::Registry(format!("{name}{suffix}")),
+    /// Returns the origin of a schema within this response.
+    pub(crate) fn embedded(&self, suffix: String) -> Self {
+        Self::Embedded {
+            response: Box::new(self.clone()),
+            suffix,
         }
     }
 }
@@ -96,6 +114,7 @@ impl fmt::Display for Origin {
             Self::Staged(path) => write!(formatter, "staged {path}"),
             Self::Commit { revision, path } if path.is_empty() => formatter.write_str(revision),
             Self::Commit { revision, path } => write!(formatter, "{revision}:{path}"),
+            Self::Embedded { response, suffix } => write!(formatter, "{response}{suffix}"),
         }
     }
 }

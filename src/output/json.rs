@@ -7,9 +7,9 @@ use itertools::Itertools;
 use serde::Serialize;
 
 use crate::model::{
-    AuditResult, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
-    Occurrence, Operation, RejectedClients, Rejection, Status, Strategy, UsedBy, Verdict, Version,
-    with_slashes,
+    AuditResult, Change, CheckResult, Comparison, Component, Finding, Fix, InputError, Location,
+    Matrix, Occurrence, Operation, RejectedClients, Rejection, Status, Strategy, UsedBy, Verdict,
+    Version, with_slashes,
 };
 use crate::output::parts::document::{self, array, object};
 use crate::output::parts::entry::{self, Severity};
@@ -17,42 +17,65 @@ use crate::output::parts::view::{ReportView, ResultView};
 
 const FORMAT_VERSION: u32 = 4;
 
+/// A finding in the top-level list.
+struct ListedFinding<'r> {
+    finding: &'r Finding,
+    /// An index into `subjects`, or `None` for a finding about the whole run.
+    subject: Option<usize>,
+}
+
+/// A result, and where its findings are in the top-level list.
+struct ListedSubject<'r> {
+    result: ResultView<'r>,
+    first_finding: usize,
+}
+
 pub(super) fn render(report: ReportView<'_>) -> String {
-    let mut results = Vec::new();
+    let mut subjects = Vec::new();
     let mut findings = Vec::new();
     for (index, result) in report.results().enumerate() {
-        results.push((result, findings.len()));
-        findings.extend(
-            result
-                .subject()
-                .findings
-                .iter()
-                .map(|finding| (finding, Some(index))),
-        );
+        subjects.push(ListedSubject {
+            result,
+            first_finding: findings.len(),
+        });
+        let subject = Some(index);
+        for finding in &result.subject().findings {
+            findings.push(ListedFinding { finding, subject });
+        }
     }
-    findings.extend(report.run_findings().iter().map(|finding| (finding, None)));
+    for finding in report.run_findings() {
+        findings.push(ListedFinding {
+            finding,
+            subject: None,
+        });
+    }
 
-    let counts = findings
-        .iter()
-        .counts_by(|(finding, _)| Severity::from_finding(finding));
-    let count = |severity| counts.get(&severity).copied().unwrap_or(0);
     document::to_string(&object! {
         format_version: FORMAT_VERSION,
         tool: tool(),
         verdict: report.verdict().name(),
-        subjects: array(&results, |(result, first_finding)| subject(*result, *first_finding)),
-        findings: array(&findings, |(item, subject)| finding(item, *subject)),
+        subjects: array(&subjects, subject),
+        findings: array(&findings, finding),
         notes: report.run_diagnostics().notes().collect_vec(),
         input_errors: report.run_diagnostics().errors().map(error).collect_vec(),
-        summary: object! {
-            errors: count(Severity::Error),
-            warnings: count(Severity::Warning),
-            infos: count(Severity::Info),
-            undecided: count(Severity::Undecided),
-            accepted: count(Severity::Accepted),
-            input_errors: entry::errors(report).count(),
-        },
+        summary: summary(report, &findings),
     })
+}
+
+fn summary(report: ReportView<'_>, findings: &[ListedFinding<'_>]) -> impl Serialize {
+    let counts = findings
+        .iter()
+        .counts_by(|listed| Severity::from_finding(listed.finding));
+    let count = |severity| counts.get(&severity).copied().unwrap_or(0);
+
+    object! {
+        errors: count(Severity::Error),
+        warnings: count(Severity::Warning),
+        infos: count(Severity::Info),
+        undecided: count(Severity::Undecided),
+        accepted: count(Severity::Accepted),
+        input_errors: entry::errors(report).count(),
+    }
 }
 
 pub(super) fn tool() -> impl Serialize {
@@ -62,17 +85,12 @@ pub(super) fn tool() -> impl Serialize {
     }
 }
 
-/// Builds the item in `subjects` for one proposed schema or history, whose findings start at the
-/// index `first_finding`.
-fn subject(result: ResultView<'_>, first_finding: usize) -> impl Serialize {
+/// Builds the item in `subjects` for one proposed schema or history.
+fn subject(listed: &ListedSubject<'_>) -> impl Serialize {
+    let result = listed.result;
     let subject = result.subject();
-    let check = result.as_check();
-    let audit = result.as_audit();
-
     let broker = subject.broker.unwrap_or_default();
     let size = subject.size.unwrap_or_default();
-    let rejected_consumer = check.and_then(|check| check.rejected_consumer.as_ref());
-    let rejected_clients = audit.and_then(|audit| audit.rejected_clients.as_ref());
 
     object! {
         name: &subject.name,
@@ -88,9 +106,8 @@ fn subject(result: ResultView<'_>, first_finding: usize) -> impl Serialize {
 
         verdict: result.verdict().name(),
         registry_accepts: subject.registry_accepts,
-        reused_version: check.and_then(|check| check.reused_version),
-        refused_consumer: rejected_consumer.map(|rejection| &rejection.broker_line),
-        compared_with: check.and_then(|check| check.compared_with.as_ref()).map(ToString::to_string),
+        #[serde(flatten)]
+        check: check_keys(result.as_check()),
 
         files: size.files,
         changed: size.changed,
@@ -103,11 +120,31 @@ fn subject(result: ResultView<'_>, first_finding: usize) -> impl Serialize {
         notes: subject.diagnostics.notes().collect_vec(),
         input_errors: subject.diagnostics.errors().map(error).collect_vec(),
 
-        // These keys are present only in audits.
         #[serde(flatten)]
-        matrix: audit.zip(result.matrix()).map(|(audit, matrix)| matrix_keys(audit, matrix, first_finding)),
+        audit: result.as_audit().map(|audit| audit_keys(audit, listed.first_finding)),
+    }
+}
+
+/// Returns the keys of a subject that are null in an audit.
+fn check_keys(check: Option<&CheckResult>) -> impl Serialize {
+    let rejected_consumer = check.and_then(|check| check.rejected_consumer.as_ref());
+    let baseline = check.and_then(|check| check.compared_with.as_ref());
+
+    object! {
+        reused_version: check.and_then(|check| check.reused_version),
+        refused_consumer: rejected_consumer.map(|rejection| &rejection.broker_line),
+        compared_with: baseline.map(ToString::to_string),
+    }
+}
+
+/// Returns the keys of a subject that only an audit has.
+fn audit_keys(audit: &AuditResult, first_finding: usize) -> impl Serialize {
+    let matrix = audit.matrix.as_ref();
+    object! {
         #[serde(flatten)]
-        admission: rejected_clients.map(rejected_clients_keys),
+        matrix: matrix.map(|matrix| matrix_keys(audit, matrix, first_finding)),
+        #[serde(flatten)]
+        admission: audit.rejected_clients.as_ref().map(rejected_clients_keys),
     }
 }
 
@@ -135,13 +172,14 @@ fn later_version_keys(version: &Version) -> impl Serialize {
     }
 }
 
-fn finding(finding: &Finding, subject: Option<usize>) -> impl Serialize {
+fn finding(listed: &ListedFinding<'_>) -> impl Serialize {
+    let finding = listed.finding;
     let help = finding.description.full_help();
     let accepted = finding.accepted();
     let accepted_in = accepted.and_then(|accepted| accepted.file.as_deref());
 
     object! {
-        subject: subject,
+        subject: listed.subject,
         rule: finding.rule.id,
         level: finding.level.to_string(),
         undecided: finding.status == Status::Undecided,

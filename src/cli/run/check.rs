@@ -225,38 +225,33 @@ fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
 
 /// Finds a `buf.yaml` with breaking rules above the checked files, if any schema changed.
 fn untranslated_buf_file(report: &CheckReport, inputs: &Inputs) -> Option<String> {
-    if report
-        .subjects
-        .iter()
-        .all(|result| result.subject.summary == Some(Summary::Unchanged))
-    {
+    let mut summaries = report.subjects.iter().map(|result| &result.subject.summary);
+    if summaries.all(|summary| *summary == Some(Summary::Unchanged)) {
         return None;
     }
-    let schemas = report
-        .inputs
-        .files
-        .iter()
-        .filter(|file| Language::Protobuf.owns(file));
-    let directories: BTreeSet<_> = schemas
-        .filter_map(|file| file.parent())
-        .dedup()
-        .flat_map(Path::ancestors)
-        .chain([Path::new("")])
-        .collect();
-    let files = directories
+
+    let mut directories = BTreeSet::from([Path::new("")]);
+    let files = report.inputs.files.iter();
+    let schemas = files.filter(|file| Language::Protobuf.owns(file));
+    for parent in schemas.filter_map(|file| file.parent()).dedup() {
+        directories.extend(parent.ancestors());
+    }
+
+    directories
         .into_iter()
-        .map(|directory| directory.join("buf.yaml"));
-    let has_rules = |file: &PathBuf| {
-        SettingsFile::read(file, inputs).is_ok_and(|read| {
-            String::from_utf8_lossy(&read.bytes)
-                .lines()
-                .any(|line| line.trim_start().starts_with("breaking:"))
-        })
-    };
-    files
-        .filter(|file| file.is_file())
-        .find(has_rules)
+        .map(|directory| directory.join("buf.yaml"))
+        .find(|file| file.is_file() && has_breaking_rules(file, inputs))
         .map(|file| with_slashes(&file))
+}
+
+/// Whether a `buf.yaml` has a `breaking` section. It is not parsed, because its errors must not affect a check.
+fn has_breaking_rules(buf_file: &Path, inputs: &Inputs) -> bool {
+    let Ok(file) = SettingsFile::read(buf_file, inputs) else {
+        return false;
+    };
+    let text = String::from_utf8_lossy(&file.bytes);
+    text.lines()
+        .any(|line| line.trim_start().starts_with("breaking:"))
 }
 
 /// Fails for standard input and pipes, which can only be read once.

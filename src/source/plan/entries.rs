@@ -12,7 +12,7 @@ use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::source::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
-use crate::vfs::TreePath;
+use crate::vfs::{Child, TreePath};
 use crate::wording;
 
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
@@ -52,33 +52,12 @@ pub fn notes_on_unnumbered(
     if direct.is_empty() {
         return Ok(Vec::new());
     }
-    let places = histories
-        .iter()
-        .flat_map(|history| &history.entries)
-        .map(|entry| &entry.place)
-        .chain(proposed);
-    let known: HashSet<_> = places
-        .flat_map(|place| {
-            place
-                .location()
-                .ancestors()
-                .map(Path::to_owned)
-                .collect_vec()
-        })
-        .collect();
 
+    let versions = histories.iter().flat_map(|history| &history.entries);
+    let known = versions.map(|entry| &entry.place).chain(proposed);
     let mut notes = Vec::new();
-    for child in directory.tree.list(&directory.path)? {
+    for child in other_entries(directory, known)? {
         let place = directory.tree.at(&child.path);
-        let may_be_schema =
-            (child.is_dir || is_input_name(&child.path)) && !is_hidden_or_document(&child);
-        if !may_be_schema
-            || known.contains(&place.location())
-            || is_test_or_third_party(&format!("{}/", child.name), "")
-        {
-            continue;
-        }
-
         let types = DeclaredTypes::scan(context, &place)?;
         if !types.has_copies && direct.iter().any(|history| history.overlaps(&types)) {
             let [schema, history] = [&place, directory].map(|place| place.origin().argument());
@@ -92,6 +71,29 @@ pub fn notes_on_unnumbered(
         }
     }
     Ok(notes)
+}
+
+/// Lists the entries of `directory` that may be production schemas, except for those that are, contain or
+/// link to a `known` one.
+fn other_entries<'p>(
+    directory: &TreePath,
+    known: impl Iterator<Item = &'p TreePath>,
+) -> Result<Vec<Child>> {
+    let known = known.map(TreePath::location).collect_vec();
+    let known: HashSet<&Path> = known.iter().flat_map(|path| path.ancestors()).collect();
+    let is_known = |child: &Child| {
+        let locations = directory.tree.at(&child.path).locations();
+        locations.iter().any(|location| known.contains(&**location))
+    };
+
+    let mut children = directory.tree.list(&directory.path)?;
+    children.retain(|child| {
+        (child.is_dir || is_input_name(&child.path))
+            && !is_hidden_or_document(child)
+            && !is_test_or_third_party(&format!("{}/", child.name), "")
+            && !is_known(child)
+    });
+    Ok(children)
 }
 
 /// Returns a note that lists the schemas in `directory` which belong to none of the `histories`.

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::FileType;
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -113,6 +114,10 @@ impl Listing {
             .map(|file| file.path)
     }
 
+    fn select(&self, is_wanted: impl Fn(&ListedFile<'_>) -> bool) -> Vec<ListedFile<'_>> {
+        self.files().filter(is_wanted).collect()
+    }
+
     fn files(&self) -> impl Iterator<Item = ListedFile<'_>> {
         self.text
             .split_terminator('\0')
@@ -203,7 +208,7 @@ impl Repository {
         // The index still has the files of a directory until the symlink that replaced it is staged.
         let directory_symlinks = self.directory_symlinks(&listing)?;
         let replaced: HashSet<&str> = directory_symlinks.iter().map(|link| &*link.path).collect();
-        let schemas = listing.files().filter(|file| {
+        let schemas = listing.select(|file| {
             self.file_types.is_schema(file.path.as_ref())
                 && !directories(file.path).any(|directory| replaced.contains(directory))
         });
@@ -211,11 +216,11 @@ impl Repository {
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
-        for (file, file_type) in self.with_file_types(schemas.collect())? {
+        for (file, file_type) in zip(&schemas, self.types_on_disk(&schemas)?) {
             let path = file.path;
             match file_type {
                 Some(file_type) => {
-                    if self.is_text_symlink(&file)?
+                    if self.is_text_symlink(file)?
                         && let Some(symlink) = self.text_symlink(path)?
                     {
                         symlinks.push(symlink);
@@ -245,16 +250,16 @@ impl Repository {
 
     /// Resolves the symlinks in the working tree that are not named like a schema.
     fn directory_symlinks(self: &Arc<Self>, listing: &Listing) -> Result<Vec<IndexedSymlink>> {
-        let candidates = listing.files().filter(|file| {
+        let candidates = listing.select(|file| {
             (file.is_tracked_symlink() || file.status == Some(UNTRACKED))
                 && !self.file_types.is_schema(file.path.as_ref())
         });
         let is_sparse = !self.left_out_files()?.is_empty();
 
         let mut symlinks = Vec::new();
-        for (file, file_type) in self.with_file_types(candidates.collect())? {
+        for (file, file_type) in zip(&candidates, self.types_on_disk(&candidates)?) {
             let exists = match file_type {
-                Some(file_type) if file_type.is_file() => self.is_text_symlink(&file)?,
+                Some(file_type) if file_type.is_file() => self.is_text_symlink(file)?,
                 Some(file_type) => file_type.is_symlink(),
                 None => file.status == Some(SKIP_WORKTREE),
             };
@@ -275,18 +280,12 @@ impl Repository {
     }
 
     /// Looks up what `files` are on disk, without following symlinks. `None` stands for a missing file.
-    fn with_file_types<'l>(
-        &self,
-        files: Vec<ListedFile<'l>>,
-    ) -> Result<Vec<(ListedFile<'l>, Option<FileType>)>> {
-        let results = parallel::map(files, MIN_PARALLEL_FILES, |file| {
-            let file_type = disk::file_type(&self.directory().join(file.path))?;
-            Ok((file, file_type))
+    fn types_on_disk(&self, files: &[ListedFile<'_>]) -> Result<Vec<Option<FileType>>> {
+        let results = parallel::map(Vec::from_iter(files), MIN_PARALLEL_FILES, |file| {
+            disk::file_type(&self.directory().join(file.path)).map_err(Box::new)
         });
-        let results = results.into_iter();
-        results
-            .collect::<Result<_, Box<_>>>()
-            .map_err(|error| *error)
+        let unboxed = results.into_iter().map(|found| found.map_err(|why| *why));
+        unboxed.collect()
     }
 
     /// Whether git checks out `file` as a text that contains its target.

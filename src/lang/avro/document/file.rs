@@ -64,7 +64,8 @@ impl AvroFile {
     /// Returns the text if it is an entire source file, as opposed to a schema embedded in another
     /// format.
     pub fn editable_text(&self) -> Option<Arc<[u8]>> {
-        let is_source = AvroForm::of_name(Path::new(self.origin.path())) == Some(self.form);
+        let is_source = !self.origin.is_embedded()
+            && AvroForm::of_name(Path::new(self.origin.path())) == Some(self.form);
         (is_source && !self.is_confidential).then(|| Arc::clone(&self.text))
     }
 

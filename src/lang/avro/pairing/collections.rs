@@ -17,6 +17,7 @@ use crate::model::{Exclusions, OldNew};
 pub type CollectionPair<'a> = OldNew<Option<PairedFile<'a>>>;
 
 /// The checked collections of two versions.
+#[derive(Default)]
 pub struct CollectionPairs<'a> {
     pub pairs: Vec<CollectionPair<'a>>,
     /// Deleted protocols, each with a copy that remains.
@@ -28,17 +29,31 @@ pub fn pair_collections<'a>(
     files: &OldNew<Vec<PairedFile<'a>>>,
     exclusions: &Exclusions,
 ) -> CollectionPairs<'a> {
-    let collections = files.as_ref().map(|files| {
-        files
-            .iter()
-            .filter(|file| file.text.form.is_collection())
-            .map(|&file| Collection {
-                file,
-                is_checked: file.is_checked(exclusions),
-            })
-    });
+    let collections = files
+        .as_ref()
+        .map(|files| Collection::among(files, exclusions));
 
-    // A protocol that is renamed in place stays with its file.
+    let mut found = CollectionPairs::default();
+    for copies in group_by_name(collections).values() {
+        let mut pairing = Pairing::default();
+        pairing.add_name(copies);
+        let left = std::mem::take(&mut pairing.unpaired);
+        pairing.add_leftovers(left, copies, |_| true);
+        found.add(pairing);
+    }
+
+    let is_checked =
+        |file: Option<PairedFile<'_>>| file.is_some_and(|file| file.is_checked(exclusions));
+    found
+        .pairs
+        .retain(|pair| is_checked(pair.old) || is_checked(pair.new));
+    found
+}
+
+/// Groups the copies of each collection. A protocol that is renamed in place stays with its file.
+fn group_by_name(
+    collections: OldNew<Vec<Collection<'_>>>,
+) -> BTreeMap<&Path, OldNew<Vec<Collection<'_>>>> {
     let mut by_name: BTreeMap<_, OldNew<Vec<_>>> = BTreeMap::new();
     let mut new_names = BTreeMap::new();
     for new in collections.new {
@@ -49,49 +64,23 @@ pub fn pair_collections<'a>(
         let name = new_names.get(old.path()).copied().unwrap_or(old.name());
         by_name.entry(name).or_default().old.push(old);
     }
-
-    let mut found = CollectionPairs {
-        pairs: Vec::new(),
-        deleted_copies: Vec::new(),
-    };
-    for copies in by_name.values() {
-        let mut pairing = Pairing::default();
-        pairing.add_name(copies);
-        let left = std::mem::take(&mut pairing.unpaired);
-        pairing.add_leftovers(left, copies, |_| true);
-        found.add(pairing);
-    }
-    found.pairs.retain(|pair| {
-        pair.old
-            .iter()
-            .chain(&pair.new)
-            .any(|file| file.is_checked(exclusions))
-    });
-    found
+    by_name
 }
 
 impl<'a> CollectionPairs<'a> {
-    fn add(
-        &mut self,
-        Pairing {
-            pairs,
-            ambiguities,
-            unpaired,
-            ..
-        }: Pairing<Collection<'a>>,
-    ) {
-        self.pairs.extend(
-            pairs
-                .into_iter()
-                .map(|pair| pair.map(|side| Some(side.file))),
-        );
-        self.pairs
-            .extend(unpaired.old.iter().map(|old| OldNew::only_old(old.file)));
-        self.pairs
-            .extend(unpaired.new.iter().map(|new| OldNew::only_new(new.file)));
+    fn add(&mut self, pairing: Pairing<Collection<'a>>) {
+        for pair in pairing.pairs {
+            self.pairs.push(pair.map(|side| Some(side.file)));
+        }
+        for old in pairing.unpaired.old {
+            self.pairs.push(OldNew::only_old(old.file));
+        }
+        for new in pairing.unpaired.new {
+            self.pairs.push(OldNew::only_new(new.file));
+        }
 
         // Messages are not compared, so any difference is undecided, and one pair per variant shows it.
-        for ambiguity in ambiguities {
+        for ambiguity in pairing.ambiguities {
             let OldNew { old, new } = &ambiguity.variants;
             for pair in old.iter().zip_longest(new) {
                 let (old, new) = pair.or(&old[0], &new[0]);
@@ -116,6 +105,16 @@ struct Collection<'a> {
 }
 
 impl<'a> Collection<'a> {
+    fn among(files: &[PairedFile<'a>], exclusions: &Exclusions) -> Vec<Self> {
+        let collections = files.iter().filter(|file| file.text.form.is_collection());
+        collections
+            .map(|&file| Self {
+                file,
+                is_checked: file.is_checked(exclusions),
+            })
+            .collect()
+    }
+
     /// Returns the name of the protocol, or else the path.
     fn name(self) -> &'a Path {
         self.file

@@ -15,8 +15,6 @@ pub struct SourceText {
     pub origin: Origin,
     /// Whether locations must omit the source line, because the file may be a secret.
     pub is_confidential: bool,
-    /// Whether the text is embedded in a larger document, such as a registry response.
-    is_embedded: bool,
     storage: TextStorage,
     /// The lazily built position index. Boxed because most files never need it.
     index: OnceLock<Box<PositionIndex>>,
@@ -43,17 +41,8 @@ impl SourceText {
         Self {
             origin,
             is_confidential: false,
-            is_embedded: false,
             storage: TextStorage::Kept(bytes.into()),
             index: OnceLock::new(),
-        }
-    }
-
-    /// Creates a handle for text embedded in a larger document, which `--fix` cannot edit.
-    pub fn embedded(origin: Origin, bytes: Vec<u8>) -> Self {
-        Self {
-            is_embedded: true,
-            ..Self::new(origin, bytes)
         }
     }
 
@@ -65,7 +54,6 @@ impl SourceText {
         Self {
             origin,
             is_confidential: false,
-            is_embedded: false,
             storage: TextStorage::OnDemand(Box::new(read)),
             index: OnceLock::new(),
         }
@@ -110,7 +98,7 @@ impl SourceText {
     /// Returns the insertion point for the declaration whose name is at descriptor path `path`.
     /// Returns `None` if there is none or the text is embedded.
     pub fn insertion(&self, path: &[i32]) -> Option<Insertion> {
-        if self.is_embedded {
+        if self.origin.is_embedded() {
             return None;
         }
         let index = self.index();

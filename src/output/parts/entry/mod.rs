@@ -174,7 +174,7 @@ impl<'a> Entry<'a> {
     ///
     /// Returns `None` if there is no file to annotate, as with a schema from a registry.
     pub fn annotated_path(&self, paths: &RepoPaths) -> Option<String> {
-        let file = self.file()?;
+        let file = self.file()?.outermost();
         let can_be_annotated = is_checked_out(file) || self.is_in_deleted_file();
         if !can_be_annotated {
             return None;

@@ -48,13 +48,11 @@ pub(super) fn releases(
     let tags = search.selected_tags()?;
 
     if tags.is_empty() {
-        let Some(reason) = search.reason_to_expect_no_tag()? else {
-            let error = search.no_tag_error()?;
-            return Err(error);
+        return match search.reason_to_expect_no_tag()? {
+            Some(reason) => Ok(Releases::NoneYet(reason)),
+            None => Err(search.no_tag_error()?),
         };
-        return Ok(Releases::NoneYet(reason));
     }
-
     if let Some(first) = first
         && repository.commit_id(first)?.is_none()
     {
@@ -62,29 +60,37 @@ pub(super) fn releases(
         return Err(error.help(repository.missing_tag_help()?));
     }
 
-    let mut snapshots: Vec<_> = tags
+    let snapshots = tags
         .iter()
         .map(|tag| tag.snapshot(repository))
         .try_collect()?;
-    let Some(checked) = checked_commit.filter(|_| search.checked_tag.is_none()) else {
-        return Ok(Releases::Found {
+    match checked_commit {
+        Some(branch) if search.checked_tag.is_none() => {
+            without_newer_releases(repository, snapshots, pattern, branch)
+        }
+        _ => Ok(Releases::Found {
             snapshots,
             note: None,
-        });
-    };
+        }),
+    }
+}
 
-    let ahead = repository.commits_ahead_of(checked, pattern)?;
+/// Skips the releases that have work of the default branch which `branch` lacks. That work would seem to
+/// be removed. Fails if no release remains.
+fn without_newer_releases(
+    repository: &Repository,
+    mut snapshots: Vec<Snapshot>,
+    pattern: &str,
+    branch: &str,
+) -> Result<Releases> {
+    let ahead = repository.commits_ahead_of(branch, pattern)?;
     let is_ahead = |release: &mut Snapshot| {
-        release
-            .commit
-            .as_deref()
-            .is_some_and(|id| ahead.contains(id))
+        let commit = release.commit.as_deref();
+        commit.is_some_and(|id| ahead.contains(id))
     };
-    let skipped = snapshots
-        .extract_if(.., is_ahead)
-        .map(|release| release.name)
-        .collect_vec();
-    let names = wording::list(&skipped);
+    let skipped = snapshots.extract_if(.., is_ahead).collect_vec();
+
+    let names = wording::list(skipped.iter().map(|release| &release.name));
     if snapshots.is_empty() {
         let message =
             format!("every release that matches `{pattern}` is newer than this branch: {names}");

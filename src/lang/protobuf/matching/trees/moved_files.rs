@@ -18,8 +18,33 @@ use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::schema::{ElementId, FileId};
 use crate::model::{OldNew, shared_parts};
 
-/// The declarations that an old and a new file have in common. Never empty.
-type Shared<'c, 'p> = Vec<OldNew<&'c Candidate<'p>>>;
+/// A deleted file, and an added one that it may have become.
+struct FileMove<'c, 'p> {
+    /// The first of the `shared` declarations, which stands for the two files.
+    first: OldNew<&'c Candidate<'p>>,
+    /// The declarations that the files have in common.
+    shared: Vec<OldNew<&'c Candidate<'p>>>,
+}
+
+/// What a declaration keeps when its file moves to another directory and package.
+#[derive(PartialEq, Eq, Hash)]
+struct MoveKey<'p> {
+    file_name: &'p str,
+    is_test_or_third_party: bool,
+    noun: &'static str,
+    name_in_package: &'p str,
+}
+
+impl<'p> MoveKey<'p> {
+    fn new(candidate: &Candidate<'p>) -> Self {
+        Self {
+            file_name: last_part(candidate.path()),
+            is_test_or_third_party: candidate.file.is_test_or_third_party(),
+            noun: candidate.id.noun(),
+            name_in_package: candidate.name_in_package(),
+        }
+    }
+}
 
 /// Pairs the `unmatched` declarations of moved files. `renamed` also includes declarations that
 /// earlier steps matched under a new name, which serve as evidence.
@@ -29,25 +54,29 @@ pub(super) fn find<'p>(
     unmatched: &OldNew<Vec<Candidate<'p>>>,
     budget: &mut SearchBudget,
 ) -> Vec<OldNew<ElementId>> {
-    let candidates = renamed
-        .as_ref()
-        .zip(unmatched.as_ref())
-        .map(|(renamed, unmatched)| in_files_of(renamed, unmatched));
+    let candidates = OldNew {
+        old: in_files_of(&renamed.old, &unmatched.old),
+        new: in_files_of(&renamed.new, &unmatched.new),
+    };
     let top_level = candidates.old.iter().filter(|old| is_top_level(old));
-    let sizes = top_level.counts_by(|old| old.file_id);
+    let top_level_counts = top_level.counts_by(|old| old.file_id);
 
-    let mut moves = shared_declarations(search, &candidates, budget);
-    moves.retain(|shared| {
-        let size = sizes.get(&shared[0].old.file_id);
-        size.is_some_and(|size| keeps_most(search, shared, *size))
+    let mut moves = possible_moves(search, &candidates, budget);
+    moves.retain(|moved| {
+        let count = top_level_counts.get(&moved.first.old.file_id);
+        count.is_some_and(|&count| moved.keeps_most(search, count))
     });
 
-    let open: OldNew<HashSet<ElementId>> = unmatched
+    // The other declarations were only evidence.
+    let unmatched_ids: OldNew<HashSet<ElementId>> = unmatched
         .as_ref()
-        .map(|unmatched| unmatched.iter().map(|open| open.id).collect());
-    let mut pairs = best_moves(moves);
-    pairs.retain(|pair| open.old.contains(&pair.old) && open.new.contains(&pair.new));
-    pairs
+        .map(|side| side.iter().map(|candidate| candidate.id).collect());
+    best_moves(moves)
+        .into_iter()
+        .flat_map(|moved| moved.shared)
+        .map(|pair| pair.map(|candidate| candidate.id))
+        .filter(|ids| unmatched_ids.old.contains(&ids.old) && unmatched_ids.new.contains(&ids.new))
+        .collect()
 }
 
 /// Returns the `renamed` declarations whose files also have `unmatched` declarations.
@@ -62,21 +91,12 @@ fn in_files_of<'c, 'p>(
         .collect_vec()
 }
 
-/// Returns the shared declarations for each pair of deleted and added files with the same base
-/// name.
-fn shared_declarations<'c, 'p>(
+/// Returns the pairs of deleted and added files that have the same base name and share a declaration.
+fn possible_moves<'c, 'p>(
     search: &MoveSearch<'_, 'p>,
     candidates: &OldNew<Vec<&'c Candidate<'p>>>,
     budget: &mut SearchBudget,
-) -> Vec<Shared<'c, 'p>> {
-    let key = |candidate: &Candidate<'p>| {
-        (
-            last_part(candidate.path()),
-            candidate.file.is_test_or_third_party(),
-            candidate.id.noun(),
-            candidate.name_in_package(),
-        )
-    };
+) -> Vec<FileMove<'c, 'p>> {
     let deleted = candidates
         .old
         .iter()
@@ -84,19 +104,23 @@ fn shared_declarations<'c, 'p>(
         .filter(|old| !search.files.new.has_own_file(old.path()));
     let added = possible_destinations(search.files.old, &candidates.new)
         .into_iter()
-        .into_group_map_by(|new| key(new));
+        .into_group_map_by(|new| MoveKey::new(new));
 
-    let mut by_files: BTreeMap<_, Shared<'c, 'p>> = BTreeMap::new();
+    let mut by_files = BTreeMap::new();
     for old in deleted {
-        let same_named = added.get(&key(old)).map_or(&[][..], Vec::as_slice);
+        let same_named = added.get(&MoveKey::new(old)).map_or(&[][..], Vec::as_slice);
         if !budget.try_spend(1, same_named.len()) {
             return Vec::new();
         }
         for &new in same_named {
-            by_files
+            let pair = OldNew { old, new };
+            let moved = by_files
                 .entry((old.path(), new.path()))
-                .or_default()
-                .push(OldNew { old, new });
+                .or_insert(FileMove {
+                    first: pair,
+                    shared: Vec::new(),
+                });
+            moved.shared.push(pair);
         }
     }
     by_files.retain(|(old, new), _| !search.history.files_existed_together(old, new));
@@ -121,34 +145,41 @@ fn possible_destinations<'c, 'p>(
     added
 }
 
-/// Whether most of the `size` top-level declarations of the old file are shared.
-fn keeps_most<'p>(search: &MoveSearch<'_, 'p>, shared: &Shared<'_, 'p>, size: usize) -> bool {
-    let kept = shared.iter().filter(|pair| is_top_level(pair.old)).count();
-    2 * kept > size && (shared.len() > 1 || search.keeps_most_members(shared[0]))
+impl<'p> FileMove<'_, 'p> {
+    /// Whether most of the old file's `top_level_count` declarations are shared. A single one is weak
+    /// evidence, so it must also keep its members.
+    fn keeps_most(&self, search: &MoveSearch<'_, 'p>, top_level_count: usize) -> bool {
+        let kept = self.shared.iter().filter(|pair| is_top_level(pair.old));
+        2 * kept.count() > top_level_count
+            && (self.shared.len() > 1 || search.keeps_most_members(self.first))
+    }
+
+    /// Returns a key that is greater for a more likely move.
+    fn likelihood(&self) -> impl Ord + use<> {
+        let paths = self.first.map(|candidate| Path::new(candidate.path()));
+        (
+            self.shared.len(),
+            !gains_version(self.first.map(Candidate::package)),
+            shared_parts(paths.old, paths.new),
+        )
+    }
 }
 
-/// Selects one move for each file, by the number of shared declarations and then by path.
-fn best_moves(mut moves: Vec<Shared<'_, '_>>) -> Vec<OldNew<ElementId>> {
-    moves.sort_by_cached_key(|shared| {
-        let paths = shared[0].map(|candidate| Path::new(candidate.path()));
-        Reverse((
-            shared.len(),
-            !gains_version(shared[0].map(Candidate::package)),
-            shared_parts(paths.old, paths.new),
-        ))
-    });
+/// Selects the most likely move of each file.
+fn best_moves<'c, 'p>(mut moves: Vec<FileMove<'c, 'p>>) -> Vec<FileMove<'c, 'p>> {
+    moves.sort_by_cached_key(|moved| Reverse(moved.likelihood()));
 
-    let mut paired: OldNew<HashSet<FileId>> = OldNew::default();
-    let mut pairs = Vec::new();
-    for shared in moves {
-        let files = shared[0].map(|candidate| candidate.file_id);
-        if !paired.old.contains(&files.old) && !paired.new.contains(&files.new) {
-            paired.old.insert(files.old);
-            paired.new.insert(files.new);
-            pairs.extend(shared.iter().map(|pair| pair.map(|candidate| candidate.id)));
+    let mut taken: OldNew<HashSet<FileId>> = OldNew::default();
+    let mut best = Vec::new();
+    for moved in moves {
+        let files = moved.first.map(|candidate| candidate.file_id);
+        if !taken.old.contains(&files.old) && !taken.new.contains(&files.new) {
+            taken.old.insert(files.old);
+            taken.new.insert(files.new);
+            best.push(moved);
         }
     }
-    pairs
+    best
 }
 
 fn is_top_level(candidate: &Candidate<'_>) -> bool {
