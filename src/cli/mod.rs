@@ -18,6 +18,7 @@ mod commands;
 use std::process::ExitCode;
 
 use args::{Cli, Command};
+use clap::error::ContextKind;
 use clap::{ColorChoice, CommandFactory, Parser};
 use clap_complete::Shell;
 use commands::{accept, audit, check, diff, explain, init, inspect, man};
@@ -31,7 +32,7 @@ use crate::output::{self, Verbosity};
 pub fn main() -> ExitCode {
     let cli = match Cli::try_parse() {
         Ok(cli) => cli,
-        Err(error) => return usage_error(&error),
+        Err(error) => return usage_error(error),
     };
     let verdict = match run_command(cli.command) {
         Ok(verdict) => verdict,
@@ -46,14 +47,17 @@ pub fn main() -> ExitCode {
 }
 
 /// Prints the help, a corrected command line or clap's error.
-fn usage_error(error: &clap::Error) -> ExitCode {
+fn usage_error(mut error: clap::Error) -> ExitCode {
     if !error.use_stderr() {
         error.exit()
     }
 
+    // clap would advise passing an unknown option as a file name, after `--`.
+    error.remove(ContextKind::Suggested);
+
     // The error quotes arguments, which can be file names from the checkout.
     let style = Stream::Stderr.style(ColorChoice::Auto, Verbosity::Normal);
-    let message = match suggestions::for_error(error) {
+    let message = match suggestions::for_error(&error) {
         Some(message) => message,
         None if style.color => error.render().ansi().to_string(),
         None => error.render().to_string(),

@@ -124,18 +124,29 @@ fn correction(typed: &[String]) -> Option<String> {
     let words = correct_options(typed);
     let words = words.iter().map(String::as_str).collect_vec();
     let (command, arguments) = correct_command(&words)?;
-    let corrected = [&["protoward", command], arguments].concat();
+    let mut corrected = [&["protoward", command], arguments].concat();
     match Cli::try_parse_from(&corrected) {
         Err(error) if error.kind() == ErrorKind::ValueValidation => {
             Some(format!("use `{command}`; {}", error.source()?))
         }
         Err(error) if error.use_stderr() => (words.first() != Some(&command) || words != typed)
             .then(|| format!("try `protoward {command} --help`")),
-        _ => Some(format!(
-            "try `{}`",
-            corrected.into_iter().map(shell_quote).join(" ")
-        )),
+        parsed => {
+            if parsed.is_ok_and(|cli| lacks_proposed(&cli.command)) {
+                corrected.insert(2, "NEW");
+            }
+            let line = corrected.into_iter().map(shell_quote).join(" ");
+            Some(format!("try `{line}`"))
+        }
     }
+}
+
+/// Whether a check names a registry but no schema. Only a revision implies what to check.
+fn lacks_proposed(command: &Command) -> bool {
+    let Command::Check(args) = command else {
+        return false;
+    };
+    args.proposed.is_empty() && args.against.iter().any(|old| old.locator().is_some())
 }
 
 /// Replaces foreign options with their equivalents.

@@ -221,7 +221,9 @@ fn matching_names(
 /// Lists the topics in the namespace of `topic`. Partitioned topics appear once per partition.
 fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, RequestFailure> {
     let path = topic.namespace_resource_path("topics?mode=ALL");
-    let names: Vec<String> = server.get_shared(&path)?;
+    let names: Vec<String> = server.get_shared(&path).map_err(|failure| {
+        failure.with_help_if_missing("check the names of the tenant and the namespace")
+    })?;
 
     let mut topics = Vec::with_capacity(names.len());
     for name in &names {

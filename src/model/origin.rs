@@ -34,6 +34,7 @@ pub enum Origin {
 
 impl Origin {
     /// Returns the equivalent command-line argument: `-`, `order.proto`, `git:main:order.proto`.
+    /// An embedded schema has none, so its suffix is appended to the argument of its response.
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),

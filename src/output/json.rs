@@ -144,7 +144,7 @@ fn audit_keys(audit: &AuditResult, first_finding: usize) -> impl Serialize {
         #[serde(flatten)]
         matrix: matrix.map(|matrix| matrix_keys(audit, matrix, first_finding)),
         #[serde(flatten)]
-        admission: audit.rejected_clients.as_ref().map(rejected_clients_keys),
+        rejected_clients: audit.rejected_clients.as_ref().map(rejected_clients_keys),
     }
 }
 

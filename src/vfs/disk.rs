@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::max_size::MaxSize;
 use super::paths::Child;
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 
 /// Reads a regular file, or a pipe that the shell opened, as in `<(git show main:order.proto)`.
 /// Other pipes, devices and directories are rejected without opening them, because reading them
@@ -114,6 +114,15 @@ pub fn symlink_target(path: &Path) -> Result<Option<PathBuf>> {
         return Ok(None);
     }
     found(fs::read_link(path), path)
+}
+
+/// Returns the unresolved target of what git tracks as a symlink. Without `core.symlinks`, that is the text
+/// of a regular file. Returns `None` if `path` is neither.
+pub(super) fn symlink_text(path: &Path) -> Result<Option<Vec<u8>>> {
+    if file_type(path)?.is_some_and(|found| found.is_file()) {
+        return read(path, MaxSize::default()).map(Some);
+    }
+    Ok(symlink_target(path)?.map(|target| with_slashes(&target).into_bytes()))
 }
 
 /// Returns the canonical path, or `None` if it does not exist.

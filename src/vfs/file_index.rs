@@ -1,20 +1,15 @@
 //! Indexes the schema files of a repository or directory, to list them and to resolve imports.
-//!
-//! A symlink is a copy of its target. Git stores a symlink to a directory as one entry, but a compiler
-//! sees all files behind it, and so does the index.
+//! A symlink is a copy of its target.
 
 use std::cmp::Ordering;
 use std::sync::OnceLock;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::cache::Cache;
-use crate::model::{ErrorKind, InputError, Origin, Result, is_for_tests};
+use crate::model::is_for_tests;
 use crate::parallel::lock;
-
-/// The maximum total length of the paths behind symlinks to directories, in bytes.
-const MAX_LINKED_BYTES: usize = 64 << 20;
 
 /// The source files of a repository or directory. All paths are relative to it.
 #[derive(Debug)]
@@ -38,14 +33,6 @@ pub struct IndexedSymlink {
     pub path: String,
     /// The real path, or `None` if it is missing or outside the repository.
     pub target: Option<String>,
-}
-
-impl IndexedSymlink {
-    /// Returns the target, unless it contains the symlink and would form a loop.
-    pub fn followed_target(&self) -> Option<&str> {
-        let target = self.target.as_deref();
-        target.filter(|target| path_from(target, &self.path).is_none())
-    }
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -88,69 +75,16 @@ impl FileIndex {
         }
     }
 
-    /// Adds the files behind `symlinks`. Fails with an error at `origin` if there are too many.
-    pub fn with_directory_symlinks(
-        mut self,
-        mut symlinks: Vec<IndexedSymlink>,
-        origin: &Origin,
-    ) -> Result<Self> {
-        symlinks.sort_unstable();
-        symlinks.dedup();
+    /// Adds the `symlinks` to directories, and the `files` behind them.
+    pub(super) fn add_directory_symlinks(
+        &mut self,
+        symlinks: Vec<IndexedSymlink>,
+        files: Vec<IndexedSymlink>,
+    ) {
         self.directory_symlinks = symlinks;
-
-        let mut linked = Vec::new();
-        let mut bytes_left = MAX_LINKED_BYTES;
-        for symlink in &self.directory_symlinks {
-            let Some(files) = self.files_behind(symlink, &mut bytes_left) else {
-                let message = "its symlinks to directories lead to too many files";
-                let error = InputError::new(ErrorKind::TooLarge, origin, message);
-                return Err(error.help(format!("remove some, such as `{}`", symlink.path)));
-            };
-            linked.extend(files);
-        }
-        self.symlinks.extend(linked);
+        self.directory_symlinks.sort_unstable();
+        self.symlinks.extend(files);
         self.symlinks.sort_unstable();
-        Ok(self)
-    }
-
-    /// Lists the files that a symlink to a directory leads to. Returns `None` if their paths need more
-    /// than `bytes_left`.
-    fn files_behind(
-        &self,
-        outer: &IndexedSymlink,
-        bytes_left: &mut usize,
-    ) -> Option<Vec<IndexedSymlink>> {
-        let mut files = Vec::new();
-        // Directories that link to each other have exponentially many paths. One through each symlink is
-        // enough to notice every change.
-        let mut followed = HashSet::default();
-        let mut pending = vec![(outer.path.clone(), outer)];
-        while let Some((directory, symlink)) = pending.pop() {
-            let target = symlink.followed_target();
-            let Some(target) = target.filter(|target| path_from(target, &outer.path).is_none())
-            else {
-                continue;
-            };
-
-            let mut path_of = |name: &str| {
-                *bytes_left =
-                    bytes_left.checked_sub(directory.len() + target.len() + name.len())?;
-                Some(format!("{directory}/{name}"))
-            };
-            for file in self.below(target) {
-                files.push(IndexedSymlink {
-                    path: path_of(file.name)?,
-                    target: Some(file.path.to_owned()),
-                });
-            }
-            for (name, inner) in symlinks_below(&self.directory_symlinks, target) {
-                let path = path_of(name)?;
-                if followed.insert(&inner.path) {
-                    pending.push((path, inner));
-                }
-            }
-        }
-        Some(files)
     }
 
     /// Returns the paths of all regular files, in sorted order.
@@ -179,32 +113,23 @@ impl FileIndex {
 
     /// Whether there is a file or symlink under `directory`.
     pub fn has_any_below(&self, directory: &str) -> bool {
-        let mut files = self.files_starting_with(directory);
-        files.any(|path| path_from(directory, path).is_some())
-            || symlinks_below(&self.symlinks, directory).next().is_some()
-    }
-
-    fn files_starting_with<'a>(&'a self, prefix: &str) -> impl Iterator<Item = &'a String> {
-        let start = self.files.partition_point(|path| **path < *prefix);
-        self.files[start..]
-            .iter()
-            .take_while(move |path| path.starts_with(prefix))
+        let mut files = sorted_below(&self.files, String::as_str, directory);
+        files.next().is_some() || symlinks_below(&self.symlinks, directory).next().is_some()
     }
 
     pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
-        let index = self
-            .symlinks
-            .binary_search_by(|symlink| (*symlink.path).cmp(path));
-        Some(&self.symlinks[index.ok()?])
+        find_symlink(&self.symlinks, path)
+    }
+
+    pub fn directory_symlink(&self, path: &str) -> Option<&IndexedSymlink> {
+        find_symlink(&self.directory_symlinks, path)
     }
 
     /// Returns the files under `directory`, sorted by name. A symlink is a copy of its target.
     pub fn below(&self, directory: &str) -> Vec<IndexedFile<'_>> {
         let mut found = Vec::new();
-        for path in self.files_starting_with(directory) {
-            if let Some(name) = path_from(directory, path) {
-                found.push(IndexedFile { name, path });
-            }
+        for (name, path) in sorted_below(&self.files, String::as_str, directory) {
+            found.push(IndexedFile { name, path });
         }
         for (name, symlink) in symlinks_below(&self.symlinks, directory) {
             if let Some(path) = &symlink.target {
@@ -328,16 +253,32 @@ impl FileIndex {
     }
 }
 
-/// Returns those of the sorted `symlinks` that are under `directory`, with their paths relative to it.
+fn find_symlink<'s>(sorted: &'s [IndexedSymlink], path: &str) -> Option<&'s IndexedSymlink> {
+    let index = sorted.binary_search_by(|symlink| (*symlink.path).cmp(path));
+    Some(&sorted[index.ok()?])
+}
+
+/// Returns the `items` under `directory`, each with its path from there. They must be sorted by `path_of`.
+pub(super) fn sorted_below<'i, T>(
+    items: &'i [T],
+    path_of: fn(&T) -> &str,
+    directory: &str,
+) -> impl Iterator<Item = (&'i str, &'i T)> {
+    let prefix = match directory {
+        "" => String::new(),
+        _ => format!("{directory}/"),
+    };
+    let start = items.partition_point(|item| *path_of(item) < *prefix);
+    items[start..]
+        .iter()
+        .map_while(move |item| Some((path_of(item).strip_prefix(&prefix)?, item)))
+}
+
 fn symlinks_below<'s>(
     symlinks: &'s [IndexedSymlink],
     directory: &str,
 ) -> impl Iterator<Item = (&'s str, &'s IndexedSymlink)> {
-    let start = symlinks.partition_point(|symlink| *symlink.path < *directory);
-    symlinks[start..]
-        .iter()
-        .take_while(move |symlink| symlink.path.starts_with(directory))
-        .filter_map(move |symlink| Some((path_from(directory, &symlink.path)?, symlink)))
+    sorted_below(symlinks, |symlink| &symlink.path, directory)
 }
 
 /// Sort key for the files that match an import, best first.
@@ -351,14 +292,6 @@ fn is_fixture(path: &str, import: &str) -> bool {
 
 fn compare_ends(one: &str, other: &str) -> Ordering {
     one.bytes().rev().cmp(other.bytes().rev())
-}
-
-/// Returns `file` relative to `directory`, or `None` if it is outside.
-fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
-    if directory.is_empty() {
-        return Some(file);
-    }
-    file.strip_prefix(directory)?.strip_prefix('/')
 }
 
 /// Returns the ancestors of `path`, from its parent up to the root.

@@ -13,6 +13,7 @@ pub mod disk;
 mod memory;
 mod revision;
 mod file_index;
+mod linked_files;
 mod git;
 mod confinement;
 mod attributes;
@@ -24,7 +25,7 @@ pub use cache::{Cache, cached};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
-pub use file_index::{IndexedSymlink, MatchCertainty, directories};
+pub use file_index::{FileIndex, IndexedSymlink, MatchCertainty, directories};
 pub use git::{
     Archive, ArchivedText, BaseCommit, BranchTip, ChangedFile, ChangedPath, CheckedRevision,
     Followed, LocatedPath, NamedCommits, OtherBranches, Presence, ReadPurpose, RenamedFile,

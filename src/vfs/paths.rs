@@ -215,7 +215,10 @@ pub fn path_from_directory(directory: &Path, file: &Origin) -> Option<String> {
         Origin::Staged(path) | Origin::Commit { path, .. } => {
             repository_top(&directory)?.join(path)
         }
-        Origin::Stdin | Origin::Registry(_) | Origin::Embedded { .. } => return None,
+        Origin::Embedded { response, suffix } => {
+            return Some(path_from_directory(&directory, response)? + suffix);
+        }
+        Origin::Stdin | Origin::Registry(_) => return None,
     };
     Some(with_slashes(&path_below(&directory, &file)?))
 }

@@ -40,8 +40,17 @@ impl RequestFailure {
     }
 
     /// Prepends `help` to the credentials hint if the server denied the request.
-    pub fn with_help_if_denied(mut self, help: &str) -> Self {
-        if self.has_status(&DENIED_STATUSES) {
+    pub fn with_help_if_denied(self, help: &str) -> Self {
+        self.with_first_help_for(&DENIED_STATUSES, help)
+    }
+
+    /// Prepends `help` to the address hint if the server has no such resource.
+    pub fn with_help_if_missing(self, help: &str) -> Self {
+        self.with_first_help_for(&[404], help)
+    }
+
+    fn with_first_help_for(mut self, statuses: &[u16], help: &str) -> Self {
+        if self.has_status(statuses) {
             self.help = format!("{help}, or {}", self.help);
         }
         self

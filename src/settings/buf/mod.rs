@@ -22,6 +22,7 @@ use workspace::{BufModule, BufWorkspace};
 
 use crate::model::Result;
 use crate::source;
+use crate::vfs::{disk, path_below};
 
 const TITLE: &str = "Settings for `protoward`, translated from the buf configuration.";
 
@@ -98,6 +99,16 @@ fn subject_for(
 
     // If the whole module is ignored, no remaining file can use its types.
     ignored.remove(&module.path);
+
+    // A finding behind a symlink has the path of the target.
+    for path in ignored.clone() {
+        if let Ok(Some(real)) = disk::real(&path)
+            && let Some(target) = path_below(Path::new("."), &real)
+            && !target.starts_with(&module.path)
+        {
+            ignored.insert(target);
+        }
+    }
 
     ModuleSubject {
         path: module.path.clone(),

@@ -5,7 +5,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `links`, `json_files` | report changes that the loaded schemas do not cover |
+//! | `submodules`, `json_files` | report changes that the loaded schemas do not cover |
 //! | `job` | turns a job into a history |
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |

@@ -3,7 +3,7 @@
 //! Those belong to other repositories, so checks do not compare them. Whether a submodule matters
 //! depends on the imports, and is only known after loading.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 
@@ -23,10 +23,15 @@ pub(super) fn changed(
 ) -> Result<Vec<FileViolation>> {
     let ChangeScope { diff, checked } = changes;
     let root = &diff.roots.new;
-    let Some(new) = root.tree.track(&root.path)? else {
+    let has_submodules = diff.files.links.iter().any(ChangedPath::was_submodule);
+    let Some(new) = root.tree.track(&root.path)?.filter(|_| has_submodules) else {
         return Ok(Vec::new());
     };
-    let superproject = Superproject { new, checked };
+    let superproject = Superproject {
+        linked: symlink_targets(&new, checked)?,
+        new,
+        checked,
+    };
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
@@ -46,6 +51,8 @@ pub(super) fn changed(
 struct Superproject<'a> {
     new: TrackedPath,
     checked: &'a Path,
+    /// The targets of the symlinks below `checked`.
+    linked: Vec<PathBuf>,
 }
 
 impl Superproject<'_> {
@@ -145,10 +152,33 @@ impl Superproject<'_> {
         is_unused.then(|| SourceFile::new(format!("{}/", with_slashes(relative)), ""))
     }
 
-    /// Whether `path` is strictly below the checked directory.
-    fn is_checked(&self, path: &Path) -> bool {
-        path.starts_with(self.checked) && path != self.checked
+    /// Whether a submodule is strictly below the checked directory, or a symlink in there leads into it.
+    fn is_checked(&self, submodule: &Path) -> bool {
+        let is_below = submodule.starts_with(self.checked) && submodule != self.checked;
+        is_below
+            || self
+                .linked
+                .iter()
+                .any(|target| target.starts_with(submodule))
     }
+}
+
+/// Returns where the symlinks below `checked` lead. Only the disk can resolve a path into a submodule.
+fn symlink_targets(repository: &TrackedPath, checked: &Path) -> Result<Vec<PathBuf>> {
+    let top = repository.top();
+    let mut targets = Vec::new();
+    for symlink in repository.index()?.files.directory_symlinks() {
+        if Path::new(&symlink.path).starts_with(checked) {
+            let on_disk = top
+                .tree
+                .workspace()
+                .disk()
+                .at(top.join(&symlink.path).location());
+            let real = on_disk.locations().pop();
+            targets.extend(real.and_then(|real| repository.repository.path_from_top(&real)));
+        }
+    }
+    Ok(targets)
 }
 
 /// Returns the imports that may resolve to a file in the submodule at `submodule_path`.

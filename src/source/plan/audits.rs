@@ -16,7 +16,7 @@ use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result, Strategy};
 use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
-use crate::vfs::{NamedCommits, Revision, TreeDiff, TreePath};
+use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
 
 pub(super) fn audit_jobs(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Vec<Job>> {
     let roots = options.roots;
@@ -144,7 +144,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
         snapshots,
         incomplete,
         ..
-    } = NamedCommits::changing(&tracked.repository, &tracked.path)?;
+    } = NamedCommits::changing(&tracked.repository, &paths_that_change(&tracked)?)?;
     let Some(latest) = snapshots.last() else {
         return Ok(None);
     };
@@ -168,6 +168,22 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
         job.versions.push(PlannedVersion::at(&disk.at(path), None));
     }
     Ok(Some(job))
+}
+
+/// Returns the paths in git that decide the contents of `file`: itself, or else its target and the symlinks
+/// on the way there.
+fn paths_that_change(file: &TrackedPath) -> Result<Vec<PathBuf>> {
+    let Some(target) = file.symlink_target()? else {
+        return Ok(vec![file.path.clone()]);
+    };
+    let top = file.top();
+    let mut paths = vec![target];
+    for path in file.path.ancestors() {
+        if top.tree.is_symlink(&top.path.join(path))? {
+            paths.push(path.to_owned());
+        }
+    }
+    Ok(paths)
 }
 
 /// Plans the versions that the `releases` add to history directories, each as it was first released.

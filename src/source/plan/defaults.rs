@@ -167,14 +167,31 @@ fn is_never_staged(path: &Path, workspace: &Workspace) -> Result<bool> {
         && repository.ignored_files(&path)?.paths().next().is_some())
 }
 
+/// Advises naming the schema to compare with `baseline`. For a path in git, that is likely the same path.
+fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
+    if let Source::Git {
+        path: Some(path), ..
+    } = baseline
+        && let Ok(tracked) = context.workspace().track(path)
+        && tracked.place().exists() == Ok(true)
+    {
+        let [proposed, baseline] = [tracked.place().origin().argument(), baseline.to_string()];
+        let command = context
+            .inputs
+            .suggest(&["check", &proposed, "--against", &baseline]);
+        return format!("run `{command}`");
+    }
+    "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`".to_owned()
+}
+
 /// Returns the source for all schemas in the repository.
 fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     for source in &context.inputs.against {
         if source.bare_revision().is_none() {
             NameResolver::new(context.inputs, &[]).ensure_known(source)?;
-            let help =
-                "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
-            return Err(usage(source, "no schema to check").help(help));
+            return Err(
+                usage(source, "no schema to check").help(help_for_proposed(context, source))
+            );
         }
     }
 

@@ -12,7 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{IndexedSymlink, NamedCommits, Snapshot, TrackedPath};
+use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -183,62 +183,5 @@ impl FollowedPath {
             ));
         }
         Ok(proposed)
-    }
-}
-
-/// Symlinks.
-impl FollowedPath {
-    /// Fails if a symlink below this directory no longer leads to its schemas, which would appear to be
-    /// deleted, or if a new one to a schema leads nowhere.
-    pub fn ensure_symlinks_resolve(&self, context: &LoadContext<'_>) -> Result<()> {
-        let (Some(ChangeScope { diff, checked }), Some(base)) =
-            (&self.changes, self.snapshots.last())
-        else {
-            return Ok(());
-        };
-        if !self.new.place().is_dir()? {
-            return Ok(());
-        }
-
-        let old = self.new.in_snapshot(base).index()?.files;
-        let new = self.new.index()?.files;
-        let edited: BTreeSet<_> = diff.files.links.iter().map(|link| &link.path).collect();
-        let mut broken = Vec::new();
-        for IndexedSymlink { path, target } in new.symlinks() {
-            // An unchanged target can be missing from a sparse checkout.
-            let old_target = old.real_file(path).map(Path::new);
-            let lost_target = old_target.is_some_and(|target| diff.files.contains(target));
-            if target.is_none() && (lost_target || edited.contains(path)) {
-                broken.push(path);
-            }
-        }
-        for symlink in new.directory_symlinks() {
-            let lost_schemas =
-                old.has_any_below(&symlink.path) && !new.has_any_below(&symlink.path);
-            if lost_schemas && !self.leads_to_files(symlink)? {
-                broken.push(&symlink.path);
-            }
-        }
-
-        let is_checked = |path: &&Path| {
-            path.starts_with(checked) && !context.exclusions().has_file(path, checked)
-        };
-        let Some(path) = broken.into_iter().map(Path::new).find(is_checked) else {
-            return Ok(());
-        };
-        let origin = self.new.repository.origin_on_disk(path);
-        let message =
-            format!("tracked symlink `{origin}` does not point to a schema in the repository");
-        let help = "correct or delete the symlink, or skip it with `--exclude`";
-        Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help))
-    }
-
-    /// Whether git knows any file at the target of `symlink`.
-    fn leads_to_files(&self, symlink: &IndexedSymlink) -> Result<bool> {
-        let Some(target) = symlink.followed_target() else {
-            return Ok(false);
-        };
-        let files = self.new.all_files()?;
-        Ok(files.below(target.as_ref()).next().is_some())
     }
 }

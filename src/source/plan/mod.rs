@@ -6,6 +6,7 @@
 //! | `job` | the versions of one comparison, as plain data |
 //! | `defaults` | fills in the proposed sources and the baseline |
 //! | `renames`, `moves`, `followed` | follow a proposed path through git |
+//! | `symlinks` | finds the changed symlinks that cannot be compared |
 //! | `commits`, `baseline_directory`, `existing` | expand a baseline to versions |
 //! | `entries`, `version_changes`, `histories` | compare the entries of history directories |
 //! | `audits` | turns the arguments of an audit into one job per history |
@@ -16,6 +17,7 @@ mod job;
 mod defaults;
 mod renames;
 mod moves;
+mod symlinks;
 mod followed;
 mod commits;
 mod entries;

@@ -19,6 +19,7 @@ use super::existing::BaselinePlanner;
 use super::followed::FollowedPath;
 use super::histories::{HistoryJobs, HistoryPlanner};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
+use super::symlinks;
 use crate::lang::SearchScope;
 use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
@@ -150,9 +151,10 @@ impl Planner<'_> {
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
-        if let Some(followed) = &followed {
-            followed.ensure_symlinks_resolve(self.context)?;
-        }
+        let not_compared = match followed.as_ref().and_then(|path| path.changes.as_ref()) {
+            Some(scope) => symlinks::check(self.context, scope)?,
+            None => Vec::new(),
+        };
         let whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.base);
         let changes = whole.changes();
@@ -180,6 +182,7 @@ impl Planner<'_> {
         }
         if let Some(last) = self.plan.jobs.last_mut() {
             last.violations.extend(histories.violations);
+            last.violations.extend(not_compared);
         }
 
         for path in parts {

@@ -13,9 +13,9 @@ use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::{Snapshot, SymlinkSource};
 use crate::model::{Result, with_slashes};
 use crate::parallel;
-use crate::vfs::disk;
 use crate::vfs::file_index::{FileIndex, IndexedSymlink, directories};
 use crate::vfs::paths::is_in_git_directory;
+use crate::vfs::{disk, linked_files};
 
 /// The `git ls-files -v` status of an ordinary tracked file.
 const TRACKED: &str = "H";
@@ -245,7 +245,8 @@ impl Repository {
 
         // Keep non-UTF-8 names. Failing when they are read is better than silently skipping them.
         files.extend(self.without_deleted(&not_utf8)?);
-        FileIndex::new(files, symlinks).with_directory_symlinks(directory_symlinks, &self.origin())
+        let index = FileIndex::new(files, symlinks);
+        linked_files::add_to(index, directory_symlinks, &self.origin())
     }
 
     /// Resolves the symlinks in the working tree that are not named like a schema.
@@ -271,7 +272,8 @@ impl Repository {
             let target = if file.is_tracked_symlink() && (is_sparse || !self.supports_symlinks()?) {
                 Snapshot::of_index(self)?.directory_target(file.path, SymlinkSource::WorkTree)?
             } else {
-                symlink_target(self.directory(), file.path)?
+                // The target can be anywhere, even in a directory that we may not enter.
+                symlink_target(self.directory(), file.path).unwrap_or_default()
             };
             let path = file.path.to_owned();
             symlinks.push(IndexedSymlink { path, target });
@@ -398,8 +400,8 @@ impl Snapshot {
                 directory_symlinks.push(symlink(target));
             }
         }
-        FileIndex::new(files, symlinks)
-            .with_directory_symlinks(directory_symlinks, &self.repository.origin())
+        let index = FileIndex::new(files, symlinks);
+        linked_files::add_to(index, directory_symlinks, &self.repository.origin())
     }
 
     /// Resolves a symlink that may lead to a directory. A sparse partial clone lacks most symlinks, so

@@ -209,11 +209,7 @@ impl Repository {
 
         // A symlink can lead to schemas, and only its mode tells it from other files.
         let suffixes = self.file_types.schema_suffixes.iter();
-        let endings = suffixes
-            .copied()
-            .chain(also)
-            .map(|ending| ending.replace(|c: char| !c.is_alphanumeric() && c != '/', "."))
-            .join("|");
+        let endings = suffixes.copied().chain(also).map(loose_pattern).join("|");
         let pattern = shell_quote(&format!(" 120000 |({endings})\"?$"));
         let fetch_files = format!(
             "git log --all -m --raw --no-abbrev --no-renames --diff-filter=d --format= | grep -iE {pattern} \
@@ -413,6 +409,12 @@ impl Repository {
     fn error(&self, message: String) -> InputError {
         InputError::new(ErrorKind::Git, &self.origin(), message)
     }
+}
+
+/// Returns a regular expression that matches `path`. Punctuation becomes a wildcard, because versions
+/// of `grep` disagree on how to escape it.
+fn loose_pattern(path: &str) -> String {
+    path.replace(|c: char| !c.is_alphanumeric() && c != '/', ".")
 }
 
 /// Canonicalizes `path`, returning it unchanged on failure.

@@ -147,6 +147,17 @@ impl Snapshot {
         Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Symlink))
     }
 
+    /// Returns the target of a symlink as it is written, or `None` if `path` is no symlink.
+    pub fn symlink_text(&self, path: &Path) -> Result<Option<Vec<u8>>> {
+        match self.entry(path)? {
+            Some(entry) if entry.kind == EntryKind::Symlink => self
+                .repository
+                .read_object(&entry.id, || self.origin(path), MaxSize::default())
+                .map(Some),
+            _ => Ok(None),
+        }
+    }
+
     /// Looks up `path` without following its last component.
     pub(super) fn entry(&self, path: &Path) -> Result<Option<TreeEntry>> {
         let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
@@ -328,19 +339,15 @@ impl Snapshot {
         let on_disk = self.repository.directory().join(path);
         let checked_out = match source {
             SymlinkSource::Objects => None,
-            SymlinkSource::WorkTree => disk::file_type(&on_disk)?,
+            SymlinkSource::WorkTree => disk::symlink_text(&on_disk)?,
         };
         let content = match checked_out {
-            Some(found) if found.is_file() => disk::read(&on_disk, MaxSize::default())?,
-            Some(found) if found.is_symlink() => {
-                let target = disk::symlink_target(&on_disk)?.unwrap_or_default();
-                target.into_os_string().into_encoded_bytes()
-            }
-            _ => {
-                let origin = || self.origin(path);
-                self.repository
-                    .read_object(&symlink.id, origin, MaxSize::default())?
-            }
+            Some(text) => text,
+            None => self.repository.read_object(
+                &symlink.id,
+                || self.origin(path),
+                MaxSize::default(),
+            )?,
         };
         if content.len() > MAX_SYMLINK_LENGTH {
             return Ok(SymlinkTarget::Broken);

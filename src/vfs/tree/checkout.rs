@@ -92,6 +92,20 @@ impl TrackedPath {
         Ok(real.and_then(|real| self.tree.path_below(&top, &real)))
     }
 
+    /// Whether `other` leads to this directory through a symlink whose files are in the index.
+    fn is_also_indexed_as(&self, other: &Path) -> Result<bool> {
+        Ok(other != self.path
+            && self.real_path(other)?.as_ref() == Some(&self.path)
+            && self.index()?.files.has_any_below(&with_slashes(other)))
+    }
+
+    /// Returns the schema that this path is a copy of, if it leads through a symlink.
+    pub fn symlink_target(&self) -> Result<Option<PathBuf>> {
+        let index = self.index()?.files;
+        let symlink = index.symlink(&with_slashes(&self.path));
+        Ok(symlink.and_then(|symlink| Some(symlink.target.as_ref()?.into())))
+    }
+
     /// Returns the schemas renamed since `old`. Other inputs only count if this path is a single file,
     /// or has no schemas.
     pub fn renames_since(&self, old: &Snapshot) -> Result<Vec<RenamedFile>> {
@@ -166,12 +180,7 @@ impl FileTree {
         };
 
         if let Some(spelled) = self.path_below(&tracked.top().path, path)
-            && spelled != tracked.path
-            && tracked.real_path(&spelled)?.as_ref() == Some(&tracked.path)
-            && tracked
-                .index()?
-                .files
-                .has_any_below(&with_slashes(&spelled))
+            && tracked.is_also_indexed_as(&spelled)?
         {
             tracked.path = spelled;
         }
@@ -197,6 +206,18 @@ impl FileTree {
             tree: self.clone(),
             path,
         }))
+    }
+
+    /// Like [`Self::editable`], but returns the target of a symlink in git, where findings and fixes belong.
+    pub fn editable_target(&self, file: &Path) -> Result<Origin> {
+        let is_behind_symlink = self.at(file).locations().len() > 1;
+        if is_behind_symlink
+            && let Some(tracked) = self.track(file)?
+            && let Some(target) = tracked.symlink_target()?
+        {
+            return Ok(self.editable(&tracked.top().join(target).path));
+        }
+        Ok(self.editable(file))
     }
 
     /// Returns an equal tree that is fast at reading `count` regular files.

@@ -190,7 +190,7 @@ impl FileTree {
     }
 }
 
-/// Looking up paths. All of these follow symlinks, except `is_symlink`.
+/// Looking up paths. All of these follow symlinks, except `is_symlink` and `symlink_text`.
 impl FileTree {
     /// Resolves symlinks and `..`. Returns `None` if the path does not exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
@@ -256,6 +256,16 @@ impl FileTree {
             Storage::Memory(_) => Ok(false),
             Storage::Git(snapshot) => snapshot.is_symlink(path),
         }
+    }
+
+    /// Returns the unresolved target of a path that git knows as a symlink in some version.
+    pub fn symlink_text(&self, path: &Path) -> Result<Option<String>> {
+        let text = match &self.0.storage {
+            Storage::Disk => disk::symlink_text(path)?,
+            Storage::Memory(_) => None,
+            Storage::Git(snapshot) => snapshot.symlink_text(path)?,
+        };
+        Ok(text.map(|text| String::from_utf8_lossy(&text).into_owned()))
     }
 
     /// Finds an import directory, given its path on disk, as this tree sees it. A commit has its

@@ -6,13 +6,18 @@ use super::FileTree;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::parallel;
 use crate::vfs::disk;
-use crate::vfs::paths::{Child, FileFilter};
+use crate::vfs::linked_files::{self, is_installed};
+use crate::vfs::paths::{Child, FileFilter, is_in_git_directory};
 
 /// The maximum directory depth within one schema.
 const MAX_DEPTH: usize = 64;
 
 /// The maximum number of directory entries visited for one schema.
 const MAX_NAMES: usize = 1_000_000;
+
+/// The maximum number of symlinks to directories to follow. Directories that link to each other have
+/// exponentially many paths.
+const MAX_FOLLOWED_SYMLINKS: usize = 10_000;
 
 /// The number of directories to list before checking the limits.
 const BATCH_SIZE: usize = 64;
@@ -30,11 +35,30 @@ struct PendingDirectory {
     linked_from: Vec<PathBuf>,
 }
 
-/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files, and
-/// symlinks that form a loop.
+/// What stays the same during a walk.
+struct Walk<'a> {
+    tree: &'a FileTree,
+    filter: FileFilter,
+    /// The real paths of the directories that a symlink may lead into.
+    bounds: Vec<PathBuf>,
+}
+
+/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files.
+///
+/// Symlinks to directories are followed within `start` and the repository or, without one, the working
+/// directory. Others, such as `bazel-out`, do not lead to the project's files.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
+    let project = tree.root_around(start).unwrap_or_else(|| ".".into());
+    let bounds = [tree.real_path(start)?, tree.real_path(&project)?];
+    let walk = Walk {
+        tree,
+        filter,
+        bounds: bounds.into_iter().flatten().collect(),
+    };
+
     let mut found = Vec::new();
     let mut name_count = 0;
+    let mut symlink_count = 0;
     let mut pending = vec![PendingDirectory {
         path: start.to_owned(),
         prefix: String::new(),
@@ -46,14 +70,18 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         let batch = pending.split_off(pending.len().saturating_sub(BATCH_SIZE));
         let is_too_deep = batch.iter().any(|directory| directory.depth > MAX_DEPTH);
         for contents in parallel::map(batch, DIRECTORIES_PER_TASK, |directory| {
-            directory.list(tree, filter)
+            walk.list(&directory)
         }) {
             let contents = contents?;
             name_count += contents.name_count;
+            symlink_count += contents.symlink_count;
             found.extend(contents.files);
             pending.extend(contents.directories);
         }
 
+        if symlink_count > MAX_FOLLOWED_SYMLINKS {
+            return Err(linked_files::too_many(&tree.origin(start)));
+        }
         if is_too_deep || name_count > MAX_NAMES {
             let message = format!(
                 "contains more than {MAX_NAMES} entries or more than {MAX_DEPTH} nested \
@@ -77,22 +105,36 @@ struct DirectoryContents {
     directories: Vec<PendingDirectory>,
     /// Includes the skipped entries.
     name_count: usize,
+    /// The number of `directories` that are symlinks.
+    symlink_count: usize,
 }
 
-impl PendingDirectory {
-    fn list(&self, tree: &FileTree, filter: FileFilter) -> Result<DirectoryContents> {
+impl Walk<'_> {
+    fn list(&self, directory: &PendingDirectory) -> Result<DirectoryContents> {
+        let Self { tree, filter, .. } = self;
         let mut contents = DirectoryContents::default();
-        for Child { name, path, is_dir } in tree.list(&self.path)? {
+        for Child { name, path, is_dir } in tree.list(&directory.path)? {
             contents.name_count += 1;
             if name.starts_with('.') {
                 continue;
             }
 
-            let relative = [&*self.prefix, &name].concat();
+            let relative = [&*directory.prefix, &name].concat();
             if is_dir {
-                contents
-                    .directories
-                    .extend(self.enter(tree, path, relative + "/")?);
+                let mut linked_from = directory.linked_from.clone();
+                if tree.is_symlink(&path)? {
+                    linked_from.extend(tree.real_path(&directory.path.join("."))?);
+                    if is_installed(relative.as_ref()) || !self.follows(&path, &linked_from)? {
+                        continue;
+                    }
+                    contents.symlink_count += 1;
+                }
+                contents.directories.push(PendingDirectory {
+                    path,
+                    prefix: relative + "/",
+                    depth: directory.depth + 1,
+                    linked_from,
+                });
             } else if filter(&path) {
                 // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
                 // converted lossily.
@@ -105,21 +147,13 @@ impl PendingDirectory {
         Ok(contents)
     }
 
-    /// Returns a subdirectory, unless it is a symlink to a directory that contains the way here.
-    fn enter(&self, tree: &FileTree, path: PathBuf, prefix: String) -> Result<Option<Self>> {
-        let mut linked_from = self.linked_from.clone();
-        if tree.is_symlink(&path)? {
-            linked_from.extend(tree.real_path(&self.path.join("."))?);
-            let target = tree.real_path(&path)?.unwrap_or_default();
-            if linked_from.iter().any(|outer| outer.starts_with(&target)) {
-                return Ok(None);
-            }
-        }
-        Ok(Some(Self {
-            path,
-            prefix,
-            depth: self.depth + 1,
-            linked_from,
-        }))
+    /// Whether the target of `symlink` is within bounds, and does not contain the way to itself.
+    fn follows(&self, symlink: &Path, linked_from: &[PathBuf]) -> Result<bool> {
+        let Some(target) = self.tree.real_path(symlink)? else {
+            return Ok(false);
+        };
+        let is_loop = linked_from.iter().any(|outer| outer.starts_with(&target));
+        let is_within_bounds = self.bounds.iter().any(|bound| target.starts_with(bound));
+        Ok(is_within_bounds && !is_loop && !is_in_git_directory(&target))
     }
 }

@@ -222,7 +222,7 @@ impl<'a> Indexer<'a> {
         let form =
             form.unwrap_or_else(|| AvroForm::detect(file, bytes.as_deref().unwrap_or_default()));
         Ok(IndexEntry {
-            origin: tree.editable(path),
+            origin: tree.editable_target(path)?,
             symlink_target: None,
             text: ScannedText::new(form, bytes),
             is_confidential: !is_plain && tree.is_confidential(path, is_schema)?,

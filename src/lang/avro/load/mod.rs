@@ -73,7 +73,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
     let document = match path {
         Some(path) if !form.is_collection() => {
             let imports = imports_of_schema(loader, tree, path, &bytes)?;
-            let mut main = AvroFile::new(tree.editable(path), bytes);
+            let mut main = AvroFile::new(tree.editable_target(path)?, bytes);
             main.is_confidential = tree.is_confidential(path, is_schema)?;
             AvroDocument::partial(main, imports)
         }

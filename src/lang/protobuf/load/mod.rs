@@ -41,7 +41,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
 
     let (name, place, text) = if let Some(path) = path {
         let place = resolver.place_of(path)?;
-        let mut text = SourceText::new(tree.editable(path), bytes);
+        let mut text = SourceText::new(tree.editable_target(path)?, bytes);
         text.is_confidential = tree.is_confidential(path, is_schema)?;
         (resolver.import_name(&place).to_owned(), Some(place), text)
     } else {

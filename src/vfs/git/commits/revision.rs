@@ -1,6 +1,6 @@
 //! Resolves the `REF` in `git:REF` to commits.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -85,23 +85,29 @@ impl NamedCommits {
         Ok(commits)
     }
 
-    /// Returns the first-parent commits of `HEAD` that changed a file, across renames.
-    pub fn changing(repository: &Arc<Repository>, file: &Path) -> Result<Self> {
+    /// Returns the first-parent commits of `HEAD` that changed one of `paths`. Git can only follow the
+    /// renames of a single one.
+    pub fn changing(repository: &Arc<Repository>, paths: &[PathBuf]) -> Result<Self> {
         if repository.is_unborn()? {
             return Ok(Self::default());
         }
-        let output = repository.output(&[
+        let max_count = format!("--max-count={MAX_VERSIONS}");
+        let paths: Vec<_> = paths.iter().map(|path| with_slashes(path)).collect();
+        let mut args = vec![
             "log",
-            "--follow",
             "--first-parent",
             "--no-patch",
             "--no-show-signature",
             "--format=%H %T",
-            &format!("--max-count={MAX_VERSIONS}"),
-            "HEAD",
-            "--",
-            &with_slashes(file),
-        ])?;
+            &max_count,
+        ];
+        if paths.len() == 1 {
+            args.push("--follow");
+        }
+        args.extend(["HEAD", "--"]);
+        args.extend(paths.iter().map(String::as_str));
+
+        let output = repository.output(&args)?;
         let commits = output.lines().rev().filter_map(|line| line.split_once(' '));
         Ok(Self {
             snapshots: commits

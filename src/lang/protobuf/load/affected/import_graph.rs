@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::SourceText;
@@ -14,7 +14,7 @@ use crate::lang::protobuf::link::import_root;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::protobuf::syntax::{Extends, FileHeader};
-use crate::model::{Exclusions, OldNew, Origin, Result};
+use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party};
 use crate::parallel;
 use crate::vfs::{ChangedPath, DirectoryFile, MaxSize, TreeDiff, TreePath};
 
@@ -64,12 +64,10 @@ pub(super) struct ImportedFile {
 impl ImportGraph {
     /// Whether the latest version of a file in the directories matches `exclusions`.
     pub(super) fn is_excluded(&self, file: &GraphFile, exclusions: &Exclusions) -> bool {
-        let has_path = |name: &String| {
-            exclusions.has_path(name) || exclusions.has_path(&self.directory.join(name).path)
-        };
         let package = file.packages.new.as_ref().or(file.packages.old.as_ref());
+        let name = file.name.as_ref();
 
-        (exclusions.has_paths() && file.name.as_ref().is_some_and(has_path))
+        name.is_some_and(|name| has_excluded_path(name, &self.directory, exclusions))
             || package.is_some_and(|package| exclusions.has_namespace(package))
     }
 
@@ -101,7 +99,16 @@ impl ImportGraph {
             files: Vec::new(),
             indices: OldNew::default(),
         };
-        builder.add_own_files(OldNew { old, new });
+        let directory = builder
+            .resolvers
+            .new
+            .place_of_directory(&directories.new.path)?;
+        let mut own_files = pair_by_name(OldNew { old, new });
+        drop_repeated(&mut own_files, &directory, &loader.options.exclusions);
+        builder.files.reserve(own_files.len());
+        for (name, places) in own_files {
+            builder.add_file(Some(name), places);
+        }
 
         // Determining the impact of a changed submodule requires the imports of every file.
         let git_changes = TreeDiff::of_repository(directories)?;
@@ -120,10 +127,7 @@ impl ImportGraph {
         builder.scan_all(changes, loader.options.max_size, &origin)?;
 
         Ok(Some(Self {
-            directory: builder
-                .resolvers
-                .new
-                .place_of_directory(&directories.new.path)?,
+            directory,
             files: builder.files,
         }))
     }
@@ -138,6 +142,51 @@ fn locate_sources(
     let files = resolver.named_files(&directory.path, sources)?;
     resolver.prepare_to_read(&files)?;
     Ok(files)
+}
+
+/// The old and new locations of the directories' files, by name.
+type OwnFiles = BTreeMap<String, OldNew<Option<TreePlace>>>;
+
+fn pair_by_name(sources: OldNew<Vec<NamedFile>>) -> OwnFiles {
+    let mut by_name = OwnFiles::new();
+    for file in sources.old {
+        by_name.entry(file.name).or_default().old = Some(file.place);
+    }
+    for file in sources.new {
+        by_name.entry(file.name).or_default().new = Some(file.place);
+    }
+    by_name
+}
+
+/// Drops the symlinks whose old and new targets are already compared with each other as production files.
+/// If many services link to one directory, it is then read only once.
+fn drop_repeated(files: &mut OwnFiles, directory: &TreePlace, exclusions: &Exclusions) {
+    let is_symlink = |name: &str, places: &OldNew<Option<TreePlace>>| {
+        let mut targets = places.old.iter().chain(&places.new);
+        targets.all(|target| target.path_from(directory) != Some(name))
+    };
+    if !files.iter().any(|(name, places)| is_symlink(name, places)) {
+        return;
+    }
+    let is_production = |name: &str| {
+        !is_test_or_third_party(name, "") && !has_excluded_path(name, directory, exclusions)
+    };
+
+    let mut compared: HashSet<_> = files
+        .iter()
+        .filter(|(name, places)| !is_symlink(name, places) && is_production(name))
+        .map(|(_, places)| places.clone())
+        .collect();
+    files.retain(|name, places| {
+        let is_in_both = places.old.is_some() && places.new.is_some();
+        let may_repeat = is_in_both && is_symlink(name, places) && is_production(name);
+        !may_repeat || compared.insert(places.clone())
+    });
+}
+
+fn has_excluded_path(name: &str, directory: &TreePlace, exclusions: &Exclusions) -> bool {
+    exclusions.has_paths()
+        && (exclusions.has_path(name) || exclusions.has_path(&directory.join(name).path))
 }
 
 /// What is known about the changed files without reading them.
@@ -175,21 +224,6 @@ struct GraphBuilder<'a> {
 }
 
 impl GraphBuilder<'_> {
-    /// Adds the `sources` of both directories, pairing them by name.
-    fn add_own_files(&mut self, sources: OldNew<Vec<NamedFile>>) {
-        let mut by_name: BTreeMap<String, OldNew<Option<TreePlace>>> = BTreeMap::new();
-        for file in sources.old {
-            by_name.entry(file.name).or_default().old = Some(file.place);
-        }
-        for file in sources.new {
-            by_name.entry(file.name).or_default().new = Some(file.place);
-        }
-        self.files.reserve(by_name.len());
-        for (name, places) in by_name {
-            self.add_file(Some(name), places);
-        }
-    }
-
     /// Adds an unscanned file and returns its index.
     fn add_file(&mut self, name: Option<String>, places: OldNew<Option<TreePlace>>) -> usize {
         let index = self.files.len();

@@ -1,0 +1,127 @@
+//! Finds the changed symlinks that cannot be compared as copies of their targets.
+//!
+//! The schemas behind them would seem to be deleted or new copies, and neither fails a check.
+
+use std::path::Path;
+
+use super::job::ChangeScope;
+use crate::lang::is_schema;
+use crate::model::rules::not_compared;
+use crate::model::{ErrorKind, FileViolation, InputError, OldNew, Origin, Result};
+use crate::source::context::LoadContext;
+use crate::vfs::{FileIndex, IndexedSymlink, TreeDiff};
+
+/// Reports the symlinks to directories whose old and new schemas git does not both have.
+///
+/// Fails if a symlink to a schema has lost its target, or if a new one has none.
+pub(super) fn check(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<FileViolation>> {
+    let ChangeScope { diff, checked } = scope;
+    let OldNew { old, new } = &diff.roots;
+    let symlinks = Symlinks {
+        diff,
+        old: &old.tree.index(&old.path)?.files,
+        new: &new.tree.index(&new.path)?.files,
+    };
+    let is_checked = |symlink: &&IndexedSymlink| {
+        let path = Path::new(&symlink.path);
+        path.starts_with(checked)
+            && path != checked
+            && !context.exclusions().has_file(path, checked)
+    };
+
+    let mut files = symlinks.new.symlinks().iter().filter(is_checked);
+    if let Some(broken) = files.find(|symlink| symlinks.is_broken(symlink)) {
+        let origin = symlinks.origin(broken);
+        let message =
+            format!("tracked symlink `{origin}` does not point to a schema in the repository");
+        let help = "correct or delete the symlink, or skip it with `--exclude`";
+        return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
+    }
+
+    let mut violations = Vec::new();
+    for symlink in symlinks.new.directory_symlinks().iter().filter(is_checked) {
+        if symlinks.has_lost_schemas(symlink) || symlinks.replaces_unknown_schemas(symlink)? {
+            violations.push(symlinks.not_compared(symlink)?);
+        }
+    }
+    Ok(violations)
+}
+
+/// The symlinks in two states of a repository.
+struct Symlinks<'a> {
+    diff: &'a TreeDiff,
+    old: &'a FileIndex,
+    new: &'a FileIndex,
+}
+
+impl Symlinks<'_> {
+    /// Whether the change leaves a symlink to a schema without a target. An unchanged target can be missing
+    /// from a sparse checkout.
+    fn is_broken(&self, IndexedSymlink { path, target }: &IndexedSymlink) -> bool {
+        let files = &self.diff.files;
+        let old_target = self.old.real_file(path).map(Path::new);
+        target.is_none()
+            && (old_target.is_some_and(|old| files.contains(old)) || files.has_link(path))
+    }
+
+    /// Whether the path of `symlink` had schemas, and now leads somewhere else that has none in git.
+    fn has_lost_schemas(&self, symlink: &IndexedSymlink) -> bool {
+        self.old.has_any_below(&symlink.path)
+            && !self.new.has_any_below(&symlink.path)
+            && self.old.directory_symlink(&symlink.path) != Some(symlink)
+    }
+
+    /// Whether `symlink` now leads to schemas, and led to a directory that is not listed: one that is
+    /// ignored, in a submodule, or a parent of the symlink.
+    fn replaces_unknown_schemas(&self, symlink: &IndexedSymlink) -> Result<bool> {
+        let path = Path::new(&symlink.path);
+        let Some(old) = self.old.directory_symlink(&symlink.path) else {
+            return Ok(false);
+        };
+        if !self.diff.files.has_link(&symlink.path) {
+            return Ok(false);
+        }
+        let was_listed = match &old.target {
+            Some(target) => {
+                !path.starts_with(target) && self.diff.roots.old.join(target).is_dir()?
+            }
+            None => false,
+        };
+        let texts = self.texts(symlink)?;
+        if was_listed || texts.old == texts.new {
+            return Ok(false);
+        }
+
+        // Only the disk has the files of a submodule. It cannot list a target that is missing or forbidden.
+        let place = self.diff.roots.new.join(path);
+        let on_disk = place.tree.workspace().disk().files_below(&place.location());
+        Ok(self.new.has_any_below(&symlink.path)
+            || on_disk.is_ok_and(|files| files.iter().any(|file| is_schema(file.name.as_ref()))))
+    }
+
+    fn not_compared(&self, symlink: &IndexedSymlink) -> Result<FileViolation> {
+        let path = &symlink.path;
+        let message =
+            format!("git does not have both the old and the new schemas of symlink `{path}`");
+        let help = "correct or delete the symlink, or review its target and accept this change";
+        let change = not_compared::change(path, message, help).with_content(self.texts(symlink)?);
+        Ok(change.in_file(&self.origin(symlink)))
+    }
+
+    /// Returns the targets as written. A version in which the path is no symlink has an empty one.
+    fn texts(&self, symlink: &IndexedSymlink) -> Result<OldNew<String>> {
+        let OldNew { old, new } = self.diff.roots.as_ref().map(|root| {
+            let place = root.join(&symlink.path);
+            place.tree.symlink_text(&place.path)
+        });
+        Ok(OldNew {
+            old: old?.unwrap_or_default(),
+            new: new?.unwrap_or_default(),
+        })
+    }
+
+    fn origin(&self, symlink: &IndexedSymlink) -> Origin {
+        let place = self.diff.roots.new.join(&symlink.path);
+        place.tree.editable(&place.path)
+    }
+}
