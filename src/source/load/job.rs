@@ -8,12 +8,16 @@ use super::{json_files, submodules};
 use crate::history::{Baseline, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
-use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
+use crate::model::{
+    ErrorKind, FileViolation, InputError, OldNew, Origin, Result, Strategy, Version,
+};
 use crate::parallel::lock;
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
-use crate::source::plan::{Job, PlannedVersion, VersionRole, VersionSource};
+use crate::source::plan::{
+    ChangeScope, Job, PlannedVersion, VersionRole, VersionSource, uncompared_symlinks,
+};
 use crate::vfs::{Cache, TreePath};
 use crate::{client, parallel};
 
@@ -149,7 +153,7 @@ impl<'a> JobLoader<'a> {
 
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
-                match submodules::changed(self.context, changes, last) {
+                match self.uncompared_links(changes, last) {
                     Ok(found) => history.violations.extend(
                         found
                             .into_iter()
@@ -253,6 +257,17 @@ impl<'a> JobLoader<'a> {
         history
     }
 
+    /// Reports the submodules and symlinks among `changes` whose schemas cannot be compared.
+    fn uncompared_links(
+        &self,
+        changes: &ChangeScope,
+        loaded: &LoadedVersion,
+    ) -> Result<Vec<FileViolation>> {
+        let mut violations = submodules::changed(self.context, changes, loaded)?;
+        violations.extend(uncompared_symlinks(self.context, changes)?);
+        Ok(violations)
+    }
+
     /// Reports the changes that may concern schemas, but that `proposed` does not include.
     fn report_uncovered(
         &self,
@@ -266,7 +281,7 @@ impl<'a> JobLoader<'a> {
         {
             history
                 .violations
-                .extend(submodules::changed(self.context, changes, proposed)?);
+                .extend(self.uncompared_links(changes, proposed)?);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files

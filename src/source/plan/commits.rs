@@ -154,7 +154,7 @@ impl CommitPlanner<'_> {
             }
         }
 
-        let changes = self.changes_to_submodules(snapshot, path)?;
+        let changes = self.changes_to_links(snapshot, path)?;
         let commit = self.is_checked_path.then(|| snapshot.clone());
         self.job.versions.push(PlannedVersion {
             role,
@@ -178,23 +178,30 @@ impl CommitPlanner<'_> {
         }
     }
 
-    /// Compares `snapshot` with the preceding version, if that is a commit with submodules.
-    fn changes_to_submodules(
-        &self,
-        snapshot: &Snapshot,
-        path: &Path,
-    ) -> Result<Option<ChangeScope>> {
-        if let Some(PlannedVersion {
-            commit: Some(old), ..
-        }) = self.job.versions.last()
-            && Arc::ptr_eq(&old.repository, &snapshot.repository)
-            && old.exists(Path::new(".gitmodules"))?
+    /// Compares `snapshot` with the preceding version, if that is a commit and a submodule or a symlink to a
+    /// directory may have changed.
+    fn changes_to_links(&self, snapshot: &Snapshot, path: &Path) -> Result<Option<ChangeScope>> {
+        let previous = self
+            .job
+            .versions
+            .last()
+            .and_then(|last| last.commit.as_ref());
+        let Some(old) = previous.filter(|old| Arc::ptr_eq(&old.repository, &snapshot.repository))
+        else {
+            return Ok(None);
+        };
+
+        let new = self.tracked.in_snapshot(snapshot);
+        let has_other_symlinks = || -> Result<bool> {
+            let [old, new] = [new.in_snapshot(old).index()?.files, new.index()?.files];
+            Ok(old.directory_symlinks() != new.directory_symlinks())
+        };
+        if old.exists(Path::new(".gitmodules"))?
+            || (snapshot.is_dir(path)? && has_other_symlinks()?)
         {
-            let diff = self.tracked.in_snapshot(snapshot).diff_since(old)?;
-            return Ok(Some(ChangeScope {
-                diff,
-                checked: path.to_owned(),
-            }));
+            let diff = new.diff_since(old)?;
+            let checked = path.to_owned();
+            return Ok(Some(ChangeScope { diff, checked }));
         }
         Ok(None)
     }

@@ -32,3 +32,4 @@ mod files;
 pub use files::{BranchChanges, Plan};
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
+pub(super) use symlinks::uncompared_symlinks;

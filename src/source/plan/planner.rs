@@ -151,10 +151,9 @@ impl Planner<'_> {
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
-        let not_compared = match followed.as_ref().and_then(|path| path.changes.as_ref()) {
-            Some(scope) => symlinks::check(self.context, scope)?,
-            None => Vec::new(),
-        };
+        if let Some(scope) = followed.as_ref().and_then(|path| path.changes.as_ref()) {
+            symlinks::ensure_targets_exist(self.context, scope)?;
+        }
         let whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.base);
         let changes = whole.changes();
@@ -182,7 +181,6 @@ impl Planner<'_> {
         }
         if let Some(last) = self.plan.jobs.last_mut() {
             last.violations.extend(histories.violations);
-            last.violations.extend(not_compared);
         }
 
         for path in parts {

@@ -3,6 +3,7 @@
 //! The schemas behind them would seem to be deleted or new copies, and neither fails a check.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use super::job::ChangeScope;
 use crate::lang::is_schema;
@@ -11,50 +12,61 @@ use crate::model::{ErrorKind, FileViolation, InputError, OldNew, Origin, Result}
 use crate::source::context::LoadContext;
 use crate::vfs::{FileIndex, IndexedSymlink, TreeDiff};
 
-/// Reports the symlinks to directories whose old and new schemas git does not both have.
-///
 /// Fails if a symlink to a schema has lost its target, or if a new one has none.
-pub(super) fn check(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<FileViolation>> {
-    let ChangeScope { diff, checked } = scope;
-    let OldNew { old, new } = &diff.roots;
-    let symlinks = Symlinks {
-        diff,
-        old: &old.tree.index(&old.path)?.files,
-        new: &new.tree.index(&new.path)?.files,
-    };
-    let is_checked = |symlink: &&IndexedSymlink| {
-        let path = Path::new(&symlink.path);
-        path.starts_with(checked)
-            && path != checked
-            && !context.exclusions().has_file(path, checked)
-    };
-
-    let mut files = symlinks.new.symlinks().iter().filter(is_checked);
-    if let Some(broken) = files.find(|symlink| symlinks.is_broken(symlink)) {
-        let origin = symlinks.origin(broken);
-        let message =
-            format!("tracked symlink `{origin}` does not point to a schema in the repository");
-        let help = "correct or delete the symlink, or skip it with `--exclude`";
-        return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
+pub(super) fn ensure_targets_exist(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<()> {
+    let symlinks = Symlinks::new(&scope.diff)?;
+    for symlink in symlinks.new.symlinks() {
+        if symlinks.is_broken(symlink) && is_checked(context, scope, symlink) {
+            let origin = symlinks.origin(symlink);
+            let message =
+                format!("tracked symlink `{origin}` does not point to a schema in the repository");
+            let help = "correct or delete the symlink, or skip it with `--exclude`";
+            return Err(InputError::new(ErrorKind::Unreadable, &origin, message).help(help));
+        }
     }
+    Ok(())
+}
 
+/// Reports the symlinks to directories whose old and new schemas git does not both have.
+pub fn uncompared_symlinks(
+    context: &LoadContext<'_>,
+    scope: &ChangeScope,
+) -> Result<Vec<FileViolation>> {
+    let symlinks = Symlinks::new(&scope.diff)?;
     let mut violations = Vec::new();
-    for symlink in symlinks.new.directory_symlinks().iter().filter(is_checked) {
-        if symlinks.has_lost_schemas(symlink) || symlinks.replaces_unknown_schemas(symlink)? {
+    for symlink in symlinks.new.directory_symlinks() {
+        if is_checked(context, scope, symlink)
+            && (symlinks.has_lost_schemas(symlink) || symlinks.replaces_unknown_schemas(symlink)?)
+        {
             violations.push(symlinks.not_compared(symlink)?);
         }
     }
     Ok(violations)
 }
 
+/// Whether `symlink` is strictly below the checked path, and not excluded.
+fn is_checked(context: &LoadContext<'_>, scope: &ChangeScope, symlink: &IndexedSymlink) -> bool {
+    let (path, checked) = (Path::new(&symlink.path), &scope.checked);
+    path.starts_with(checked) && path != checked && !context.exclusions().has_file(path, checked)
+}
+
 /// The symlinks in two states of a repository.
 struct Symlinks<'a> {
     diff: &'a TreeDiff,
-    old: &'a FileIndex,
-    new: &'a FileIndex,
+    old: Arc<FileIndex>,
+    new: Arc<FileIndex>,
 }
 
-impl Symlinks<'_> {
+impl<'a> Symlinks<'a> {
+    fn new(diff: &'a TreeDiff) -> Result<Self> {
+        let OldNew { old, new } = &diff.roots;
+        Ok(Self {
+            diff,
+            old: old.tree.index(&old.path)?.files,
+            new: new.tree.index(&new.path)?.files,
+        })
+    }
+
     /// Whether the change leaves a symlink to a schema without a target. An unchanged target can be missing
     /// from a sparse checkout.
     fn is_broken(&self, IndexedSymlink { path, target }: &IndexedSymlink) -> bool {
