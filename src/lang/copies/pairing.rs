@@ -221,14 +221,24 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Puts each definition into at least one pair. The `gone` ones are identical, so any will do.
+    /// Pairs identical `gone` definitions with those that `appeared`.
     fn add_interchangeable(&mut self, gone: &[D], appeared: &[D]) {
         // Copies that move together keep their order, so the findings name the expected files.
-        let [gone, appeared] = &[gone, appeared].map(|copies| {
-            let by_path = copies.iter().copied().sorted_by_key(|copy| copy.path());
-            by_path.collect_vec()
-        });
+        let (gone, appeared) = (sorted_by_path(gone), sorted_by_path(appeared));
+        self.add_each_once(&gone, &appeared);
 
+        // A selected definition can have become any of the new ones, even if another is paired with them.
+        if let Some(&old) = gone.iter().find(|old| old.is_selected())
+            && gone.iter().any(|old| !old.is_selected())
+        {
+            for &new in appeared.iter().filter(|new| !new.is_selected()) {
+                self.pairs.push(OldNew { old, new });
+            }
+        }
+    }
+
+    /// Puts each definition into at least one pair, preferring partners whose files are alike.
+    fn add_each_once(&mut self, gone: &[D], appeared: &[D]) {
         let mut by_file: HashMap<_, _> = group_by(gone, D::file_digest).into_iter().collect();
         let mut paired = HashSet::default();
         let mut other_new = Vec::new();
@@ -250,15 +260,6 @@ impl<D: Definition> Pairing<D> {
         for pair in other_old.zip_longest(other_new) {
             let (old, new) = pair.or(gone[0], appeared[0]);
             self.pairs.push(OldNew { old, new });
-        }
-
-        // A selected definition can have become any of the new ones, even if another is paired with them.
-        if let Some(&old) = gone.iter().find(|old| old.is_selected())
-            && gone.iter().any(|old| !old.is_selected())
-        {
-            let unselected = appeared.iter().filter(|new| !new.is_selected());
-            self.pairs
-                .extend(unselected.map(|&new| OldNew { old, new }));
         }
     }
 
@@ -379,6 +380,12 @@ impl<D: Definition> Backups<D> {
             .filter(|&copy| role_of(copy) == role)
             .collect()
     }
+}
+
+fn sorted_by_path<D: Definition>(definitions: &[D]) -> Vec<D> {
+    let mut sorted = definitions.to_vec();
+    sorted.sort_by_key(|definition| definition.path());
+    sorted
 }
 
 /// Groups definitions in order of first appearance, because digests can differ between runs.

@@ -14,7 +14,7 @@ use crate::model::{InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileTree, conceal, disk};
+use crate::vfs::{DirectoryFile, FileTree, conceal, disk};
 
 /// The versions in a file or directory, or the errors that prevented reading it.
 type HistoryOrErrors = Result<History, Vec<InputError>>;
@@ -128,27 +128,34 @@ impl Reader<'_> {
         self.load_languages(&listing, version)
     }
 
+    /// Returns the listed files of a language, except those that are accounted for elsewhere.
+    fn files_to_load<'l>(
+        &self,
+        listing: &'l DirectoryListing,
+        language: Language,
+    ) -> Vec<&'l DirectoryFile> {
+        let mut files = Vec::from_iter(&listing.files);
+        files.retain(|file| language.owns(&file.name));
+        if let Some(chosen) = self.chosen {
+            files.retain(|file| !chosen.omitted.contains(Path::new(&file.name)));
+        }
+        files
+    }
+
     /// Loads the files of each language. Fails if no language has a valid file.
     fn load_languages(
         &self,
         listing: &DirectoryListing,
         version: &Arc<Version>,
     ) -> HistoryOrErrors {
-        let DirectoryListing { path, files, .. } = listing;
+        let path = &listing.path;
         let mut sets = Vec::new();
         for language in Language::all() {
             let directory = DirectoryInput {
                 version,
                 tree: &self.tree,
                 path,
-                files: files
-                    .iter()
-                    .filter(|file| language.owns(&file.name))
-                    .filter(|file| {
-                        self.chosen
-                            .is_none_or(|chosen| !chosen.omitted.contains(Path::new(&file.name)))
-                    })
-                    .collect(),
+                files: self.files_to_load(listing, language),
                 scope: self.chosen.map(|chosen| chosen.scope).unwrap_or_default(),
                 selection: self.chosen,
             };

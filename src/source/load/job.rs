@@ -45,6 +45,19 @@ impl<'a> JobLoader<'a> {
     }
 
     pub(super) fn load(&self, job: &Job) -> History {
+        let mut history = self.load_versions(job);
+        if let Some(last) = history.versions.last() {
+            for changes in &job.outer_changes {
+                match self.uncompared_links(changes, last) {
+                    Ok(found) => history.violations.extend(found),
+                    Err(error) => history.diagnostics.push(error),
+                }
+            }
+        }
+        history
+    }
+
+    fn load_versions(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);

@@ -81,16 +81,12 @@ impl BaselineDirectory<'_> {
     /// Whether the proposed schema is a directory with the same layout: it has one of the `children`,
     /// and does not stand in for a history among them.
     fn is_earlier_state(&self, children: &[Child]) -> Result<bool> {
-        let Some(TreePath { tree, path }) = &self.proposed else {
+        let Some(proposed) = &self.proposed else {
             return Ok(false);
         };
         // Its errors are reported when it is planned.
-        let names: HashSet<_> = tree
-            .list(path)
-            .unwrap_or_default()
-            .into_iter()
-            .map(|child| child.name)
-            .collect();
+        let own_children = proposed.tree.list(&proposed.path).unwrap_or_default();
+        let names: HashSet<_> = own_children.iter().map(|child| &child.name).collect();
         let (shared, others): (Vec<_>, Vec<_>) = children
             .iter()
             .filter(|child| !is_hidden_or_document(child))
@@ -99,16 +95,16 @@ impl BaselineDirectory<'_> {
             return Ok(!shared.is_empty());
         }
 
-        let has_history = |directory, is_wanted: &dyn Fn(&str) -> bool| {
-            let series =
-                Series::in_directory(self.context, directory, Intent::Discovered, |entry| {
-                    is_wanted(&entry.label)
-                })?;
-            Ok::<_, InputError>(series.iter().any(Series::is_related))
-        };
-        let proposed = tree.at(path);
-        Ok(!has_history(self.directory, &|name| !names.contains(name))?
-            || has_history(&proposed, &|_| true)?)
+        Ok(!self.has_history(self.directory, &names)?
+            || self.has_history(proposed, &HashSet::default())?)
+    }
+
+    /// Whether `directory` has a history with an entry other than the `ignored` ones.
+    fn has_history(&self, directory: &TreePath, ignored: &HashSet<&String>) -> Result<bool> {
+        let series = Series::in_directory(self.context, directory, Intent::Discovered, |entry| {
+            !ignored.contains(&entry.label)
+        })?;
+        Ok(series.iter().any(Series::is_related))
     }
 
     /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.

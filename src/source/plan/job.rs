@@ -31,6 +31,8 @@ pub struct Job {
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     /// The files whose contents may differ, if the job compares two directories other than a path and its past.
     pub directory_diff: Option<TreeDiff>,
+    /// If the checked path is a symlink into a submodule, the changes of the repository that has the symlink.
+    pub outer_changes: Vec<ChangeScope>,
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
     pub beside: Vec<PathBuf>,

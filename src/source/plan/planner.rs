@@ -108,9 +108,14 @@ impl Planner<'_> {
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
         let error = match operands.baselines(self.context, source) {
             Ok(baselines) => {
-                return baselines
-                    .iter()
-                    .try_for_each(|against| self.add_jobs(source, against));
+                for against in &baselines {
+                    self.add_jobs(source, against)?;
+                }
+                let outer_changes = self.changes_around_symlink(source, operands)?;
+                if let Some(last) = self.plan.jobs.last_mut() {
+                    last.outer_changes.extend(outer_changes);
+                }
+                return Ok(());
             }
             Err(error) => error,
         };
@@ -136,6 +141,34 @@ impl Planner<'_> {
                 .note(format!("not compared with git: {}", error.message));
         }
         Ok(())
+    }
+
+    /// If `source` leads through a symlink into a submodule, returns the changes of the repository that has
+    /// the symlink. Only that records where the symlink led before.
+    fn changes_around_symlink(
+        &self,
+        source: &Source,
+        operands: &Operands,
+    ) -> Result<Vec<ChangeScope>> {
+        let Some(symlink) = symlinks::into_other_repository(self.context, source)? else {
+            return Ok(Vec::new());
+        };
+        let mut directory = Source::Path(symlink.top().path);
+        if let Source::Git { revision, .. } = source {
+            directory = directory.at_revision(revision);
+        }
+
+        let mut scopes = Vec::new();
+        for against in operands.baselines(self.context, &directory)? {
+            if let Some(scope) = self
+                .follow(&directory, &against)?
+                .and_then(|top| top.changes)
+            {
+                let checked = symlink.path.clone();
+                scopes.push(ChangeScope { checked, ..scope });
+            }
+        }
+        Ok(scopes)
     }
 
     /// Checks the histories in a directory that git has no earlier state of. Returns whether there are any.

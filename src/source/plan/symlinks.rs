@@ -9,14 +9,18 @@ use super::job::ChangeScope;
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
 use crate::model::{ErrorKind, FileViolation, InputError, OldNew, Origin, Result};
+use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
-use crate::vfs::{FileIndex, IndexedSymlink, TreeDiff};
+use crate::source::project::place_of;
+use crate::vfs::{FileIndex, IndexedSymlink, TrackedPath, TreeDiff};
 
 /// Fails if a symlink to a schema has lost its target, or if a new one has none.
 pub(super) fn ensure_targets_exist(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<()> {
     let symlinks = Symlinks::new(&scope.diff)?;
     for symlink in symlinks.new.symlinks() {
-        if symlinks.is_broken(symlink) && is_checked(context, scope, symlink) {
+        // Loading reports the checked path itself.
+        let is_inside = scope.checked != Path::new(&symlink.path);
+        if symlinks.is_broken(symlink) && is_inside && is_checked(context, scope, symlink) {
             let origin = symlinks.origin(symlink);
             let message =
                 format!("tracked symlink `{origin}` does not point to a schema in the repository");
@@ -44,10 +48,32 @@ pub fn uncompared_symlinks(
     Ok(violations)
 }
 
-/// Whether `symlink` is strictly below the checked path, and not excluded.
+/// Finds a tracked symlink in the path of `source` that leads out of its repository, as into a submodule.
+pub(super) fn into_other_repository(
+    context: &LoadContext<'_>,
+    source: &Source,
+) -> Result<Option<TrackedPath>> {
+    let disk = context.workspace().disk();
+    let Some(path) = place_of(source) else {
+        return Ok(None);
+    };
+    for symlink in disk.absolute(&path).ancestors() {
+        if disk.is_symlink(symlink)?
+            && let (Some(parent), Some(name)) = (symlink.parent(), symlink.file_name())
+            && let (Some(mut outer), Some(inner)) = (disk.track(parent)?, disk.track(symlink)?)
+            && !Arc::ptr_eq(&outer.repository, &inner.repository)
+        {
+            outer.path.push(name);
+            return Ok(outer.repository.is_tracked(&outer.path)?.then_some(outer));
+        }
+    }
+    Ok(None)
+}
+
+/// Whether `symlink` is at or below the checked path, and not excluded.
 fn is_checked(context: &LoadContext<'_>, scope: &ChangeScope, symlink: &IndexedSymlink) -> bool {
-    let (path, checked) = (Path::new(&symlink.path), &scope.checked);
-    path.starts_with(checked) && path != checked && !context.exclusions().has_file(path, checked)
+    let path = Path::new(&symlink.path);
+    path.starts_with(&scope.checked) && !context.exclusions().has_file(path, &scope.checked)
 }
 
 /// The symlinks in two states of a repository.

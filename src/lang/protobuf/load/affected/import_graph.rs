@@ -161,27 +161,38 @@ fn pair_by_name(sources: OldNew<Vec<NamedFile>>) -> OwnFiles {
 /// Drops the symlinks whose old and new targets are already compared with each other as production files.
 /// If many services link to one directory, it is then read only once.
 fn drop_repeated(files: &mut OwnFiles, directory: &TreePlace, exclusions: &Exclusions) {
-    let is_symlink = |name: &str, places: &OldNew<Option<TreePlace>>| {
-        let mut targets = places.old.iter().chain(&places.new);
-        targets.all(|target| target.path_from(directory) != Some(name))
-    };
-    if !files.iter().any(|(name, places)| is_symlink(name, places)) {
-        return;
-    }
     let is_production = |name: &str| {
         !is_test_or_third_party(name, "") && !has_excluded_path(name, directory, exclusions)
     };
-
-    let mut compared: HashSet<_> = files
+    let (symlinks, regular): (Vec<_>, Vec<_>) = files
         .iter()
-        .filter(|(name, places)| !is_symlink(name, places) && is_production(name))
-        .map(|(_, places)| places.clone())
-        .collect();
-    files.retain(|name, places| {
+        .partition(|(name, places)| is_symlink(name, places, directory));
+    if symlinks.is_empty() {
+        return;
+    }
+
+    let mut compared = HashSet::default();
+    for (name, places) in regular {
+        if is_production(name) {
+            compared.insert(places);
+        }
+    }
+    let mut repeated = Vec::new();
+    for (name, places) in symlinks {
         let is_in_both = places.old.is_some() && places.new.is_some();
-        let may_repeat = is_in_both && is_symlink(name, places) && is_production(name);
-        !may_repeat || compared.insert(places.clone())
-    });
+        if is_in_both && is_production(name) && !compared.insert(places) {
+            repeated.push(name.clone());
+        }
+    }
+    for name in repeated {
+        files.remove(&name);
+    }
+}
+
+/// Whether no version of the file `name` in `directory` is stored at that path.
+fn is_symlink(name: &str, places: &OldNew<Option<TreePlace>>, directory: &TreePlace) -> bool {
+    let mut targets = places.old.iter().chain(&places.new);
+    targets.all(|target| target.path_from(directory) != Some(name))
 }
 
 fn has_excluded_path(name: &str, directory: &TreePlace, exclusions: &Exclusions) -> bool {

@@ -58,25 +58,42 @@ pub(super) fn find<'p>(
         old: in_files_of(&renamed.old, &unmatched.old),
         new: in_files_of(&renamed.new, &unmatched.new),
     };
-    let top_level = candidates.old.iter().filter(|old| is_top_level(old));
-    let top_level_counts = top_level.counts_by(|old| old.file_id);
-
     let mut moves = possible_moves(search, &candidates, budget);
-    moves.retain(|moved| {
-        let count = top_level_counts.get(&moved.first.old.file_id);
-        count.is_some_and(|&count| moved.keeps_most(search, count))
-    });
+    retain_substantial(&mut moves, search, &candidates.old);
 
     // The other declarations were only evidence.
-    let unmatched_ids: OldNew<HashSet<ElementId>> = unmatched
-        .as_ref()
-        .map(|side| side.iter().map(|candidate| candidate.id).collect());
-    best_moves(moves)
-        .into_iter()
-        .flat_map(|moved| moved.shared)
-        .map(|pair| pair.map(|candidate| candidate.id))
-        .filter(|ids| unmatched_ids.old.contains(&ids.old) && unmatched_ids.new.contains(&ids.new))
-        .collect()
+    let unmatched_old = ids(&unmatched.old);
+    let unmatched_new = ids(&unmatched.new);
+    let mut pairs = Vec::new();
+    for moved in best_moves(moves) {
+        for OldNew { old, new } in moved.shared {
+            if unmatched_old.contains(&old.id) && unmatched_new.contains(&new.id) {
+                pairs.push(OldNew {
+                    old: old.id,
+                    new: new.id,
+                });
+            }
+        }
+    }
+    pairs
+}
+
+fn ids(candidates: &[Candidate<'_>]) -> HashSet<ElementId> {
+    candidates.iter().map(|candidate| candidate.id).collect()
+}
+
+/// Keeps the `moves` whose new file has most of the `old` declarations of the deleted one.
+fn retain_substantial<'p>(
+    moves: &mut Vec<FileMove<'_, 'p>>,
+    search: &MoveSearch<'_, 'p>,
+    old: &[&Candidate<'p>],
+) {
+    let top_level = old.iter().filter(|old| is_top_level(old));
+    let counts_by_file = top_level.counts_by(|old| old.file_id);
+    moves.retain(|moved| match counts_by_file.get(&moved.first.old.file_id) {
+        Some(&count) => moved.keeps_most(search, count),
+        None => false,
+    });
 }
 
 /// Returns the `renamed` declarations whose files also have `unmatched` declarations.
