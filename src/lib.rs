@@ -72,20 +72,26 @@
 mod parallel;
 mod wording;
 mod base_64;
+mod hex_float;
 mod model;
+#[expect(
+    unnameable_types,
+    reason = "its types only seem reachable, through private methods of `OldNew`"
+)]
+mod compiler;
 mod vfs;
 #[expect(
     unnameable_types,
     reason = "its types only seem reachable, through private methods of `OldNew`"
 )]
 mod lang;
+pub mod pip246;
 mod registry;
 mod history;
 mod client;
 mod source;
 mod rules;
 mod check;
-mod descriptors;
 #[cfg(feature = "cli")]
 mod settings;
 mod output;
@@ -102,7 +108,6 @@ pub use check::{Subject, audit, check};
 pub use cli::main;
 #[cfg(feature = "registries")]
 pub use client::Registries;
-pub use descriptors::can_read;
 pub use model::{
     Acceptance, AllowEntry, AuditReport, AuditResult, Broker, Cell, Change, ChangeClass,
     CheckReport, CheckResult, Checker, Description, Diagnostic, Diagnostics, Direction,
@@ -112,6 +117,7 @@ pub use model::{
     SubjectResult, Summary, UnknownName, UpgradeOrder, Verdict, Version,
 };
 pub use output::Format;
+pub use pip246::can_read;
 pub use prost_reflect;
 pub use registry::{Locator, Topic};
 pub use source::{InputType, Inputs, Source};

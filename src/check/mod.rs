@@ -1,4 +1,5 @@
-//! The pipeline from a subject to its report. It is independent of languages and registries.
+//! The pipeline from a subject to its report. It reaches languages and registries only through
+//! their traits and enums, but it knows that a subject can be a topic on a broker.
 //!
 //! | stage | module | job |
 //! |---|---|---|
@@ -6,9 +7,10 @@
 //! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
-//! | validate | `coverage` | reports the parts that could not be compared |
+//! | validate | `validate` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
-//! | describe | `describe` | applies suppressions, and builds the findings |
+//! | suppress | `suppress` | decides which breaks are accepted or allowed |
+//! | describe | `describe` | builds the findings |
 //!
 //! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
 
@@ -18,10 +20,10 @@ mod context;
 mod compare;
 mod merge;
 mod signature;
-
+mod suppress;
 mod describe;
 mod audit;
-mod coverage;
+mod validate;
 mod summary;
 mod pipeline;
 

@@ -3,9 +3,8 @@
 //! A check runs them for the last version of a history, and an audit for each version in turn.
 
 use std::cmp::Reverse;
-use std::mem;
-use std::slice;
 use std::sync::Arc;
+use std::{mem, slice};
 
 use foldhash::HashSet;
 
@@ -17,7 +16,7 @@ use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
 use super::signature::Signature;
 use super::subject::Subject;
-use super::{coverage, summary};
+use super::{summary, validate};
 use crate::lang::{AnyViolation, Mode, Pair};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
@@ -134,12 +133,12 @@ fn report_unowned(
     describer: &mut Describer<'_>,
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
-    let mut diagnostics = coverage::enforce_denied_rules(
+    let mut diagnostics = validate::enforce_denied_rules(
         context.history.diagnostics.clone(),
         context.levels(),
         &context.version(0).origin,
     );
-    let pairs = coverage::validate(context, &request, &mut diagnostics);
+    let pairs = validate::uncompared(context, &request, &mut diagnostics);
     (
         findings(context, describer, &request, &pairs, &mut diagnostics),
         diagnostics,
@@ -169,7 +168,7 @@ fn run<R>(
 
 fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> CheckResult {
     let request = context.request(context.last());
-    let mut diagnostics = coverage::of_check(context, &request);
+    let mut diagnostics = validate::of_check(context, &request);
 
     let compared = compare(context, &request);
     let mut registry = context
@@ -179,7 +178,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     pairs.append(&mut registry.rejections);
     pairs.append(&mut registry.warnings);
     drop_known_violations(context, &mut pairs);
-    pairs.extend(coverage::validate(context, &request, &mut diagnostics));
+    pairs.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
 
     let reused = reused.map(|index| context.version(index));
@@ -228,7 +227,7 @@ fn notes(
 
 fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) -> Diagnostics {
     let proposed = context.version(context.last());
-    coverage::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin)
+    validate::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin)
 }
 
 /// If the last version is an edit, drops the violations that it had before.
@@ -267,7 +266,7 @@ fn drop_known_violations(context: &CheckContext<'_>, pairs: &mut [Pair]) {
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
     let history = context.history;
     let audit = Audit::new(context);
-    let mut diagnostics = coverage::of_audit(context);
+    let mut diagnostics = validate::of_audit(context);
     if audit.matrix.is_none() {
         diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
     }
@@ -289,7 +288,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
 
         let mut pairs = compared.pairs;
         pairs.extend(reported.only_new(registry.rejections));
-        pairs.extend(coverage::validate(context, &request, &mut diagnostics));
+        pairs.extend(validate::uncompared(context, &request, &mut diagnostics));
         all_findings.extend(findings(
             context,
             describer,
@@ -394,7 +393,7 @@ fn findings(
             // An error was omitted from the report, so the check must fail even if all listed
             // findings are accepted.
             diagnostics.push(
-                coverage::error(context, ErrorKind::TooLarge, &message)
+                validate::error(context, ErrorKind::TooLarge, &message)
                     .help("check one directory at a time"),
             );
         } else {

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::super::merge::{LeveledViolation, ViolationGroup};
-use crate::check::allowed_paths::AllowedPaths;
-use crate::check::context::CheckContext;
-use crate::check::subject::Subject;
+use super::allowed_paths::AllowedPaths;
+use super::context::CheckContext;
+use super::merge::{LeveledViolation, ViolationGroup};
+use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
 use crate::lang::AnyViolation;
 use crate::model::rules::settings_changed;

@@ -130,7 +130,7 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 }
 
 /// Returns the proposed version's file-level violations, and adds its file errors to `diagnostics`.
-pub fn validate(
+pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
     diagnostics: &mut Diagnostics,

@@ -1,8 +1,7 @@
 //! Dispatches requests to the Pulsar or Confluent client.
 
-use super::Connection;
 use super::confluent::{self, ConfluentSubject};
-use super::pulsar;
+use super::{Connection, pulsar};
 use crate::client::http::{RequestFailure, Server};
 use crate::history::{History, ProposedSchema};
 use crate::lang::Loader;

@@ -11,16 +11,14 @@ use itertools::Itertools;
 use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
+use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::history::{Content, History, LoadedVersion, NewSchema};
 use crate::lang::avro::{AvroDocument, AvroFile};
-use crate::lang::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
-use crate::lang::protobuf::{
-    ImportResolver, InputSources, SourceText, is_import_path, load_text, syntax,
-};
+use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
 use crate::model::rules::not_compared;
 use crate::model::{ErrorKind, FileViolation, InputError, Origin, Result, Version};
 use crate::registry::pulsar::envelope;
-use crate::wording;
+use crate::{compiler, wording};
 
 /// A local copy of a file that is built into the registry and therefore not listed as a reference.
 pub(super) struct BuiltInFile {
@@ -343,7 +341,7 @@ impl<'r> ResponseIndex<'r> {
             .values()
             .flat_map(|response| &response.references)
             .filter(|reference| self.get(reference).is_none())
-            .filter(|reference| syntax::bundled(&reference.name).is_none())
+            .filter(|reference| compiler::bundled(&reference.name).is_none())
             .collect()
     }
 }

@@ -13,9 +13,8 @@ use super::version::{LoadedVersion, no_sources};
 use crate::lang::avro::AvroRoot;
 use crate::lang::{EngineOptions, Engines, protobuf};
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
-use crate::registry::Locator;
 use crate::registry::pulsar::StoredSchema;
-use crate::registry::{Scope, TopicHistory};
+use crate::registry::{Locator, Scope, TopicHistory};
 
 /// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;

@@ -4,9 +4,8 @@ use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, Origin, Strategy,
 };
-use crate::registry::LiveRegistry;
-use crate::registry::Locator;
 use crate::registry::confluent::LiveResponse;
+use crate::registry::{LiveRegistry, Locator};
 use crate::vfs::Snapshot;
 
 /// The versions of one schema, across all languages.

@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::job::PairRequest;
-use super::pair::Pair;
+use super::request::PairRequest;
+use super::result::Pair;
 use crate::model::{
     Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
 };

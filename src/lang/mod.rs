@@ -4,10 +4,9 @@
 //! two sets. Violations point at a `Node`, which exposes everything the pipeline needs to apply its
 //! policies. This file defines the enums that dispatch on the language.
 
-mod hex_float;
 mod node;
-mod pair;
-mod job;
+mod result;
+mod request;
 mod copies;
 mod engine;
 mod loader;
@@ -21,13 +20,14 @@ use std::sync::Arc;
 
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
-pub use job::PairRequest;
 pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
-pub use pair::{Pair, Rollout};
+pub use request::PairRequest;
+pub use result::{Pair, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
+use crate::compiler;
 use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
     Version,
@@ -71,7 +71,7 @@ impl Language {
     /// Returns the package or namespace of a file, without loading its imports.
     pub fn scan_namespace(self, path: &Path, text: &[u8]) -> String {
         match self {
-            Self::Protobuf => protobuf::syntax::FileHeader::scan(text).package,
+            Self::Protobuf => compiler::FileHeader::scan(text).package,
             Self::Avro => avro::scan_namespace(path, text),
         }
     }
@@ -79,7 +79,7 @@ impl Language {
     /// Returns the full names of the top-level types of a file, without loading its imports.
     pub fn scan_type_names(self, path: &Path, text: &[u8]) -> Vec<String> {
         match self {
-            Self::Protobuf => protobuf::syntax::scan_type_names(text),
+            Self::Protobuf => compiler::scan_type_names(text),
             Self::Avro => avro::scan_type_names(path, text),
         }
     }
@@ -89,7 +89,7 @@ impl Language {
         match self {
             Self::Protobuf => [
                 self.scan_type_names(path, text),
-                protobuf::syntax::scan_extension_names(text),
+                compiler::scan_extension_names(text),
             ]
             .concat(),
             Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
@@ -103,7 +103,7 @@ impl Language {
     /// invalid or its top level has no name.
     pub fn may_be_unnamed_schema(self, path: &Path, text: &[u8]) -> bool {
         match self {
-            Self::Protobuf => !protobuf::syntax::parse("", text).errors.is_empty(),
+            Self::Protobuf => !compiler::parse("", text).errors.is_empty(),
             Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
                 .protocol()
                 .is_none(),
@@ -113,7 +113,7 @@ impl Language {
     /// Returns bytes that are equal for two files which differ only in comments and formatting.
     pub fn scan_essence(self, path: &Path, text: &[u8]) -> Vec<u8> {
         match self {
-            Self::Protobuf => protobuf::syntax::scan_tokens(text),
+            Self::Protobuf => compiler::scan_tokens(text),
             Self::Avro => avro::scan_digests(path, text),
         }
     }

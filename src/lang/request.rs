@@ -1,7 +1,7 @@
 //! A request to compare two versions.
 
 use super::node::AnyViolation;
-use super::pair::Pair;
+use super::result::Pair;
 use crate::model::{Component, Direction, Level, LevelPolicy, Levels, OldNew, Rule, Strategy};
 
 /// The parameters of a single comparison.

@@ -1,6 +1,6 @@
 //! Resolves the level of a violation from the profile and the settings.
 
-use crate::model::{Direction, Impact, Level, Profile, Rule, Violation};
+use super::{Direction, Impact, Level, Profile, Rule, Violation};
 
 /// The settings that determine levels.
 #[derive(Clone, Debug)]

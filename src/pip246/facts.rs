@@ -3,10 +3,10 @@
 use std::fmt::Display;
 
 use super::budget::Excess;
+use crate::compiler::schema::{Enum, Field};
 use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, utf8_validation_added,
 };
-use crate::lang::protobuf::schema::{Enum, Field};
 use crate::lang::protobuf::{ProtobufViolation, UnreadableValue};
 use crate::model::{BrokerFacts, Rule, WriterReader};
 use crate::wording::cut_utf16;

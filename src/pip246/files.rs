@@ -7,13 +7,12 @@ use super::budget::{HOSTILE_LIMIT, WorkBudget};
 use super::facts;
 use super::outermost::outermost_messages;
 use super::scan::{Objection, Scanner};
+use crate::compiler::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::lang::protobuf;
-use crate::lang::protobuf::NodePair;
 use crate::lang::protobuf::rules::{enum_value_not_readable, root_message_changed};
-use crate::lang::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::lang::protobuf::{
-    Collector, Coverage, Diff, Edit, ImpactDepth, ProtobufViolation, Reading, Renames, RuleOptions,
-    RuleResults,
+    Collector, Coverage, Diff, Edit, ImpactDepth, NodePair, ProtobufViolation, Reading, Renames,
+    RuleOptions, RuleResults,
 };
 use crate::model::{Levels, OldNew, Property, Side};
 
@@ -23,7 +22,7 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
     let matching = diff.matching;
     let mut violations = Collector::new(request);
 
-    for violation in protobuf::read::violations(diff, &request, Renames::Ignored) {
+    for violation in protobuf::readability::violations(diff, &request, Renames::Ignored) {
         if is_rejected(diff.pools, &violation) {
             let facts = facts::at_path(&violation.element, None);
             violations.add(violation.rejected(facts));

@@ -43,7 +43,7 @@ pub fn compare_roots(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
     // The broker ignores JSON and only reaches types through fields present in both versions. Run
     // our own rules on all types to catch anything it missed.
 
-    let mut overlooked = protobuf::read::violations(diff, &request, Renames::Ignored);
+    let mut overlooked = protobuf::readability::violations(diff, &request, Renames::Ignored);
     overlooked.retain(|violation| is_overlooked(violation, &violations));
     for violation in overlooked {
         violations.add(violation);

@@ -2,7 +2,7 @@
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::protobuf::schema::{MessageId, Pool};
+use crate::compiler::schema::{MessageId, Pool};
 
 type Edges = HashMap<MessageId, Vec<MessageId>>;
 

@@ -4,10 +4,10 @@ use foldhash::HashSet;
 
 use super::budget::{Excess, HOSTILE_LIMIT, WorkBudget, limit_for};
 use super::facts;
-use crate::lang::protobuf::rules::{comparison_limit_exceeded, unsupported_feature};
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     Aspect, ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported,
 };
+use crate::lang::protobuf::rules::{comparison_limit_exceeded, unsupported_feature};
 use crate::lang::protobuf::{NodePair, ProtobufViolation, Reading};
 use crate::model::{BrokerFacts, Direction, OldNew, Role, Side};
 

@@ -8,12 +8,12 @@ use foldhash::HashSet;
 use super::budget::{BROKER_LIMIT, WorkBudget};
 use super::facts;
 use super::scan::{Scanner, limit_violation};
-use crate::lang::protobuf::read::{InnerViolations, TypeUser, compare_fields};
+use crate::compiler::schema::{Aspect, ElementId, EnumId, MessageId, Target};
+use crate::lang::protobuf::readability::{InnerViolations, TypeUser, compare_fields};
 use crate::lang::protobuf::rules::{
     enum_value_not_readable, field_number_changed, not_compared, oneof_conflict,
     required_field_not_guaranteed, root_message_changed,
 };
-use crate::lang::protobuf::schema::{Aspect, ElementId, EnumId, MessageId, Target};
 use crate::lang::protobuf::{
     FieldPair, ImpactDepth, Matching, MessagePair, ProtobufViolation, Reading, Renames,
     set_with_another, unreadable_values,

@@ -2,7 +2,7 @@
 //!
 //! A registry affects a check in two ways. For a topic, it selects the versions to compare (see
 //! [`Scope`]). It also gives its own verdict, which settings cannot override (see [`Registry`]).
-//! The clients for live registries are in `source`, because they load versions.
+//! The clients for live registries are in `client`, because they load versions.
 
 mod locator;
 mod request;
@@ -12,13 +12,14 @@ pub mod confluent;
 
 use confluent::{Confluent, LiveResponse};
 pub use locator::{Locator, Topic, is_name};
+use pulsar::Pulsar;
 pub use pulsar::TopicHistory;
-use pulsar::{Pulsar, native_checker};
 pub use request::{CheckRequest, SelectedPairs};
 pub use verdict::{Evaluation, RegistryVerdict};
 
 use crate::lang::{EngineOptions, Engines, Language, Pair, PairRequest};
 use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients, Strategy};
+use crate::pip246;
 
 /// A registry's compatibility rules. The default methods describe a check without a registry.
 pub trait Registry: Sync {
@@ -120,9 +121,9 @@ pub fn compare_language(
             engines.protobuf.compare_with(
                 job,
                 if has_root {
-                    native_checker::compare_roots
+                    pip246::compare_roots
                 } else {
-                    native_checker::compare_files
+                    pip246::compare_files
                 },
             )
         }

@@ -7,7 +7,6 @@
 //! |---|---|
 //! | `arguments` | the inputs as specified by the user |
 //! | `formats` | detects and parses the format of a file |
-//! | `layout` | recognizes directories of numbered versions |
 //! | `project` | settings files, and the branch or commit being checked |
 //! | `plan` | chooses the versions, and accounts for every changed file |
 //! | `load` | reads the versions of a plan |
@@ -15,7 +14,6 @@
 mod arguments;
 mod context;
 mod formats;
-mod layout;
 mod project;
 mod plan;
 mod load;
@@ -24,9 +22,10 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
 };
 pub use formats::accept_file::text as accept_file_text;
-pub use layout::{are_versions_of_one_schema, holds_histories, in_version_order};
 pub use load::{Loaded, load, load_all};
-pub use plan::{BranchChanges, Plan, SubjectPlan};
+pub use plan::{
+    BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories, in_version_order,
+};
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
     proto_files_in,

@@ -7,16 +7,14 @@ use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
-use crate::lang::protobuf::descriptor::decode::decode_set;
-use crate::lang::protobuf::descriptor::numbers::{
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::descriptor::numbers::{
     enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
     file_options, message, message_options, method, method_options, oneof, oneof_options, range,
     service, service_options, set, symbol_visibility,
 };
-use crate::lang::protobuf::descriptor::options::{
-    Behavior, Behaviors, WrittenOption, WrittenOptions,
-};
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::options::{Behavior, Behaviors, WrittenOption, WrittenOptions};
+use crate::compiler::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
     MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor, Visibility,
 };

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use super::schemas::{link_root, worst_impact};
-use crate::lang::protobuf::schema::{MessageId, Pool, Schema};
-use crate::lang::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, syntax};
+use crate::compiler;
+use crate::compiler::schema::{MessageId, Pool, Schema};
+use crate::lang::protobuf::{MatchBy, PooledMessage, ProtobufEvidence};
 use crate::model::Impact;
 
 const TYPES: [&str; 19] = [
@@ -55,8 +56,11 @@ fn schema(declaration: &str) -> Arc<Pool> {
         enum Bits {{ option features.enum_type = CLOSED; B0 = 0; B1 = 1; B2 = -1; }}"
     );
     Arc::new(
-        link_root(&[syntax::parse("a.proto", text.as_bytes()).file], "a.proto")
-            .expect("a valid source"),
+        link_root(
+            &[compiler::parse("a.proto", text.as_bytes()).file],
+            "a.proto",
+        )
+        .expect("a valid source"),
     )
 }
 

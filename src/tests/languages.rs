@@ -1,7 +1,7 @@
 //! The languages that the broker supports.
 
-use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::descriptor::features::{dialect, unsupported_language};
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::descriptor::features::{dialect, unsupported_language};
 
 /// The languages that PIP-246 covers.
 const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];

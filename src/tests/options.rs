@@ -2,14 +2,14 @@
 
 use std::process::Command;
 
-use crate::lang::protobuf::descriptor::decode::decode_set;
-use crate::lang::protobuf::descriptor::options::{OptionTarget, WrittenOption};
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::options::{
+use crate::compiler;
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::descriptor::options::{OptionTarget, WrittenOption};
+use crate::compiler::schema::{ElementId, Pool, Schema, Visibility};
+use crate::compiler::{Declarations, link};
+use crate::lang::protobuf::annotations::options::{
     OptionMeaning, changes, has_uncompared_options, is_visibility_comparable, meaning,
 };
-use crate::lang::protobuf::schema::{ElementId, Pool, Schema, Visibility};
-use crate::lang::protobuf::syntax;
 use crate::model::OldNew;
 
 /// The name of the file that each test compares.
@@ -35,12 +35,12 @@ type OptionCase<'a> = (&'a str, &'a str, &'a [&'a str]);
 type ReadPool = fn(&str) -> Pool;
 
 fn source(text: &str) -> Pool {
-    let parsed = syntax::parse(FILE, text.as_bytes());
+    let parsed = compiler::parse(FILE, text.as_bytes());
     assert_eq!(parsed.errors, [], "{text}");
 
     let mut files = vec![Declarations::from_source(&parsed.file, FILE.into())];
     for path in &parsed.file.dependencies {
-        let imported = syntax::parse(path, syntax::bundled(path).expect("bundled").as_bytes());
+        let imported = compiler::parse(path, compiler::bundled(path).expect("bundled").as_bytes());
         files.push(Declarations::from_descriptor(&imported.file));
     }
     link_without_errors(files)

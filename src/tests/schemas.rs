@@ -6,12 +6,12 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
 use super::encode::encode_set;
-use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::schema::{Pool, Schema};
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::schema::{Pool, Schema};
+use crate::compiler::{Declarations, link};
 use crate::lang::protobuf::{Diff, Matching, RuleOptions, RuleResults};
 use crate::model::{Direction, Impact, OldNew};
-use crate::registry::pulsar::native_checker::{self, BrokerReading};
+use crate::pip246::{self, BrokerReading};
 use crate::source::InputType;
 use crate::{Source, Strategy, Subject};
 
@@ -75,7 +75,7 @@ pub(crate) fn can_read(writer: &Schema, reader: &Schema) -> BrokerReading {
         old: writer,
         new: reader,
     });
-    native_checker::can_read(&matching, Direction::Backward)
+    pip246::can_read(&matching, Direction::Backward)
 }
 
 /// The worst impact on binary data that the rules predict from the specification, or `None` if

@@ -13,12 +13,12 @@ use super::reference::compare::compare_sets;
 use super::render;
 use super::schemas::can_read;
 use crate::cli::edit::apply;
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::schema::{ElementId, MessageId, Schema};
+use crate::compiler::{self, Span};
 use crate::history::LoadedVersion;
 use crate::lang::avro;
-use crate::lang::protobuf::descriptor::decode::decode_set;
 use crate::lang::protobuf::objection;
-use crate::lang::protobuf::schema::{ElementId, MessageId, Schema};
-use crate::lang::protobuf::syntax::{self, Span};
 use crate::model::{Direction, Levels, OldNew, Origin, Property};
 use crate::output::{self, AuditLayout, Format, ReportView, Style};
 use crate::source::{self, InputType};
@@ -63,11 +63,11 @@ pub(crate) fn descriptor_set(bytes: &[u8]) {
 /// `.proto` source text.
 pub(crate) fn source(text: &[u8]) {
     let inside = |span: Span| span.start <= span.end && span.end as usize <= text.len();
-    for error in syntax::parse("fuzz.proto", text).errors {
+    for error in compiler::parse("fuzz.proto", text).errors {
         assert!(inside(error.span), "{error:?}");
         crate::model::position(text, error.span.start);
     }
-    assert!(syntax::spans(text).iter().all(inside));
+    assert!(compiler::spans(text).iter().all(inside));
     history(text, Some(InputType::Proto));
 }
 

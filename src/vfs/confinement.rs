@@ -8,7 +8,6 @@ use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 use super::disk;
-
 use super::git::Repositories;
 use super::paths::{
     FileFilter, MAX_SYMLINKS, is_in_git_directory, relative_to_here, repository_top,

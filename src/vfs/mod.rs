@@ -15,22 +15,27 @@ mod revision;
 mod file_index;
 mod linked_files;
 mod git;
+mod baseline;
+mod history_search;
 mod confinement;
 mod attributes;
 mod file_system;
 mod changed_files;
 mod tree;
 
+pub use baseline::{
+    BaseCommit, BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
+};
 pub use cache::{Cache, cached};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
 pub use file_index::{FileIndex, IndexedSymlink, MatchCertainty, directories};
 pub use git::{
-    Archive, ArchivedText, BaseCommit, BranchTip, ChangedFile, ChangedPath, CheckedRevision,
-    Followed, LocatedPath, NamedCommits, OtherBranches, Presence, ReadPurpose, RenamedFile,
-    Repository, Snapshot, Trace, is_commit_id, name_or_head, shell_quote, short_id,
+    ChangedFile, ChangedPath, LocatedPath, RenamedFile, Repository, Snapshot, is_commit_id,
+    shell_quote, short_id,
 };
+pub use history_search::{Archive, ArchivedText, Followed, Presence, ReadPurpose, Trace};
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{

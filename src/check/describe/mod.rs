@@ -3,19 +3,18 @@
 //! This is expensive, so it only runs for findings that are reported.
 
 mod advice;
-mod acceptance;
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use acceptance::{SuppressionStatus, Suppressor};
 use advice::Advice;
 use foldhash::HashSet;
 
 use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
+use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use crate::lang::{Fixable, Mode, Pair, Usage};
 use crate::model::{
     Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
@@ -168,9 +167,7 @@ impl<'a> Describer<'a> {
             changed_now,
         );
         description.alternatives.extend(alternative);
-        description
-            .alternatives
-            .extend(acceptance::suggest_allow_entry(group));
+        description.alternatives.extend(suggest_allow_entry(group));
         description
     }
 

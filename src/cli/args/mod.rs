@@ -21,7 +21,7 @@ pub use values::{Denial, InspectFormat, ReportFile};
 use values::{one_of, parse_reason};
 
 use super::examples;
-use crate::lang::protobuf::syntax::PROTOC;
+use crate::compiler::PROTOC;
 use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
 use crate::settings::{NonBlank, Settings};

@@ -19,8 +19,7 @@ use crate::model::{
 };
 use crate::output::count;
 use crate::source::Source;
-use crate::vfs::path_from_directory;
-use crate::vfs::shell_quote;
+use crate::vfs::{path_from_directory, shell_quote};
 use crate::{source, wording};
 
 pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {

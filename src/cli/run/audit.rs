@@ -6,14 +6,13 @@ use itertools::Itertools;
 use super::batch::run_all;
 use super::projects::Project;
 use super::setup::{RunReport, named_files, with_settings};
-use crate::check;
 use crate::cli::args::AuditArgs;
-use crate::client;
 use crate::model::AuditReport;
 use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
 use crate::source::Source;
+use crate::{check, client};
 
 /// Audits one history, or several registry topics or subjects.
 ///

@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::str::FromStr;
 
 use super::types::Kind;
-use crate::lang::hex_float;
+use crate::hex_float;
 
 const OCTAL: u32 = 8;
 const HEXADECIMAL: u32 = 16;

@@ -14,12 +14,12 @@ use super::declarations::{
 };
 use super::error::ElementError;
 use super::fields::{FieldBuilder, PartialField};
-use crate::lang::protobuf::descriptor::features::{self, DefaultVisibility, Features, PROTO2};
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::features::{self, DefaultVisibility, Features, PROTO2};
+use crate::compiler::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
     OneofDescriptor, ServiceDescriptor, numbers, to_inclusive,
 };
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     Enum, EnumId, EnumValue, Field, File, FileFormat, FileId, Import, ImportKind, LinkError,
     Message, MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, Visibility,
     is_name,

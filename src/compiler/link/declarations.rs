@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::fields::FieldType;
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     Enum, EnumId, ExtensionField, Field, File, Import, LinkError, Message, MessageId, Service,
     Target, Unsupported,
 };

@@ -2,7 +2,7 @@
 //!
 //! Building an element's name and path is expensive, so callers attach them only on failure.
 
-use crate::lang::protobuf::schema::LinkError;
+use crate::compiler::schema::LinkError;
 
 /// The maximum number of errors per file in each linking step.
 pub(super) const MAX_ERRORS_PER_FILE: usize = 100;

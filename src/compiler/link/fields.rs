@@ -7,9 +7,9 @@
 use ecow::EcoString;
 
 use super::error::ElementError;
-use crate::lang::protobuf::descriptor::features::{self, EDITION_2023, Features};
-use crate::lang::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, numbers};
-use crate::lang::protobuf::schema::{DefaultValue, Enum, Field, RareFacts, Target};
+use crate::compiler::descriptor::features::{self, EDITION_2023, Features};
+use crate::compiler::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, numbers};
+use crate::compiler::schema::{DefaultValue, Enum, Field, RareFacts, Target};
 
 /// Builds the fields of one file.
 #[derive(Debug)]

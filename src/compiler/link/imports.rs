@@ -3,8 +3,8 @@
 use foldhash::{HashMap, HashMapExt};
 
 use super::declarations::Declarations;
-use crate::lang::protobuf::descriptor::numbers;
-use crate::lang::protobuf::schema::{FileId, Import, ImportKind, LinkError};
+use crate::compiler::descriptor::numbers;
+use crate::compiler::schema::{FileId, Import, ImportKind, LinkError};
 use crate::model::to_u32;
 
 /// The maximum number of `import public` edges to follow across all files. Without a limit, long

@@ -13,8 +13,8 @@ use super::imports::{ImportGraph, sort_by_imports};
 use super::resolve::TypeResolver;
 use super::symbols::{Symbol, SymbolTable};
 use super::unknown::UnknownTypes;
-use crate::lang::protobuf::descriptor::numbers;
-use crate::lang::protobuf::schema::{
+use crate::compiler::descriptor::numbers;
+use crate::compiler::schema::{
     Enum, EnumId, ExtendedMessage, ExtensionField, File, FileId, LinkError, Message, MessageId,
     Pool, Service, Target, enum_path, message_path,
 };

@@ -17,12 +17,12 @@ use super::fields::{FieldType, ResolvedType};
 use super::imports::import_root;
 use super::symbols::SymbolTable;
 use super::unknown::{UnknownTypes, nearest_scalar};
-use crate::lang::protobuf::descriptor::numbers;
-use crate::lang::protobuf::schema::{
+use crate::compiler::descriptor::numbers;
+use crate::compiler::schema::{
     Enum, ExtensionField, ExtensionLocation, Field, FileId, Kind, LinkError, MessageId, Method,
     Reserved, Target, message_path,
 };
-use crate::lang::protobuf::syntax;
+use crate::compiler::syntax;
 
 /// Read-only data shared by all files during resolution. All IDs are pool IDs.
 pub(super) struct TypeResolver<'a> {

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use super::declarations::TypeReference;
-use crate::lang::protobuf::schema::{FileId, Target};
+use crate::compiler::schema::{FileId, Target};
 use crate::model::to_u32;
 use crate::wording::simple_name;
 

@@ -10,7 +10,7 @@ use strum::VariantArray as _;
 
 use super::declarations::Declarations;
 use super::symbols::SymbolTable;
-use crate::lang::protobuf::schema::{FileId, Import, ImportKind, Kind, MessageId};
+use crate::compiler::schema::{FileId, Import, ImportKind, Kind, MessageId};
 use crate::model::to_u32;
 
 /// Undeclared types that are assumed to come from missing imports.

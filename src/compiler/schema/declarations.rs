@@ -12,10 +12,10 @@ use ecow::EcoString;
 use super::error::LinkError;
 use super::ids::{FileId, MessageId, Target};
 use super::reserved::Reserved;
-use crate::lang::protobuf::descriptor::defaults::DefaultValue;
-use crate::lang::protobuf::descriptor::features::Unsupported;
-use crate::lang::protobuf::descriptor::options::{Behaviors, WrittenOptions};
-use crate::lang::protobuf::descriptor::{FileFormat, Kind, Visibility, default_json_name};
+use crate::compiler::descriptor::defaults::DefaultValue;
+use crate::compiler::descriptor::features::Unsupported;
+use crate::compiler::descriptor::options::{Behaviors, WrittenOptions};
+use crate::compiler::descriptor::{FileFormat, Kind, Visibility, default_json_name};
 use crate::model::to_u32;
 
 pub const MIN_FIELD_NUMBER: i32 = 1;
@@ -177,7 +177,7 @@ pub struct Message {
     /// Whether this is a map entry type.
     pub map_entry: bool,
     /// For a map entry, the index of the map field in the parent's `fields`.
-    pub(in crate::lang::protobuf) map_field: u32,
+    pub map_field: u32,
     /// A message-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
     /// Extension fields declared inside the message, sorted by name.
@@ -292,7 +292,7 @@ pub struct Field {
     /// The field's position in declaration order.
     pub index: u32,
     /// Rarely used properties, or `None` if none are set.
-    pub(in crate::lang::protobuf) rare: Option<Box<RareFacts>>,
+    pub rare: Option<Box<RareFacts>>,
     pub is_deprecated: bool,
     /// The `google.api.field_behavior` option.
     pub behaviors: Behaviors,
@@ -300,7 +300,7 @@ pub struct Field {
 
 /// Rarely used field properties. These are boxed because fields dominate memory usage.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(in crate::lang::protobuf) struct RareFacts {
+pub struct RareFacts {
     /// The JSON name, if it differs from the default.
     pub json_name: Option<Box<str>>,
     /// The default value, unless it is zero or empty.
@@ -425,7 +425,7 @@ pub struct Enum {
     /// An enum-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
     /// Indices into `values`, sorted by name.
-    pub(in crate::lang::protobuf) by_name: Box<[u32]>,
+    pub by_name: Box<[u32]>,
     /// The effective visibility, from the keyword or the file's default.
     pub visibility: Visibility,
     pub is_deprecated: bool,

@@ -14,7 +14,7 @@ use super::declarations::{Enum, Message};
 use super::element::{Aspect, ElementId};
 use super::ids::{FileId, MessageId, Target};
 use super::pool::Pool;
-use crate::lang::protobuf::descriptor::numbers;
+use crate::compiler::descriptor::numbers;
 
 /// Identifies a declaration, or a part of one, as `google.protobuf.SourceCodeInfo` does.
 #[derive(Clone, Debug, PartialEq, Eq)]

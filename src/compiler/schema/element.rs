@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::declarations::{EnumValue, Field, Method};
 use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
 use super::pool::Pool;
-use crate::lang::protobuf::descriptor::options::WrittenOptions;
+use crate::compiler::descriptor::options::WrittenOptions;
 use crate::model::{ElementKind, to_u32};
 use crate::wording::simple_name;
 

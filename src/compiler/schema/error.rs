@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::lang::protobuf::descriptor::numbers;
+use crate::compiler::descriptor::numbers;
 
 /// A link error and its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -56,9 +56,9 @@ pub struct Pool {
     pub enums: Vec<Enum>,
     pub services: Vec<Service>,
     /// A copy of each extended message, with its extension fields. Sorted by the original's id.
-    pub(in crate::lang::protobuf) extended: Vec<ExtendedMessage>,
+    pub extended: Vec<ExtendedMessage>,
     /// A message for each declaration of an extension. Their ids follow those of `extended`.
-    pub(in crate::lang::protobuf) isolated: Vec<ExtendedMessage>,
+    pub isolated: Vec<ExtendedMessage>,
 }
 
 impl Pool {

@@ -70,8 +70,8 @@ fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
 
 #[cfg(test)]
 mod tests {
-    use crate::lang::protobuf::descriptor::{FileDescriptor, MessageDescriptor};
-    use crate::lang::protobuf::link::{Declarations, link};
+    use crate::compiler::descriptor::{FileDescriptor, MessageDescriptor};
+    use crate::compiler::link::{Declarations, link};
 
     #[test]
     fn an_invalid_regular_expression_only_fails_the_legacy_lookup() {

@@ -12,13 +12,13 @@ use itertools::Itertools;
 
 use super::lexer::MAX_ERRORS;
 use super::parser::{Parser, descriptor_index};
-use super::span::{DeferredError, Diagnostic, Span};
+use super::span::{DeferredError, Span, SyntaxError};
 use super::tag;
-use crate::lang::protobuf::descriptor::features::Features;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::features::Features;
+use crate::compiler::descriptor::{
     EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor, to_inclusive,
 };
-use crate::lang::protobuf::schema::MAX_FIELD_NUMBER;
+use crate::compiler::schema::MAX_FIELD_NUMBER;
 
 /// Traversal and name checks.
 impl Parser<'_> {
@@ -252,7 +252,7 @@ impl Parser<'_> {
             self.deferred_errors.push(DeferredError {
                 path: [&self.path, part].concat(),
                 other_path: [&self.path, other_part].concat(),
-                diagnostic: Diagnostic::new(Span::default(), message, help),
+                diagnostic: SyntaxError::new(Span::default(), message, help),
             });
         }
     }
@@ -474,7 +474,7 @@ struct ForbiddenRangeEnd {
 
 #[cfg(test)]
 mod tests {
-    use crate::lang::protobuf::syntax::parse;
+    use crate::compiler::syntax::parse;
 
     #[test]
     fn errors_point_at_the_later_element() {

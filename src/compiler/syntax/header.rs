@@ -10,7 +10,7 @@ use memchr::memmem::Finder;
 use memchr::memrchr;
 
 use super::lexer::{Lexer, Token, TokenKind, string_value};
-use crate::lang::protobuf::schema::is_word;
+use crate::compiler::schema::is_word;
 
 static KEYWORDS: LazyLock<[Finder<'static>; 3]> =
     LazyLock::new(|| ["package", "import", "extend"].map(Finder::new));
@@ -151,7 +151,7 @@ fn read_extended(lexer: &mut Lexer<'_>) -> Extends {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::lang::protobuf::syntax::parse;
+    use crate::compiler::syntax::parse;
 
     #[test]
     fn the_scan_agrees_with_the_parser() {

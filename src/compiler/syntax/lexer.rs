@@ -8,9 +8,9 @@ use std::borrow::Cow;
 
 use memchr::{memchr, memchr2_iter, memchr3};
 
-use super::span::{Diagnostic, NO_HELP, Span};
-use crate::lang::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
-use crate::lang::protobuf::schema::is_word;
+use super::span::{NO_HELP, Span, SyntaxError};
+use crate::compiler::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
+use crate::compiler::schema::is_word;
 use crate::model::BYTE_ORDER_MARK;
 
 /// The maximum number of errors reported per file. A malicious file could produce millions.
@@ -51,7 +51,7 @@ pub(super) struct Lexer<'a> {
     /// The offset of the next unread byte.
     offset: usize,
     /// Errors from both the lexer and the parser.
-    pub(super) errors: Vec<Diagnostic>,
+    pub(super) errors: Vec<SyntaxError>,
     /// Whether the remaining input was skipped. This suppresses further parser errors, which would
     /// only report an unexpected end of file.
     pub(super) is_closed: bool,
@@ -372,7 +372,7 @@ impl<'a> Lexer<'a> {
     fn report(&mut self, start: usize, message: &str, help: &str) {
         if self.errors.len() < MAX_ERRORS {
             let span = self.span_from(start);
-            self.errors.push(Diagnostic::new(span, message, help));
+            self.errors.push(SyntaxError::new(span, message, help));
         }
     }
 

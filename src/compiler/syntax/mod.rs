@@ -38,7 +38,7 @@ pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};
-pub use span::{Diagnostic, Span};
+pub use span::{Span, SyntaxError};
 pub use statements::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use statements::spans;

@@ -13,11 +13,11 @@
 use std::borrow::Cow;
 
 use super::lexer::{self, Lexer, MAX_ERRORS, Token, TokenKind};
-use super::span::{DeferredError, Diagnostic, NO_HELP, Span, Spans};
+use super::span::{DeferredError, NO_HELP, Span, Spans, SyntaxError};
 use super::tag;
-use crate::lang::protobuf::descriptor::Visibility;
-use crate::lang::protobuf::descriptor::decode::MAX_DECLARED;
-use crate::lang::protobuf::descriptor::features::PROTO2;
+use crate::compiler::descriptor::Visibility;
+use crate::compiler::descriptor::decode::MAX_DECLARED;
+use crate::compiler::descriptor::features::PROTO2;
 use crate::model::position;
 use crate::wording;
 
@@ -449,12 +449,12 @@ impl Parser<'_> {
             .any(|marker| text.starts_with(marker));
         let error = if is_conflict {
             let help = "keep one of the two sides and delete the marker lines";
-            Diagnostic::new(span, "unresolved merge conflict", help)
+            SyntaxError::new(span, "unresolved merge conflict", help)
         } else if text.starts_with(b"{{") {
             let help = "if this file is a template, skip it with `--exclude ./PATH`";
-            Diagnostic::new(span, "unexpected `{{`", help)
+            SyntaxError::new(span, "unexpected `{{`", help)
         } else {
-            Diagnostic::new(span, message, help)
+            SyntaxError::new(span, message, help)
         };
         self.lexer.errors.push(error);
     }

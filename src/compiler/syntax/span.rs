@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use foldhash::HashMap;
 
-use crate::lang::protobuf::schema::hash_path;
+use crate::compiler::schema::hash_path;
 
 /// A half-open byte range in a source file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -37,13 +37,13 @@ pub(super) const NO_HELP: &str = "";
 
 /// An error in a source file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Diagnostic {
+pub struct SyntaxError {
     pub span: Span,
     pub message: String,
     pub help: Option<String>,
 }
 
-impl Diagnostic {
+impl SyntaxError {
     /// Creates an error. `help` may be [`NO_HELP`].
     pub(super) fn new(span: Span, message: impl Into<String>, help: &str) -> Self {
         let help = match help {
@@ -112,15 +112,15 @@ impl Spans {
 pub(super) struct DeferredError {
     pub(super) path: Vec<i32>,
     pub(super) other_path: Vec<i32>,
-    pub(super) diagnostic: Diagnostic,
+    pub(super) diagnostic: SyntaxError,
 }
 
 impl DeferredError {
     /// Attaches the span of whichever element appears later in the source.
-    pub(super) fn locate(self, spans: &Spans) -> Diagnostic {
+    pub(super) fn locate(self, spans: &Spans) -> SyntaxError {
         let span = spans.nearest(&self.path);
         let other_span = spans.nearest(&self.other_path);
-        Diagnostic {
+        SyntaxError {
             span: span.max(other_span).unwrap_or_default(),
             ..self.diagnostic
         }

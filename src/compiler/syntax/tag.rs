@@ -6,7 +6,7 @@
 //! as signed integers. We call those numbers *tags* to distinguish them from the field numbers in a
 //! user's schema.
 
-use crate::lang::protobuf::descriptor::numbers;
+use crate::compiler::descriptor::numbers;
 
 /// An element's name. All descriptor types use the same tag.
 pub const NAME: i32 = numbers::message::NAME.cast_signed();

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
-use crate::lang::protobuf::descriptor::options::OptionValue;
+use crate::compiler::descriptor::options::OptionValue;
 
 /// The maximum nesting depth of an option value.
 pub const MAX_OPTION_DEPTH: usize = 100;

@@ -1,61 +1,48 @@
 //! Compares two versions of an Avro schema to find their differences and check whether each can
 //! read the other's data.
 //!
-//! An [`AvroDocument`] holds the sources of one version, which `parse` turns into a `schema`.
-//! [`compare`] then runs these stages:
+//! | module | job |
+//! |---|---|
+//! | `compiler` | parses JSON and IDL to a schema |
+//! | `load` | finds the files of a version and their dependencies |
+//! | `compare` | matches old declarations with new ones, and lists their differences |
+//! | `readability` | finds the values that are not read back as written, in each direction |
+//! | `confluent_check` | Avro's other compatibility check, which Confluent's registry uses |
+//! | `explain` | builds examples and fixes, and finds the users of a declaration |
+//! | `rules` | one file and one page per rule |
+//! | `engine` | runs these steps for the pipeline |
 //!
-//! 1. `matching` pairs each type and field with its counterpart.
-//! 2. `diff` lists every difference.
-//! 3. `resolve` finds values that are not read back as written, in each direction.
-//! 4. `violation` maps those problems and the changes behind them to [`rules`], then reports the
-//!    remaining changes.
-//!
-//! A version can contain many schemas. `load` reads their files, `pairing` matches types across
-//! versions, and `engine` compares the types that changed.
-//!
-//! `example` builds values that demonstrate a problem, and `fix` adds missing defaults.
-//!
-//! `compatibility` implements a separate Avro check, used by Confluent's registry.
+//! Start at `engine/comparison.rs`.
 //!
 //! The behavior was measured against Avro for Java, which Pulsar uses. In this module, "the
 //! contract" means `docs/contributing/avro-contract.md`, not the Protobuf contract.
 
-mod error;
-mod json;
-mod schema;
-mod parse;
-mod document;
-mod budget;
 mod stack;
-mod matching;
-mod diff;
-mod resolve;
-mod example;
-mod fix;
-mod compatibility;
-pub mod rules;
-mod violation;
-mod compare;
+mod compiler;
 mod load;
-mod pairing;
+mod compare;
+mod readability;
+mod confluent_check;
+mod explain;
+pub mod rules;
 mod engine;
 
+pub use compiler::error::ParseError;
+pub use compiler::parse::{
+    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,
+    starts_like_idl,
+};
+pub use compiler::schema::{AvroSchema, InvalidPart, InvalidPartKind};
+pub use confluent_check::{Incompatibility, IncompatibilityKind, incompatibilities};
 #[cfg(any(test, fuzzing))]
-pub use compare::{AvroRequest, compare};
-pub use compatibility::{Incompatibility, IncompatibilityKind, incompatibilities};
-pub use document::{AvroDocument, AvroFile, AvroRoot};
+pub use engine::comparison::{AvroRequest, compare};
 pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
-pub use error::ParseError;
 #[cfg(feature = "cli")]
-pub use fix::objection;
+pub use explain::fix::objection;
+pub use load::document::{AvroDocument, AvroFile, AvroRoot};
 pub use load::{
     AvroCache, AvroSet, is_avro, load_directory, load_file, scan_digests, scan_namespace,
     scan_type_names,
 };
-pub use parse::{
-    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,
-    starts_like_idl,
-};
-pub use resolve::AvroEncoding;
-pub use schema::{AvroSchema, InvalidPart, InvalidPartKind};
-pub use violation::{AvroNode, limit_exceeded};
+pub use readability::AvroEncoding;
+pub use rules::violation::{AvroNode, limit_exceeded};

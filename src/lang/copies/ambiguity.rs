@@ -4,9 +4,9 @@
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
-use crate::lang::pair::Pair;
+use crate::lang::request::PairRequest;
+use crate::lang::result::Pair;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
 

@@ -1,64 +1,46 @@
-//! Protobuf support: parsing, linking and comparing schemas.
+//! Compares two versions of a Protobuf schema, which the [`compiler`](crate::compiler) has linked.
 //!
-//! `syntax` parses a source file into a `descriptor`, `link` combines descriptors into a `schema`,
-//! and `files` adds source text and errors to form a [`FileSet`]. `options` compares options by
-//! value, while `validation` and `http` interpret specific options.
+//! | module | job |
+//! |---|---|
+//! | `annotations` | interprets options, validation constraints and HTTP routes |
+//! | `load` | finds the files of a version and their imports, and compiles them |
+//! | `compare` | matches old declarations with new ones, and lists their differences |
+//! | `explain` | builds examples and fixes, and finds the users of a declaration |
+//! | `rules` | one file and one page per rule |
+//! | `readability` | applies PIP-246's rules to a diff, in every profile |
+//! | `engine` | runs these steps for the pipeline |
 //!
-//! A `comparison` has three steps:
-//!
-//! 1. `matching` pairs old declarations with new ones.
-//! 2. `diff` lists their differences.
-//! 3. `rules` handles the changes it recognizes and reports the rest. For the readability rules,
-//!    `read` selects the declarations and `impact` determines the effect on values.
-//!
-//! `load` and `engine` connect these steps to the pipeline.
+//! Start at `engine/comparison.rs`.
 
-pub mod descriptor;
-pub mod schema;
-pub mod syntax;
-pub mod link;
-pub mod options;
-mod equality;
-mod validation;
-mod http;
-mod files;
-mod matching;
-mod diff;
-mod impact;
-mod example;
-mod violation;
-pub mod rules;
-pub mod read;
-mod rollout;
-mod comparison;
-mod users;
-mod fix;
-mod taken_members;
+pub mod annotations;
 mod load;
-mod history_search;
+mod compare;
+mod explain;
+pub mod rules;
+pub mod readability;
 mod engine;
 
-pub use comparison::RuleResults;
-pub use diff::{
+pub use compare::diff::{
     Diff, Earlier, Edit, NodePair, Occasion, TypeAddress, oneof_membership, type_texts,
 };
+pub use compare::impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
+pub use compare::matching::{Coverage, Matching, former_root};
+pub use engine::comparison::RuleResults;
 pub use engine::{ProtobufEngine, ProtobufVersion, RootedSchema};
 #[cfg(test)]
-pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
-pub use files::descriptor_set::{is_descriptor_set, is_truncated_set};
-pub use files::{
+pub use explain::example::{MatchBy, PooledMessage, ProtobufEvidence};
+#[cfg(feature = "cli")]
+pub use explain::fix::objection;
+pub use explain::taken_members::TakenMembers;
+pub use load::files::descriptor_set::{is_descriptor_set, is_truncated_set};
+pub use load::files::{
     BrokenFile, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo, SourceText,
     descriptor_set,
 };
-#[cfg(feature = "cli")]
-pub use fix::objection;
-pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use load::{
     ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path, is_proto,
     load_directory, load_file, load_text,
 };
-pub use matching::{Coverage, Matching, former_root};
-pub use taken_members::TakenMembers;
-pub use violation::{
+pub use rules::violation::{
     Collector, FieldPair, MessagePair, ProtobufViolation, Reading, Renames, RuleOptions,
 };

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use crate::compiler::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
 use crate::history::LoadedVersion;
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin};
-use crate::registry::pulsar::native_checker::Scan;
+use crate::pip246::Scan;
 use crate::registry::pulsar::{SchemaType, StoredSchema, Unreadable};
 
 /// Passed in place of a name to select the input's only possible root message.

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::schema::{Enum, Field, File, Message, Oneof, Pool};
+use crate::compiler::descriptor::Kind;
+use crate::compiler::schema::{Enum, Field, File, Message, Oneof, Pool};
 use crate::output::json::{error, location, tool};
 use crate::output::parts::document::{self, array, object};
 

@@ -4,10 +4,8 @@
 use std::sync::Arc;
 
 use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::schema::{
-    DefaultValue, Enum, Field, File, FileId, ImportKind, Message, Pool,
-};
+use crate::compiler::descriptor::Kind;
+use crate::compiler::schema::{DefaultValue, Enum, Field, File, FileId, ImportKind, Message, Pool};
 use crate::output::parts::entry::Entry;
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::output::parts::{diagnostic, words};

@@ -6,8 +6,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::{avro, protobuf};
+use crate::compiler::schema::FileId;
 use crate::lang::avro::{AvroPlan, AvroSchema};
-use crate::lang::protobuf::schema::FileId;
 use crate::lang::{AnyViolation, Engines, Pair};
 use crate::model::OldNew;
 use crate::registry::request::CheckRequest;

@@ -1,6 +1,6 @@
 //! The verdict of a live broker, which ignores the user's choice of profile and strategy.
 
-use super::registry::SchemaRejection;
+use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
 use super::{Pulsar, clients};
 use crate::lang::Pair;

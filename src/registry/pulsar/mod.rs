@@ -12,9 +12,8 @@
 mod stored;
 pub mod rules;
 pub mod line;
-mod registry;
+mod admission;
 mod avro_checker;
-pub mod native_checker;
 mod notes;
 mod topic;
 mod clients;
@@ -23,9 +22,9 @@ mod live;
 
 use std::sync::Arc;
 
+pub use admission::{Action, PlannedStep, ReturningClient};
 pub use avro_checker::avro_rejection;
 pub use live::LiveTopic;
-pub use registry::{Action, PlannedStep, ReturningClient};
 pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
 pub use topic::TopicHistory;
 

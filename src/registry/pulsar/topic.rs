@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use super::admission::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::line::LineContext;
-use super::registry::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::stored::StoredSchema;
 use super::{line, notes};
+use crate::compiler::schema::{ElementId, Schema};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
-use crate::lang::protobuf::schema::{ElementId, Schema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
 use crate::lang::{AnyViolation, EngineOptions, Engines, Language, Pair, PairRequest};
 use crate::model::{Component, Fingerprint, Location, Profile};

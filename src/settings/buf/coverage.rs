@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 
 use super::workspace::BufModule;
-use crate::lang::protobuf::syntax::FileHeader;
+use crate::compiler::FileHeader;
 use crate::model::{is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile};
 

@@ -5,17 +5,21 @@ use std::path::PathBuf;
 
 use itertools::Itertools;
 
-use super::commits::CommitPlanner;
 use super::defaults::Against;
-use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
+use super::directories::entries::{
+    covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry,
+};
+use super::directories::layout::{
+    DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error,
+};
+use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
+use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
-use super::version_changes::{VersionChange, VersionChanges};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result, Strategy};
 use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
 use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
 
 pub(super) fn audit_jobs(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Vec<Job>> {

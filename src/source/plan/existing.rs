@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::baseline_directory::BaselineDirectory;
-use super::commits::CommitPlanner;
 use super::defaults::Against;
+use super::directories::baseline_directory::BaselineDirectory;
+use super::directories::layout::in_version_order;
+use super::git::commits::CommitPlanner;
 use super::job::{Job, PlannedVersion};
 use crate::history::NewSchema;
 use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::in_version_order;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
     is_commit_id, name_or_head, shell_quote,

@@ -5,31 +5,24 @@
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
 //! | `defaults` | fills in the proposed sources and the baseline |
-//! | `renames`, `moves`, `followed` | follow a proposed path through git |
-//! | `symlinks` | finds the changed symlinks that cannot be compared |
-//! | `commits`, `baseline_directory`, `existing` | expand a baseline to versions |
-//! | `entries`, `version_changes`, `histories` | compare the entries of history directories |
+//! | `git` | follows a proposed path through git, and plans one version per commit |
+//! | `directories` | recognizes history directories, and compares their entries |
+//! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
 //! | `planner` | turns a subject's arguments into jobs |
-//! | `files` | gives every changed schema file a status |
+//! | `status` | gives every changed schema file a status |
 
 mod job;
 mod defaults;
-mod renames;
-mod moves;
-mod symlinks;
-mod followed;
-mod commits;
-mod entries;
-mod baseline_directory;
+mod git;
+mod directories;
 mod existing;
-mod version_changes;
-mod histories;
 mod audits;
 mod planner;
-mod files;
+mod status;
 
-pub use files::{BranchChanges, Plan};
+pub use directories::layout::{are_versions_of_one_schema, holds_histories, in_version_order};
+pub(super) use git::symlinks::uncompared_symlinks;
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
-pub(super) use symlinks::uncompared_symlinks;
+pub use status::{BranchChanges, Plan};

@@ -7,7 +7,7 @@
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
 //!    A path that moved only in part can get one, too.
 //!
-//! The jobs of an audit have only a baseline. Afterwards, `files` verifies that the jobs
+//! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
 use std::path::PathBuf;
@@ -15,11 +15,11 @@ use std::sync::Arc;
 
 use super::audits::audit_jobs;
 use super::defaults::{Against, Operands};
+use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
-use super::followed::FollowedPath;
-use super::histories::{HistoryJobs, HistoryPlanner};
+use super::git::followed::FollowedPath;
+use super::git::symlinks;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use super::symlinks;
 use crate::lang::SearchScope;
 use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};

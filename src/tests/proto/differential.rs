@@ -5,13 +5,13 @@ use std::path::Path;
 use std::process::Command;
 
 use super::{Sources, generate, micro_directory};
-use crate::lang::protobuf::descriptor::decode::decode_set;
-use crate::lang::protobuf::descriptor::numbers::feature_set;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::descriptor::numbers::feature_set;
+use crate::compiler::descriptor::{
     EncodedFeatures, FieldDescriptor, FileDescriptor, FileFormat, MessageDescriptor,
 };
-use crate::lang::protobuf::schema::{Pool, Visibility};
-use crate::lang::protobuf::syntax::{ParsedProto, bundled};
+use crate::compiler::schema::{Pool, Visibility};
+use crate::compiler::{ParsedProto, bundled};
 use crate::tests::encode::take_options;
 use crate::tests::schemas::link_root;
 
@@ -348,7 +348,7 @@ fn micro_sources() {
 fn bundled_files() {
     let include = protoc_bin_vendored::include_path().expect("includes");
     let directory = super::generate::scratch("bundled");
-    for name in crate::lang::protobuf::syntax::bundled_paths() {
+    for name in crate::compiler::bundled_paths() {
         let root = name.replace('/', "_");
         std::fs::write(directory.join(&root), format!("import \"{name}\";")).expect("written");
         if let Some(why) = disagreement(&directory, &root) {

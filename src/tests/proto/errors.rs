@@ -1,6 +1,6 @@
 //! Each common syntax error is reported once, at the right location.
 
-use crate::lang::protobuf::syntax::parse;
+use crate::compiler::parse;
 use crate::model::position;
 
 /// Substituted for `$` in the examples. Errors must not cascade into this message.

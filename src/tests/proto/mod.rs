@@ -9,7 +9,7 @@ mod verdicts;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use crate::lang::protobuf::syntax::{ParsedProto, bundled, parse};
+use crate::compiler::{ParsedProto, bundled, parse};
 use crate::model::position;
 
 /// The directory of single-construct sources and `protoc`'s verdicts on them.

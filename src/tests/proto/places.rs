@@ -1,6 +1,6 @@
 //! The positions of declarations and their parts.
 
-use crate::lang::protobuf::syntax::{Outline, spans};
+use crate::compiler::{Outline, spans};
 
 const SOURCE: &str = r#"syntax = "proto2";
 package shop;

@@ -1,7 +1,7 @@
 //! Sources with one construct each: `protoc` and our parser accept the same ones and report errors on the same line.
 
 use super::{Sources, micro_directory};
-use crate::lang::protobuf::syntax::{ParsedProto, parse};
+use crate::compiler::{ParsedProto, parse};
 use crate::model::position;
 
 /// Errors that depend on other declarations. The linker reports these.

@@ -6,7 +6,7 @@ use strum::VariantArray as _;
 
 use super::Random;
 use super::file::random_file;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
     Label, MessageDescriptor, OneofDescriptor,
 };

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use strum::VariantArray as _;
 
 use super::Random;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
     MessageDescriptor, OneofDescriptor,
 };
-use crate::lang::protobuf::schema::Schema;
+use crate::compiler::schema::Schema;
 use crate::tests::schemas::schema;
 
 /// The root message of random files.

@@ -2,11 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::lang::protobuf::descriptor::{
-    FieldDescriptor, FileDescriptor, Label, MessageDescriptor,
-};
-use crate::lang::protobuf::schema::Kind;
-use crate::registry::pulsar::native_checker::Scan;
+use crate::compiler::descriptor::{FieldDescriptor, FileDescriptor, Label, MessageDescriptor};
+use crate::compiler::schema::Kind;
+use crate::pip246::Scan;
 use crate::tests::encode::{assert_read_back, encode_set};
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::{random_file, schema_of};

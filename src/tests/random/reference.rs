@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::compiler::descriptor::FileDescriptor;
 use crate::tests::random::edits::{edited, versions};
 use crate::tests::random::file::{ROOT, random_file};
 use crate::tests::random::relative::spread;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use super::Random;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::{
     EnumDescriptor, FileDescriptor, Kind, MessageDescriptor, ServiceDescriptor,
 };
 

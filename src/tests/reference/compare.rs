@@ -1,10 +1,10 @@
 //! Compares schemas with our version of the broker's checker and with the reference.
 
 use super::{Finding, Reading, Side, side};
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::schema::Schema;
 use crate::lang::protobuf::ProtobufViolation;
-use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::descriptor::decode::decode_set;
-use crate::lang::protobuf::schema::Schema;
 use crate::model::BrokerFacts;
 use crate::tests::schemas::{can_read, link_root, schema};
 

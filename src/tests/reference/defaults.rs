@@ -1,6 +1,6 @@
 //! Sections 3 and 6: how defaults are read and printed.
 
-use crate::lang::protobuf::descriptor::Kind;
+use crate::compiler::descriptor::Kind;
 
 /// A default. Two defaults are equal if their contents are.
 #[derive(Clone, Debug, PartialEq)]

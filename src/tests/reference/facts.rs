@@ -3,7 +3,7 @@
 use super::defaults::{self, DefaultValue};
 use super::features::{Features, Language, unsupported};
 use super::names;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::{
     EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
 };
 

@@ -1,6 +1,6 @@
 //! Sections 4 and 6: feature sets and feature inheritance.
 
-use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::compiler::descriptor::FileDescriptor;
 
 /// A record of an encoded message: its number, and its value if that is a varint or bytes.
 enum Record<'a> {

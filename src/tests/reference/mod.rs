@@ -20,7 +20,7 @@ mod walk;
 use budget::Budget;
 pub(crate) use facts::Side;
 
-use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::compiler::descriptor::FileDescriptor;
 
 /// A finding in the terms of the specification.
 #[derive(Clone, Debug, PartialEq)]

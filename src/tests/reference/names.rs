@@ -1,7 +1,7 @@
 //! Section 7: resolves names.
 
 use super::facts::Types;
-use crate::lang::protobuf::descriptor::FileDescriptor;
+use crate::compiler::descriptor::FileDescriptor;
 
 /// Resolves a type name used in `message` to its full name, if the type is visible from `file`.
 pub(super) fn full(

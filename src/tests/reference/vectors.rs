@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::compare::both;
 use super::cut;
 use super::decisions::{Outcome, Stored, decide};
-use crate::lang::protobuf::descriptor::decode::decode_set;
+use crate::compiler::descriptor::decode::decode_set;
 use crate::tests::conformance::{data, vectors};
 
 /// Decodes native schema data. `None` if the reference does not support it.

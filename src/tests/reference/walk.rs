@@ -3,7 +3,7 @@
 use super::budget::Budget;
 use super::facts::{Enum, Field, Message, Side};
 use super::{Finding, cut};
-use crate::lang::protobuf::descriptor::Kind;
+use crate::compiler::descriptor::Kind;
 
 struct Walk<'s> {
     writer: &'s Side,

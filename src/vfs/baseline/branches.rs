@@ -4,7 +4,7 @@ use itertools::Itertools;
 
 use super::ci::CiBuild;
 use crate::model::Result;
-use crate::vfs::git::repository::Repository;
+use crate::vfs::git::Repository;
 
 /// The conventional name for the repository that `origin` was forked from.
 const UPSTREAM: &str = "upstream";

@@ -17,11 +17,9 @@ use super::ci::CiBuild;
 use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
-use crate::vfs::git::command::shell_quote;
-use crate::vfs::git::fetch::{FetchDepth, fetch_branch_command};
-use crate::vfs::git::objects::short_id;
-use crate::vfs::git::repository::Repository;
-use crate::vfs::git::snapshot::Snapshot;
+use crate::vfs::git::{
+    FetchDepth, Repository, Snapshot, fetch_branch_command, shell_quote, short_id,
+};
 
 /// A base, and the reason for choosing it.
 #[derive(Clone, Debug)]

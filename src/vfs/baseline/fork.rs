@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use super::branches::CheckedRevision;
 use crate::model::Result;
-use crate::vfs::git::objects::short_id;
-use crate::vfs::git::repository::Repository;
-use crate::vfs::git::snapshot::Snapshot;
+use crate::vfs::git::{Repository, Snapshot, short_id};
 
 impl Repository {
     /// Returns the commit where `checked` and `other` diverged.

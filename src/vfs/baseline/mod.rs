@@ -1,4 +1,4 @@
-//! Resolves revisions and default baselines to commits. Start at `revision`.
+//! Resolves revisions and default baselines to commits. Start at `choice`.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -7,7 +7,7 @@
 //! | `branches` | finds the default branch |
 //! | `tags` | resolves tag patterns to releases |
 //! | `revision` | resolves revisions to commits |
-//! | `base` | chooses the default baseline |
+//! | `choice` | chooses the default baseline |
 //! | `fork` | finds the fork point of two branches |
 
 mod release;
@@ -15,9 +15,9 @@ mod ci;
 mod branches;
 mod tags;
 mod revision;
-mod base;
+mod choice;
 mod fork;
 
-pub use base::{BaseCommit, OtherBranches};
 pub use branches::{BranchTip, CheckedRevision};
+pub use choice::{BaseCommit, OtherBranches};
 pub use revision::{NamedCommits, name_or_head};

@@ -7,10 +7,7 @@ use itertools::Itertools;
 
 use super::tags::{self, Releases};
 use crate::model::{ErrorKind, Incomplete, InputError, MissingData, Result, with_slashes};
-use crate::vfs::git::fetch::FetchDepth;
-use crate::vfs::git::objects::short_id;
-use crate::vfs::git::repository::Repository;
-use crate::vfs::git::snapshot::Snapshot;
+use crate::vfs::git::{FetchDepth, Repository, Snapshot, short_id};
 use crate::vfs::revision::Revision;
 
 /// The maximum number of commits per revision.

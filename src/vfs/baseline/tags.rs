@@ -12,9 +12,7 @@ use super::branches::Branches;
 use super::ci::{CiBuild, built_tag};
 use super::release::Release;
 use crate::model::{InputError, Result};
-use crate::vfs::git::command::shell_quote;
-use crate::vfs::git::repository::Repository;
-use crate::vfs::git::snapshot::Snapshot;
+use crate::vfs::git::{Repository, Snapshot, shell_quote};
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.

@@ -19,7 +19,7 @@ const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
 
 /// How much history to fetch for a commit missing from a shallow clone.
 #[derive(Clone, Copy)]
-pub(super) enum FetchDepth {
+pub enum FetchDepth {
     OneCommit,
     /// The commit and all its ancestors.
     WholeHistory,
@@ -35,18 +35,30 @@ impl Repository {
     }
 
     /// Like [`Self::snapshot`], but uses `name` in diagnostics.
-    pub(super) fn snapshot_named(self: &Arc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
+    pub(in crate::vfs) fn snapshot_named(
+        self: &Arc<Self>,
+        name: &str,
+        commit: &str,
+    ) -> Result<Snapshot> {
         self.snapshot_of_id(name, &self.require_commit(commit, FetchDepth::OneCommit)?)
     }
 
     /// Like [`Self::snapshot_named`], for a commit that is already resolved.
-    pub(super) fn snapshot_of_id(self: &Arc<Self>, name: &str, id: &str) -> Result<Snapshot> {
+    pub(in crate::vfs) fn snapshot_of_id(
+        self: &Arc<Self>,
+        name: &str,
+        id: &str,
+    ) -> Result<Snapshot> {
         Ok(Snapshot::of_commit(self, name, id, &self.tree_of(id)?))
     }
 
     /// Resolves a user-supplied revision to a commit ID. On failure, suggests fetching it to
     /// `depth`.
-    pub(super) fn require_commit(&self, revision: &str, depth: FetchDepth) -> Result<String> {
+    pub(in crate::vfs) fn require_commit(
+        &self,
+        revision: &str,
+        depth: FetchDepth,
+    ) -> Result<String> {
         match self.commit_id(revision)? {
             Some(id) => Ok(id),
             None => Err(self.unknown_revision_error(revision, depth)?),
@@ -76,12 +88,12 @@ impl Repository {
     }
 
     /// Builds the error for a commit that cannot be found.
-    pub(super) fn revision_error(&self, message: impl Into<String>) -> InputError {
+    pub(in crate::vfs) fn revision_error(&self, message: impl Into<String>) -> InputError {
         InputError::new(ErrorKind::NoRevision, &self.origin(), message)
     }
 
     /// Like [`Self::revision_error`], for a commit that a shallow clone may have cut off.
-    pub(super) fn missing_history_error(&self, message: String) -> Result<InputError> {
+    pub(in crate::vfs) fn missing_history_error(&self, message: String) -> Result<InputError> {
         let remote = self.quoted_remote()?;
         let mut error = self.revision_error(message);
         if self.is_shallow()? {
@@ -170,7 +182,7 @@ impl Repository {
         ))
     }
 
-    pub(super) fn missing_tag_help(&self) -> Result<String> {
+    pub(in crate::vfs) fn missing_tag_help(&self) -> Result<String> {
         let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
         if self.main_remote()?.is_none() {
             return Ok("list the tags with `git tag`".to_owned());
@@ -180,7 +192,7 @@ impl Repository {
 
     /// Returns a command that fetches `refs`, which must already be shell-quoted. `depth` only
     /// applies to shallow clones.
-    pub(super) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
+    pub(in crate::vfs) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
         let is_shallow = self.is_shallow()?;
         let remote = self.quoted_remote()?;
         if !is_shallow {
@@ -195,7 +207,7 @@ impl Repository {
     }
 
     /// Returns `origin` if it exists, or else the first remote.
-    pub(super) fn main_remote(&self) -> Result<Option<String>> {
+    pub(in crate::vfs) fn main_remote(&self) -> Result<Option<String>> {
         let remotes = self.output(&["remote"])?;
         if remotes.lines().any(|remote| remote == "origin") {
             return Ok(Some("origin".to_owned()));
@@ -211,7 +223,7 @@ impl Repository {
 }
 
 /// Returns a command that fetches `branch` with its history. Pass `*` for all branches.
-pub(super) fn fetch_branch_command(remote: &str, branch: &str) -> String {
+pub fn fetch_branch_command(remote: &str, branch: &str) -> String {
     let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
     format!(
         "git fetch {WHOLE_HISTORY_OPTIONS} {} {}",

@@ -16,8 +16,6 @@
 //! | `changes` | computes diffs |
 //! | `fetch` | suggests commands to fetch missing commits |
 //! | `log` | reads file history and per-commit changes |
-//! | `archive`, `walk` | follow declarations back through history, within limits |
-//! | `commits` | resolves revisions and default baselines |
 
 mod processes;
 mod command;
@@ -26,26 +24,18 @@ mod repository;
 mod refs;
 mod discovery;
 mod snapshot;
-
 mod listing;
 mod changes;
 mod fetch;
 mod log;
-mod commits;
-mod archive;
-mod walk;
 
-pub use archive::{Archive, ArchivedText, ReadPurpose};
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
-pub use commits::{
-    BaseCommit, BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
-};
 pub use discovery::{LocatedPath, Repositories};
+pub use fetch::{FetchDepth, fetch_branch_command};
 pub use listing::Listing;
-pub use log::ChangedFile;
+pub use log::{ChangedFile, LoggedCommit};
 pub use objects::short_id;
 pub use refs::is_commit_id;
 pub use repository::Repository;
 pub use snapshot::Snapshot;
-pub use walk::{Followed, Presence, Trace};

@@ -21,17 +21,17 @@ pub(super) const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
 
 /// The output of `git show-ref --dereference`.
 #[derive(Default)]
-pub(super) struct Refs(Arc<str>);
+pub struct Refs(Arc<str>);
 
 /// A branch or tag, and the commit that it points to.
-pub(super) struct Ref<'r> {
-    pub(super) name: &'r str,
-    pub(super) id: &'r str,
+pub struct Ref<'r> {
+    pub name: &'r str,
+    pub id: &'r str,
 }
 
 impl Refs {
     /// Returns the refs in a namespace such as `refs/tags/`, without that prefix.
-    pub(super) fn below<'r>(&'r self, prefix: &'r str) -> impl Iterator<Item = Ref<'r>> {
+    pub fn below<'r>(&'r self, prefix: &'r str) -> impl Iterator<Item = Ref<'r>> {
         self.iter().filter_map(move |Ref { name, id }| {
             Some(Ref {
                 name: name.strip_prefix(prefix)?,
@@ -108,14 +108,14 @@ impl Repository {
 
     /// Returns the commit ID of the ref with exactly this full name. If it is missing,
     /// `git rev-parse` would go on to `refs/heads/refs/…`.
-    pub(super) fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
+    pub(in crate::vfs) fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
         let refs = self.refs()?;
         let found = refs.iter().find(|listed| listed.name == full_name);
         Ok(found.map(|listed| listed.id.to_owned()))
     }
 
     /// Lists `HEAD` and all refs. One listing serves the whole run, so all subjects see the same commits.
-    pub(super) fn refs(&self) -> Result<Refs> {
+    pub(in crate::vfs) fn refs(&self) -> Result<Refs> {
         let args = ["show-ref", "--head", "--dereference"];
         // Skipping a broken ref could select another default branch or release.
         let help = "repair or delete the broken ref; `git fsck` lists them all";
@@ -130,7 +130,7 @@ impl Repository {
     }
 
     /// Whether the current branch has no commits yet. Fails if `HEAD` is corrupt.
-    pub(super) fn is_unborn(&self) -> Result<bool> {
+    pub(in crate::vfs) fn is_unborn(&self) -> Result<bool> {
         if self.commit_id("HEAD")?.is_some() {
             return Ok(false);
         }

@@ -139,7 +139,7 @@ impl Repository {
     }
 
     /// Returns the ids of the commits that are being merged into `HEAD`.
-    pub(super) fn merged_commits(&self) -> Result<Vec<String>> {
+    pub(in crate::vfs) fn merged_commits(&self) -> Result<Vec<String>> {
         // In a `pre-merge-commit` hook, `MERGE_HEAD` does not exist yet.
         let mut names: Vec<_> = self.environment.merged_commits().collect();
         if names.is_empty() && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
@@ -239,7 +239,7 @@ impl Repository {
     }
 
     /// Whether this is a shallow clone (`git clone --depth`).
-    pub(super) fn is_shallow(&self) -> Result<bool> {
+    pub(in crate::vfs) fn is_shallow(&self) -> Result<bool> {
         // Only a linked working tree keeps this file elsewhere.
         if !disk::exists(&self.git_dir.join("commondir"))? {
             return disk::exists(&self.git_dir.join("shallow"));
@@ -336,7 +336,7 @@ impl Repository {
     }
 
     /// Runs git and returns its stdout. Fails if git fails or warns that its output is incomplete.
-    pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
+    pub(in crate::vfs) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
         let reply = self.commands.run(self.command(args))?;
         let subcommand = args
             .iter()
@@ -365,7 +365,7 @@ impl Repository {
     ///
     /// Returns `None` if there is no match or a partial clone would need to fetch. Any other
     /// failure is an error.
-    pub(super) fn query(&self, args: &[&str]) -> Result<Option<String>> {
+    pub(in crate::vfs) fn query(&self, args: &[&str]) -> Result<Option<String>> {
         let reply = self.commands.run(self.command(args))?;
         let found_nothing = match reply.status.code() {
             Some(EXIT_NOT_FOUND) => {

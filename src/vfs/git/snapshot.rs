@@ -62,7 +62,7 @@ struct ResolvedEntry {
 
 impl Snapshot {
     /// Creates a snapshot from the IDs of a commit and its tree. `name` appears in diagnostics.
-    pub(super) fn of_commit(
+    pub(in crate::vfs) fn of_commit(
         repository: &Arc<Repository>,
         name: &str,
         commit: &str,

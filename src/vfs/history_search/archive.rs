@@ -5,11 +5,9 @@
 
 use std::sync::Arc;
 
-use super::commits::{CheckedRevision, OtherBranches};
-use super::log::{ChangedFile, LoggedCommit};
-use super::repository::Repository;
-use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Result};
+use crate::vfs::baseline::{CheckedRevision, OtherBranches};
+use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
 /// The read budget for each [`ReadPurpose`].
 const MAX_BYTES: usize = 64 << 20;

@@ -9,8 +9,8 @@ use std::mem;
 use std::sync::Arc;
 
 use super::archive::{Archive, ArchivedText, ReadPurpose};
-use super::log::ChangedFile;
 use crate::model::{OldNew, Result};
+use crate::vfs::git::ChangedFile;
 
 /// The maximum number of earlier file versions to search for a declaration.
 const MAX_VERSIONS: usize = 1_000;

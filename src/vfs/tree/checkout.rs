@@ -8,7 +8,8 @@ use super::{FileTree, Storage, Tree, TreePath, Workspace};
 use crate::model::{Incomplete, MissingData, OldNew, Origin, Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::ChangedFiles;
-use crate::vfs::git::{Archive, Listing, LocatedPath, RenamedFile, Repository, Snapshot};
+use crate::vfs::git::{Listing, LocatedPath, RenamedFile, Repository, Snapshot};
+use crate::vfs::history_search::Archive;
 use crate::vfs::paths::repository_top;
 use crate::vfs::revision::GitPath;
 

@@ -8,9 +8,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use super::TreePath;
 use super::checkout::TrackedPath;
 use crate::model::{OldNew, Result};
+use crate::vfs::baseline::{BaseCommit, CheckedRevision};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
-use crate::vfs::git::{BaseCommit, CheckedRevision, Snapshot};
+use crate::vfs::git::Snapshot;
 use crate::vfs::max_size::MaxSize;
 
 /// The changes between two directories or two states of a repository. Cheap to clone.

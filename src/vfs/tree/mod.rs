@@ -17,13 +17,14 @@ pub use diff::TreeDiff;
 pub use index::{DirectoryFile, TreeIndex};
 pub use walk::walk_files;
 
+use super::baseline::BaseCommit;
 use super::cache::Cache;
 use super::changed_files::ChangedFiles;
 use super::disk;
 use super::environment::Environment;
 use super::file_index::FileIndex;
 use super::file_system::FileSystem;
-use super::git::{BaseCommit, Repositories, Snapshot};
+use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::memory::MemoryFiles;
 use super::paths::{

@@ -21,7 +21,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
     ("yaml_serde", &["settings/buf/workspace.rs"]),
-    ("protox", &["lang/protobuf/fix/verify.rs"]),
+    ("protox", &["lang/protobuf/explain/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
     ("std::fs", &["vfs", "cli"]),

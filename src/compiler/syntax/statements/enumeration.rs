@@ -1,10 +1,10 @@
 //! Enums and their values.
 
 use super::options::ElementOptions;
-use crate::lang::protobuf::descriptor::options::OptionTarget;
-use crate::lang::protobuf::descriptor::{EnumDescriptor, EnumValueDescriptor};
-use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser};
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::descriptor::options::OptionTarget;
+use crate::compiler::descriptor::{EnumDescriptor, EnumValueDescriptor};
+use crate::compiler::syntax::parser::{DescriptorList, Parser};
+use crate::compiler::syntax::tag;
 
 impl<'a> Parser<'a> {
     /// Parses an enum, and adds it to `enums`.

@@ -6,15 +6,15 @@
 use itertools::Itertools;
 use prost_reflect::prost::encoding::{bytes, uint64};
 
-use crate::lang::protobuf::descriptor::EncodedFeatures;
-use crate::lang::protobuf::descriptor::features::{
+use crate::compiler::descriptor::EncodedFeatures;
+use crate::compiler::descriptor::features::{
     EDITION_2023, FEATURES, FeatureDefinition, FeatureFamily, JAVA, JAVA_FEATURES,
 };
-use crate::lang::protobuf::descriptor::numbers::feature_set;
-use crate::lang::protobuf::descriptor::options::OptionValue;
-use crate::lang::protobuf::syntax::parser::Parser;
-use crate::lang::protobuf::syntax::span::Span;
-use crate::lang::protobuf::syntax::value::{MAX_OPTION_VALUES, OptionAssignment};
+use crate::compiler::descriptor::numbers::feature_set;
+use crate::compiler::descriptor::options::OptionValue;
+use crate::compiler::syntax::parser::Parser;
+use crate::compiler::syntax::span::Span;
+use crate::compiler::syntax::value::{MAX_OPTION_VALUES, OptionAssignment};
 
 /// The number of leading [`FEATURES`] that are retained in descriptors. The rest are compile-time
 /// only.
@@ -197,7 +197,7 @@ fn language_number(extension: &str) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use crate::lang::protobuf::syntax::parse;
+    use crate::compiler::syntax::parse;
 
     #[test]
     fn features_of_languages_are_known_without_their_file() {

@@ -6,18 +6,18 @@
 use std::borrow::Cow;
 
 use super::options::ElementOptions;
-use crate::lang::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
-use crate::lang::protobuf::descriptor::options::OptionTarget;
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
+use crate::compiler::descriptor::options::OptionTarget;
+use crate::compiler::descriptor::{
     EncodedFeatures, FieldDescriptor, Kind, Label, MessageDescriptor, default_json_name,
 };
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     DefaultValue, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, MIN_FIELD_NUMBER,
 };
-use crate::lang::protobuf::syntax::lexer::{self, TokenKind};
-use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser};
-use crate::lang::protobuf::syntax::span::Span;
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::syntax::lexer::{self, TokenKind};
+use crate::compiler::syntax::parser::{DescriptorList, Parser};
+use crate::compiler::syntax::span::Span;
+use crate::compiler::syntax::tag;
 
 /// The kind of block that contains a field.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -5,15 +5,15 @@ use std::cell::LazyCell;
 use std::mem;
 
 use super::options::ElementOptions;
-use crate::lang::protobuf::descriptor::features::{
+use crate::compiler::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
-use crate::lang::protobuf::descriptor::options::OptionTarget;
-use crate::lang::protobuf::descriptor::{FileDescriptor, FileFormat, Visibility};
-use crate::lang::protobuf::syntax::lexer::{MAX_ERRORS, TokenKind};
-use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser, descriptor_index};
-use crate::lang::protobuf::syntax::span::{Diagnostic, Span, Spans};
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::descriptor::options::OptionTarget;
+use crate::compiler::descriptor::{FileDescriptor, FileFormat, Visibility};
+use crate::compiler::syntax::lexer::{MAX_ERRORS, TokenKind};
+use crate::compiler::syntax::parser::{DescriptorList, Parser, descriptor_index};
+use crate::compiler::syntax::span::{Span, Spans, SyntaxError};
+use crate::compiler::syntax::tag;
 use crate::wording;
 
 /// Top-level keywords, used for "did you mean" suggestions.
@@ -31,7 +31,7 @@ pub struct ParsedProto<'a> {
     /// The span of each import, with `import option` statements last.
     pub imports: Vec<Span>,
     /// The errors, in source order.
-    pub errors: Vec<Diagnostic>,
+    pub errors: Vec<SyntaxError>,
     /// The number of declarations, such as messages and fields, plus the extra cost of long names.
     pub declared: usize,
 }
@@ -287,7 +287,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Returns up to [`MAX_ERRORS`] errors, in source order.
-    fn take_errors(&mut self) -> Vec<Diagnostic> {
+    fn take_errors(&mut self) -> Vec<SyntaxError> {
         let mut errors = mem::take(&mut self.lexer.errors);
 
         // Resolving spans requires a second parse, which most files never need.

@@ -6,11 +6,11 @@ use std::collections::HashSet;
 use super::field::FieldParent;
 use super::options::ElementOptions;
 use super::reserved::RANGE_TO_MAX;
-use crate::lang::protobuf::descriptor::options::OptionTarget;
-use crate::lang::protobuf::descriptor::{FieldDescriptor, MessageDescriptor, OneofDescriptor};
-use crate::lang::protobuf::schema::MAX_FIELD_NUMBER;
-use crate::lang::protobuf::syntax::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::descriptor::options::OptionTarget;
+use crate::compiler::descriptor::{FieldDescriptor, MessageDescriptor, OneofDescriptor};
+use crate::compiler::schema::MAX_FIELD_NUMBER;
+use crate::compiler::syntax::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
+use crate::compiler::syntax::tag;
 
 /// The maximum message nesting depth in `protoc`.
 const MAX_DEPTH: u32 = 31;

@@ -5,15 +5,15 @@
 
 use std::borrow::Cow;
 
-use crate::lang::protobuf::descriptor::EncodedFeatures;
-use crate::lang::protobuf::descriptor::options::{
+use crate::compiler::descriptor::EncodedFeatures;
+use crate::compiler::descriptor::options::{
     Behaviors, KNOWN_OPTIONS, OptionTarget, WrittenOption, WrittenOptions, file_option_tag,
     without_parentheses,
 };
-use crate::lang::protobuf::syntax::lexer::TokenKind;
-use crate::lang::protobuf::syntax::parser::{CONFLICT_START, Parser};
-use crate::lang::protobuf::syntax::span::Span;
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::syntax::lexer::TokenKind;
+use crate::compiler::syntax::parser::{CONFLICT_START, Parser};
+use crate::compiler::syntax::span::Span;
+use crate::compiler::syntax::tag;
 
 /// Accumulates an element's options during parsing.
 pub(super) struct ElementOptions {

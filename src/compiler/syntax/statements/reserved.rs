@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 
-use crate::lang::protobuf::descriptor::features::EDITION_2023;
-use crate::lang::protobuf::descriptor::options::{OptionTarget, WrittenOptions};
-use crate::lang::protobuf::descriptor::{EnumDescriptor, MessageDescriptor};
-use crate::lang::protobuf::schema::MIN_FIELD_NUMBER;
-use crate::lang::protobuf::syntax::lexer::TokenKind;
-use crate::lang::protobuf::syntax::parser::{DescriptorList, Parser, descriptor_index};
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::descriptor::features::EDITION_2023;
+use crate::compiler::descriptor::options::{OptionTarget, WrittenOptions};
+use crate::compiler::descriptor::{EnumDescriptor, MessageDescriptor};
+use crate::compiler::schema::MIN_FIELD_NUMBER;
+use crate::compiler::syntax::lexer::TokenKind;
+use crate::compiler::syntax::parser::{DescriptorList, Parser, descriptor_index};
+use crate::compiler::syntax::tag;
 
 /// The sentinel for `max` in a range such as `8 to max`.
 pub(super) const RANGE_TO_MAX: i32 = i32::MAX;

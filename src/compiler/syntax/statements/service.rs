@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 
 use super::options::ElementOptions;
-use crate::lang::protobuf::descriptor::options::OptionTarget;
-use crate::lang::protobuf::descriptor::{FileDescriptor, MethodDescriptor, ServiceDescriptor};
-use crate::lang::protobuf::syntax::parser::Parser;
-use crate::lang::protobuf::syntax::tag;
+use crate::compiler::descriptor::options::OptionTarget;
+use crate::compiler::descriptor::{FileDescriptor, MethodDescriptor, ServiceDescriptor};
+use crate::compiler::syntax::parser::Parser;
+use crate::compiler::syntax::tag;
 
 /// The request or the response of a method.
 struct MethodPayload<'a> {

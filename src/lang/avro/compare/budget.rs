@@ -10,24 +10,24 @@ const COST_PER_STEP: usize = 25;
 
 /// Tracks the work spent on matching and diffing.
 #[derive(Default)]
-pub(super) struct AvroBudget {
+pub struct AvroBudget {
     cost: usize,
 }
 
 impl AvroBudget {
     /// Charges for visiting `count` types, fields, symbols or aliases.
-    pub(super) fn spend_steps(&mut self, count: usize) {
+    pub fn spend_steps(&mut self, count: usize) {
         self.spend_bytes(count.saturating_mul(COST_PER_STEP));
     }
 
     /// Charges for `count` bytes of retained memory.
-    pub(super) fn spend_bytes(&mut self, count: usize) {
+    pub fn spend_bytes(&mut self, count: usize) {
         self.cost = self.cost.saturating_add(count);
     }
 
     /// Returns whether the budget has run out. If so, the caller must stop and leave its result
     /// incomplete.
-    pub(super) fn is_exhausted(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.cost > MAX_COST
     }
 }

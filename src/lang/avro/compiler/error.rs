@@ -14,7 +14,7 @@ pub struct ParseError {
 
 impl ParseError {
     /// Creates an error with `lacks_type` unset.
-    pub(super) fn new(offset: usize, message: impl Into<String>) -> Self {
+    pub fn new(offset: usize, message: impl Into<String>) -> Self {
         Self {
             message: message.into(),
             offset,

@@ -19,24 +19,24 @@ const MAX_VALUES: usize = 2_000_000;
 
 /// A JSON value and its position in the text.
 #[derive(Clone, Debug)]
-pub(super) struct JsonNode {
+pub struct JsonNode {
     /// The byte offset at which the value starts.
-    pub(super) offset: usize,
-    pub(super) value: JsonValue,
+    pub offset: usize,
+    pub value: JsonValue,
 }
 
 impl JsonNode {
-    pub(super) fn string(offset: usize, text: impl Into<Box<str>>) -> Self {
+    pub fn string(offset: usize, text: impl Into<Box<str>>) -> Self {
         let value = JsonValue::String(text.into());
         Self { offset, value }
     }
 
-    pub(super) fn integer(offset: usize, number: u32) -> Self {
+    pub fn integer(offset: usize, number: u32) -> Self {
         let value = JsonValue::Integer(number.to_string().into());
         Self { offset, value }
     }
 
-    pub(super) fn array(offset: usize, items: Vec<Self>) -> Self {
+    pub fn array(offset: usize, items: Vec<Self>) -> Self {
         let value = JsonValue::Array(items.into());
         Self { offset, value }
     }
@@ -53,7 +53,7 @@ impl Eq for JsonNode {}
 
 /// A JSON value. Equality follows Avro for Java, so 1 and 1.0 differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum JsonValue {
+pub enum JsonValue {
     Null,
     Bool(bool),
     /// A number with no fraction or exponent, stored as text because it can be arbitrarily large.
@@ -68,12 +68,12 @@ pub(super) enum JsonValue {
 
 impl JsonValue {
     /// Creates a floating-point value. NaNs are canonicalized so that they compare equal.
-    pub(super) fn float(number: f64) -> Self {
+    pub fn float(number: f64) -> Self {
         let canonical = if number.is_nan() { f64::NAN } else { number };
         Self::Float(canonical.to_bits())
     }
 
-    pub(super) fn as_str(&self) -> Option<&str> {
+    pub fn as_str(&self) -> Option<&str> {
         match self {
             Self::String(text) => Some(text),
             _ => None,
@@ -81,7 +81,7 @@ impl JsonValue {
     }
 
     /// Returns whether the value is `null`, `[]` or `{}`.
-    pub(super) fn is_nothing(&self) -> bool {
+    pub fn is_nothing(&self) -> bool {
         match self {
             Self::Null => true,
             Self::Array(items) => items.is_empty(),
@@ -91,7 +91,7 @@ impl JsonValue {
     }
 
     /// Returns whether two values are different representations of one number, such as 1 and 1.0.
-    pub(super) fn is_same_number(&self, other: &Self) -> bool {
+    pub fn is_same_number(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Integer(digits), float @ Self::Float(_))
             | (float @ Self::Float(_), Self::Integer(digits)) => digits
@@ -102,7 +102,7 @@ impl JsonValue {
     }
 
     /// Returns the member with this key, or `None` if it is missing or this is not an object.
-    pub(super) fn get(&self, key: &str) -> Option<&JsonNode> {
+    pub fn get(&self, key: &str) -> Option<&JsonNode> {
         let Self::Object(members) = self else {
             return None;
         };
@@ -131,9 +131,9 @@ impl fmt::Display for JsonValue {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct JsonMember {
-    pub(super) key: Box<str>,
-    pub(super) node: JsonNode,
+pub struct JsonMember {
+    pub key: Box<str>,
+    pub node: JsonNode,
 }
 
 impl fmt::Display for JsonMember {
@@ -144,7 +144,7 @@ impl fmt::Display for JsonMember {
 }
 
 /// Looks up `key` in `members`, which must be sorted by key.
-pub(super) fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
+pub fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
     members
         .binary_search_by_key(&key, |member| &member.key)
         .ok()
@@ -153,7 +153,7 @@ pub(super) fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
 /// Parses `text` as a single JSON value.
 ///
 /// All offsets, including error offsets, are shifted by `start`.
-pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
+pub fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
     let mut parser = JsonParser {
         rest: text,
         end: start + text.len(),
@@ -173,7 +173,7 @@ pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
 
 /// Returns the offset just past an object's last value. `text` can start at any value in the
 /// object.
-pub(super) fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
+pub fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
     let mut parser = JsonParser {
         rest: text,
         end: text.len(),
@@ -326,7 +326,7 @@ impl JsonParser<'_> {
 }
 
 /// Sorts object members by key. For duplicate keys, the last member wins.
-pub(super) fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
+pub fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
     // The sort is stable and `dedup_by` keeps the first duplicate, so reverse to keep the last.
     members.reverse();
     members.sort_by(|left, right| left.key.cmp(&right.key));

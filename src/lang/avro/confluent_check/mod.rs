@@ -1,6 +1,6 @@
 //! Avro's reader/writer compatibility check, as used by Confluent's registry.
 //!
-//! Avro for Java has two checks. Pulsar uses schema resolution (see `resolve`), which prepares to
+//! Avro for Java has two checks. Pulsar uses schema resolution (see `readability`), which prepares to
 //! read data. The check in this module follows the specification instead: it compares record names
 //! and enum symbols, accepts any compatible union member, and never inspects default values.
 //!
@@ -11,7 +11,7 @@ mod walk;
 
 pub use incompatibility::{Incompatibility, IncompatibilityKind};
 
-use super::schema::AvroSchema;
+use super::compiler::schema::AvroSchema;
 use super::stack::on_large_stack;
 use crate::model::{Direction, OldNew};
 

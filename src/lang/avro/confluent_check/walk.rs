@@ -12,9 +12,9 @@ use itertools::Itertools;
 use super::incompatibility::{
     Incompatibility, IncompatibilityKind, IncompatiblePart, IncompatiblePlace,
 };
-use crate::lang::avro::budget::AvroBudget;
-use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compare::budget::AvroBudget;
+use crate::lang::avro::compare::matching::AvroMatching;
+use crate::lang::avro::compiler::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 use crate::lang::avro::stack::MAX_DEPTH;
 use crate::model::{Direction, OldNew, WriterReader};
 

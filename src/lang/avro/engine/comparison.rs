@@ -2,13 +2,13 @@
 
 use foldhash::HashSet;
 
-use super::budget::AvroBudget;
-use super::diff::AvroDiff;
-use super::matching::AvroMatching;
-use super::resolve::{AvroEncoding, AvroReading};
-use super::schema::AvroSchema;
-use super::stack::on_large_stack;
-use super::violation::{self, AvroCollector, AvroNode};
+use crate::lang::avro::compare::budget::AvroBudget;
+use crate::lang::avro::compare::diff::AvroDiff;
+use crate::lang::avro::compare::matching::AvroMatching;
+use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::readability::{AvroEncoding, AvroReading};
+use crate::lang::avro::rules::violation::{self, AvroCollector, AvroNode};
+use crate::lang::avro::stack::on_large_stack;
 use crate::model::{Direction, OldNew, Violation};
 
 /// Options for a comparison.

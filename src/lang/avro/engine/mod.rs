@@ -9,15 +9,15 @@ pub use node::TopLevelSchema;
 pub use plan::AvroPlan;
 use plan::IndexedSet;
 
-use super::compare::{AvroRequest, compare};
+use super::compare::changed_types::paired_files;
+use super::engine::comparison::{AvroRequest, compare};
 use super::load::AvroSet;
-use super::pairing::paired_files;
-use super::violation::AvroNode;
+use super::rules::violation::AvroNode;
 use crate::lang::copies::CopyComparer;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
-use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
-use crate::lang::pair::{Pair, Rollout};
+use crate::lang::request::PairRequest;
+use crate::lang::result::{Pair, Rollout};
 use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
@@ -26,8 +26,7 @@ use crate::model::{
 };
 use crate::parallel::lock;
 
-mod users;
-
+pub mod comparison;
 mod node;
 mod plan;
 

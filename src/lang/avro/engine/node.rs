@@ -3,15 +3,15 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use super::users::TypeUsers;
 use crate::lang::Language;
-use crate::lang::avro::document::AvroDocument;
-use crate::lang::avro::example::ExampleSource;
-use crate::lang::avro::fix::MissingDefault;
-use crate::lang::avro::resolve::AvroEncoding;
+use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
+use crate::lang::avro::explain::example::ExampleSource;
+use crate::lang::avro::explain::fix::MissingDefault;
+use crate::lang::avro::explain::users::TypeUsers;
+use crate::lang::avro::load::document::AvroDocument;
+use crate::lang::avro::readability::AvroEncoding;
 use crate::lang::avro::rules::avro_default_missing;
-use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
-use crate::lang::avro::violation::AvroNode;
+use crate::lang::avro::rules::violation::AvroNode;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::model::{
     Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Origin, Signature,

@@ -8,17 +8,17 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::node::{SchemaPair, TopLevelSchema};
-use super::users::TypeUsers;
-use crate::lang::avro::budget::AvroBudget;
-use crate::lang::avro::document::AvroDocument;
-use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
-use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::pairing::{
+use crate::lang::avro::compare::budget::AvroBudget;
+use crate::lang::avro::compare::changed_types::{
     CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles, VersionedType,
     VersionedTypePair, exclusive_names, has_other_statements, header_violations, list_types,
     pair_collections, paired_files,
 };
-use crate::lang::avro::schema::{AvroSchema, AvroType};
+use crate::lang::avro::compare::matching::AvroMatching;
+use crate::lang::avro::compiler::schema::{AvroSchema, AvroType};
+use crate::lang::avro::explain::users::TypeUsers;
+use crate::lang::avro::load::document::AvroDocument;
+use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
 use crate::lang::copies::{Ambiguity, Definition};
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::loader::SearchScope;

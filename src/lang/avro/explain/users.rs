@@ -15,7 +15,7 @@ const MAX_STEPS: usize = 10_000_000;
 type UsersByType = HashMap<String, Vec<Arc<str>>>;
 
 /// Reverse dependencies of every type in one version, keyed by full name.
-pub(super) struct TypeUsers {
+pub struct TypeUsers {
     index: Arc<AvroIndex>,
     /// The direct users of each type, built lazily from the file outlines.
     direct: OnceLock<UsersByType>,
@@ -23,7 +23,7 @@ pub(super) struct TypeUsers {
 }
 
 impl TypeUsers {
-    pub(super) fn new(files: &AvroFiles) -> Arc<Self> {
+    pub fn new(files: &AvroFiles) -> Arc<Self> {
         Arc::new(Self {
             index: Arc::clone(files.index()),
             direct: OnceLock::new(),
@@ -33,7 +33,7 @@ impl TypeUsers {
 
     /// Returns the direct and indirect users of a type, outermost records first. Returns `None`
     /// after [`MAX_STEPS`].
-    pub(super) fn of(&self, name: &str) -> Option<UsedBy> {
+    pub fn of(&self, name: &str) -> Option<UsedBy> {
         let direct = self.direct.get_or_init(|| direct_users(&self.index));
         let mut seen = HashSet::from_iter([name]);
         let mut pending = vec![name];

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use super::document::AvroDocument;
 use super::index::{AvroIndex, ImportTarget};
 use super::set::{AvroFiles, AvroSet};
-use crate::lang::avro::document::AvroDocument;
 use crate::model::{Result, Version};
 
 /// The types and imports that a version uses but does not contain.

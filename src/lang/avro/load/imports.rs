@@ -12,9 +12,9 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashSet;
 
+use super::document::{AvroDocument, AvroImports, MissingImport};
 use super::index::{AvroIndex, ImportTarget};
 use super::indexer::index_children;
-use crate::lang::avro::document::{AvroDocument, AvroImports, MissingImport};
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
 use crate::lang::loader::Loader;
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};

@@ -11,8 +11,8 @@ use std::sync::{Arc, OnceLock};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::lang::avro::document::AvroFile;
-use crate::lang::avro::parse::{AvroForm, AvroImport, AvroOutline};
+use super::document::AvroFile;
+use crate::lang::avro::compiler::parse::{AvroForm, AvroImport, AvroOutline};
 use crate::model::{Incomplete, InputError, OldNew, Origin, Result, is_for_tests};
 use crate::parallel;
 

@@ -4,6 +4,7 @@
 //! schema's dependencies in the index, and `idl` resolves import statements. `external` decides
 //! which names are allowed to stay unresolved.
 
+pub mod document;
 mod idl;
 mod index;
 mod indexer;
@@ -22,8 +23,8 @@ pub use indexer::AvroCache;
 use indexer::{index_children, index_directory, index_files, index_repository};
 pub use set::{AvroFiles, AvroSet};
 
-use super::document::{AvroDocument, AvroFile, AvroImports};
-use super::parse::{AvroForm, AvroNames, AvroOutline};
+use super::compiler::parse::{AvroForm, AvroNames, AvroOutline};
+use super::load::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::model::{Result, Version};

@@ -2,7 +2,7 @@
 //!
 //! See `AVRO_UNION_NOT_READABLE.md` for the user documentation.
 
-use crate::lang::avro::resolve::Problem;
+use crate::lang::avro::readability::Problem;
 use crate::model::{Description, Direction, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(

@@ -2,7 +2,7 @@
 //!
 //! See `AVRO_VALUES_AFFECTED.md` for the user documentation.
 
-use crate::lang::avro::resolve::{Problem, ProblemKind};
+use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(

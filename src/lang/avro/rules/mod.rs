@@ -7,6 +7,7 @@ pub mod avro_type_not_readable;
 pub mod avro_union_not_readable;
 pub mod avro_value_not_readable;
 pub mod avro_values_affected;
+pub(super) mod violation;
 
 use crate::model::Rule;
 

@@ -8,12 +8,12 @@ use std::sync::LazyLock;
 
 use foldhash::{HashMap, HashSet};
 
-use super::descriptor::Visibility;
-use super::options;
-use super::schema::{
+use crate::compiler::descriptor::Visibility;
+use crate::compiler::schema::{
     ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method, Pool,
     Schema, Target, WrittenOptions,
 };
+use crate::lang::protobuf::annotations::options;
 use crate::model::OldNew;
 
 impl Schema {
@@ -47,7 +47,7 @@ const MAX_DIGESTED_TYPES: usize = 32;
 
 /// Hashes a type, service or isolated extension and the nearest types that it uses, or the base name
 /// and options of a file. Only meaningful within the current process, so that no input can be made to collide.
-pub(super) fn digest(pool: &Pool, id: ElementId) -> u64 {
+pub fn digest(pool: &Pool, id: ElementId) -> u64 {
     static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
     let starts = match id {

@@ -2,19 +2,19 @@
 
 use std::sync::Arc;
 
+use super::comparison::RuleResults;
+use super::history_search::{ForkPoints, VersionedDeclaration, search_history};
 use super::node::EngineNode;
 use super::{ProtobufEngine, ProtobufVersion};
+use crate::compiler::schema::{Pool, Reserved};
 use crate::lang::engine::Mode;
-use crate::lang::job::PairRequest;
 use crate::lang::node::AnyViolation;
-use crate::lang::pair::Pair;
-use crate::lang::protobuf::comparison::RuleResults;
-use crate::lang::protobuf::diff::{Diff, Earlier};
-use crate::lang::protobuf::files::FileSet;
-use crate::lang::protobuf::history_search::{ForkPoints, VersionedDeclaration, search_history};
-use crate::lang::protobuf::matching::{IncompleteMatching, Matching};
-use crate::lang::protobuf::schema::{Pool, Reserved};
-use crate::lang::protobuf::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
+use crate::lang::protobuf::compare::diff::{Diff, Earlier};
+use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
+use crate::lang::protobuf::load::files::FileSet;
+use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
+use crate::lang::request::PairRequest;
+use crate::lang::result::Pair;
 use crate::model::rules::added;
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 

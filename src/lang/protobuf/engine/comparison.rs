@@ -2,14 +2,14 @@
 
 use itertools::Itertools;
 
-use super::diff::Diff;
-use super::matching::IncompleteMatching;
-use super::options::has_uncompared_options;
-use super::read::{self, Audience};
 use super::rollout;
-use super::rules::{self, added};
-use super::violation::{Collector, ProtobufViolation, Renames, RuleOptions};
-use crate::lang::pair::Rollout;
+use crate::lang::protobuf::annotations::options::has_uncompared_options;
+use crate::lang::protobuf::compare::diff::Diff;
+use crate::lang::protobuf::compare::matching::IncompleteMatching;
+use crate::lang::protobuf::readability::{self, Audience};
+use crate::lang::protobuf::rules::violation::{Collector, ProtobufViolation, Renames, RuleOptions};
+use crate::lang::protobuf::rules::{self, added};
+use crate::lang::result::Rollout;
 use crate::model::{Direction, Work};
 
 /// The result of a comparison.
@@ -33,7 +33,7 @@ impl RuleResults {
     /// Checks a diff using the semantics of the Protobuf specification.
     pub fn new(diff: &Diff<'_>, request: RuleOptions<'_>) -> Self {
         let mut violations = Collector::new(request);
-        for violation in read::violations(diff, &request, Renames::Recognized) {
+        for violation in readability::violations(diff, &request, Renames::Recognized) {
             violations.add(violation);
         }
         Self::with_reading_violations(diff, violations)

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::ProtobufEngine;
 use super::compare::DiffChecker;
+use crate::compiler::schema::ElementId;
 use crate::lang::copies::{Ambiguity, CopyComparer};
-use crate::lang::job::PairRequest;
-use crate::lang::pair::Pair;
-use crate::lang::protobuf::schema::ElementId;
-use crate::lang::protobuf::violation::RuleOptions;
+use crate::lang::protobuf::rules::violation::RuleOptions;
 use crate::lang::protobuf::{Diff, FileSet, Matching};
+use crate::lang::request::PairRequest;
+use crate::lang::result::Pair;
 use crate::model::OldNew;
 use crate::model::rules::copy_conflict::CopySite;
 

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use foldhash::HashMap;
 
 use super::ProtobufEngine;
-use crate::lang::protobuf::schema::{Pool, Target};
+use crate::compiler::schema::{Pool, Target};
 use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, TypeAddress};
 use crate::model::OldNew;
 use crate::parallel::lock;

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool};
 use crate::model::rules::not_compared;
 use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
 use crate::wording;

@@ -1,5 +1,8 @@
 //! Implements [`Engine`] for Protobuf.
 
+mod rollout;
+pub mod comparison;
+mod history_search;
 mod lineage;
 mod missing_types;
 mod node;
@@ -13,17 +16,17 @@ use std::sync::{Arc, Mutex, OnceLock};
 use foldhash::HashSet;
 use lineage::Lineage;
 
-use super::comparison::RuleResults;
-use super::diff::Earlier;
-use super::files::{FileSet, PackageHistory};
-use super::fix::Fixer;
-use super::matching::Matching;
-use super::schema::{ElementId, FileId, Pool, Schema};
-use super::users::Users;
-use super::violation::Suggestions;
+use super::compare::diff::Earlier;
+use super::compare::matching::Matching;
+use super::engine::comparison::RuleResults;
+use super::explain::fix::Fixer;
+use super::explain::users::Users;
+use super::load::files::{FileSet, PackageHistory};
+use super::rules::violation::Suggestions;
+use crate::compiler::schema::{ElementId, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
-use crate::lang::job::PairRequest;
-use crate::lang::pair::Pair;
+use crate::lang::request::PairRequest;
+use crate::lang::result::Pair;
 use crate::lang::schemas::Schemas;
 use crate::model::{Location, OldNew, SchemaSize, SourceFile};
 use crate::parallel::lock;

@@ -4,11 +4,11 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
+use crate::compiler::schema::{ElementId, File, Reserved};
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::lang::protobuf::rules::enum_value_not_readable;
-use crate::lang::protobuf::schema::{ElementId, File, Reserved};
-use crate::lang::protobuf::violation::{ProtobufNode, Suggester};
+use crate::lang::protobuf::rules::violation::{ProtobufNode, Suggester};
 use crate::model::{
     ChangeClass, Description, ElementKind, Evidence, Fix, FixEffect, Location, Occurrence, OldNew,
     Property, Signature, SourceFile,

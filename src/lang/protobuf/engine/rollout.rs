@@ -3,11 +3,11 @@
 //! This reads the diff instead of the violations, because turning a rule off does not make an order
 //! safe.
 
-use super::diff::{Diff, Edit};
-use super::http;
-use super::read::Audience;
-use super::schema::ElementId;
-use crate::lang::pair::Rollout;
+use crate::compiler::schema::ElementId;
+use crate::lang::protobuf::annotations::http;
+use crate::lang::protobuf::compare::diff::{Diff, Edit};
+use crate::lang::protobuf::readability::Audience;
+use crate::lang::result::Rollout;
 use crate::model::Direction;
 
 /// Returns the restrictions on the upgrade order for a strategy that checks `directions`.

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::{ProtobufEngine, missing_types};
+use crate::compiler::FileHeader;
 use crate::lang::engine::{InvalidFile, Validation};
-use crate::lang::pair::Pair;
-use crate::lang::protobuf::files::{BrokenFile, FileSet};
-use crate::lang::protobuf::syntax::FileHeader;
+use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
+use crate::lang::result::Pair;
 use crate::model::{OldNew, is_test_or_third_party};
 
 pub(super) fn validate(

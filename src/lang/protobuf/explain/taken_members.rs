@@ -5,9 +5,9 @@
 
 use foldhash::HashMap;
 
-use super::descriptor::{EnumDescriptor, MessageDescriptor, to_inclusive};
-use super::schema::{ElementId, Pool, Reserved};
-use super::syntax;
+use crate::compiler;
+use crate::compiler::descriptor::{EnumDescriptor, MessageDescriptor, to_inclusive};
+use crate::compiler::schema::{ElementId, Pool, Reserved};
 
 /// The numbers and names taken in a file, message or enum, and in its nested types.
 #[derive(Default)]
@@ -20,7 +20,7 @@ pub struct TakenMembers {
 impl TakenMembers {
     /// Parses as much of `source` as possible, ignoring errors.
     pub fn parse(source: &[u8]) -> Self {
-        let file = syntax::parse("", source).file;
+        let file = compiler::parse("", source).file;
         Self {
             taken: Reserved::default(),
             nested: by_name(&file.messages, &file.enums),

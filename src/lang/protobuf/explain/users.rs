@@ -9,7 +9,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::schema::{ElementId, FileId, MessageId, Pool, Target};
+use crate::compiler::schema::{ElementId, FileId, MessageId, Pool, Target};
 use crate::lang::node::Usage;
 use crate::model::{UsedBy, UserKind};
 

@@ -10,9 +10,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::resolver::{ImportResolver, NamedFile};
 use super::tree::TreePlace;
-use crate::lang::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
-use crate::lang::protobuf::link::{Declarations, import_root, link};
-use crate::lang::protobuf::syntax::{self, Diagnostic, Span};
+use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
+use crate::compiler::{self, Declarations, Span, SyntaxError, import_root, link};
 use crate::lang::protobuf::{BrokenFile, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::vfs::conceal;
@@ -28,7 +27,7 @@ const BATCH_SIZE: usize = 512;
 const MIN_PARALLEL_FILES: usize = 8;
 
 /// An input's own files, excluding imports, under the names they will have in the
-/// [`Pool`](crate::lang::protobuf::schema::Pool).
+/// [`Pool`](crate::compiler::schema::Pool).
 pub enum InputSources {
     /// Files in a repository or on disk.
     Files {
@@ -393,7 +392,7 @@ struct LoadedFiles {
 impl LoadedFiles {
     /// Resolves `import` to a bundled file, registering the file on first use.
     fn find_bundled(&mut self, import: &str) -> ImportTarget {
-        if syntax::bundled(import).is_none() {
+        if compiler::bundled(import).is_none() {
             return ImportTarget::Missing;
         }
         if let Some(name) = self.taken_names.get(import) {
@@ -513,18 +512,18 @@ fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
     let bytes = if let Some(text) = &file.text {
         text.read()?
     } else {
-        let bundled = syntax::bundled(&file.name).unwrap_or_default();
+        let bundled = compiler::bundled(&file.name).unwrap_or_default();
         Cow::Borrowed(bundled.as_bytes())
     };
 
     // Files on disk or in git are ordinary source. Anything else might come from a registry,
     // possibly via stdin, and can be a base64 descriptor or source generated from a descriptor.
     let parsed = if file.place.is_some() {
-        syntax::parse(&file.name, &bytes)
+        compiler::parse(&file.name, &bytes)
     } else if let Some(descriptor) = decode_base64_descriptor(&file.name, &bytes) {
         return Ok(descriptor);
     } else {
-        syntax::parse_generated(&file.name, &bytes)
+        compiler::parse_generated(&file.name, &bytes)
     };
     if parsed.declared > MAX_DECLARED {
         return Err(too_many_declarations(input));
@@ -563,7 +562,7 @@ fn decode_base64_descriptor(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> 
 
 /// Converts parser diagnostics to input errors with line and column numbers.
 fn locate_syntax_errors(
-    diagnostics: &[Diagnostic],
+    diagnostics: &[SyntaxError],
     text: &[u8],
     file: &Origin,
     input: &Origin,

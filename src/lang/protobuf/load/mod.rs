@@ -1,8 +1,9 @@
 //! Loads `.proto` files with their imports.
 //!
 //! `resolver` finds imported files, `loader` parses and links them, and `affected` selects the
-//! files that a change can affect.
+//! files that a change can affect. The result is a [`FileSet`], from `files`.
 
+pub mod files;
 mod tree;
 mod resolver;
 mod loader;
@@ -17,7 +18,7 @@ pub use loader::InputSources;
 use resolver::NamedFile;
 pub use resolver::{ImportResolver, is_import_path};
 
-use super::files::{FileSet, SourceText};
+use super::load::files::{FileSet, SourceText};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::lang::schemas::{Dependency, SetContents};

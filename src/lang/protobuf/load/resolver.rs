@@ -17,8 +17,9 @@ use memchr::memchr2;
 
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
+use crate::compiler;
 use crate::lang::loader::{Loader, highest_importable_directory};
-use crate::lang::protobuf::{SourceText, syntax};
+use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::parallel::lock;
@@ -114,7 +115,7 @@ impl<'a> ImportResolver<'a> {
         let in_import_directory = self.first_file(candidates, None)?;
 
         // Only an `-I` directory can override a bundled file.
-        if syntax::bundled(import).is_some() {
+        if compiler::bundled(import).is_some() {
             return Ok(in_import_directory);
         }
         let Some(file) = in_import_directory else {

@@ -7,11 +7,11 @@ use std::cell::OnceCell;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::protobuf::http;
-use crate::lang::protobuf::matching::Matching;
+use crate::compiler::schema::{ElementId, Field, MessageId, Pool, Target};
+use crate::lang::protobuf::annotations::http;
+use crate::lang::protobuf::compare::matching::Matching;
+use crate::lang::protobuf::rules::violation::{ProtobufViolation, Reading, RuleOptions};
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
-use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
-use crate::lang::protobuf::violation::{ProtobufViolation, Reading, RuleOptions};
 use crate::model::{Impact, Levels, OldNew, Property};
 
 /// Determines who is affected by a violation. Everything is computed lazily.

@@ -1,11 +1,11 @@
 //! Applies the reading rules to two fields with the same number.
 
+use crate::compiler::schema::{Message, Target};
+use crate::lang::protobuf::rules::violation::{FieldPair, ProtobufViolation, Reading};
 use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, not_compared, type_changed,
     utf8_validation_added,
 };
-use crate::lang::protobuf::schema::{Message, Target};
-use crate::lang::protobuf::violation::{FieldPair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
 /// The result of comparing two fields.

@@ -1,13 +1,13 @@
 //! Applies the binary and JSON reading rules to a pair of messages or enums.
 
 use super::fields::compare_fields;
-use crate::lang::protobuf::impact::{UnreadableValue, unreadable_values};
+use crate::compiler::schema::{EnumId, Field, MessageId, Target};
+use crate::lang::protobuf::compare::impact::{UnreadableValue, unreadable_values};
+use crate::lang::protobuf::rules::violation::{FieldPair, MessagePair, ProtobufViolation, Reading};
 use crate::lang::protobuf::rules::{
     enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
     json_name_changed, oneof_conflict, required_field_not_guaranteed,
 };
-use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Target};
-use crate::lang::protobuf::violation::{FieldPair, MessagePair, ProtobufViolation, Reading};
 use crate::model::WriterReader;
 
 /// The result of comparing two messages.

@@ -8,8 +8,8 @@
 //! replaced, `replaced` compares the two types structurally. `audience` accounts for RPC and HTTP
 //! clients. Start with `reader`, which ties everything together.
 //!
-//! The Pulsar broker has its own traversal order and limits. `pulsar` implements that traversal
-//! with the same rules.
+//! The Pulsar broker has its own traversal order and limits. [`pip246`](crate::pip246) implements
+//! that traversal with the same rules.
 
 mod fields;
 mod audience;

@@ -10,16 +10,16 @@ use itertools::Itertools;
 use super::audience::Audience;
 use super::messages::{EnumUse, MessageViolations, TypeUse, compare_enums, compare_messages};
 use super::replaced::{InnerViolations, TypeUser};
-use crate::lang::protobuf::diff::{Diff, Edit, Replacement, TypeDiff};
-use crate::lang::protobuf::impact::ImpactDepth;
-use crate::lang::protobuf::matching::{Coverage, Members};
+use crate::compiler::schema::{EnumId, Field, MessageId, Pool, Target};
+use crate::lang::protobuf::compare::diff::{Diff, Edit, Replacement, TypeDiff};
+use crate::lang::protobuf::compare::impact::ImpactDepth;
+use crate::lang::protobuf::compare::matching::{Coverage, Members};
+use crate::lang::protobuf::rules::violation::{
+    FieldPair, ProtobufViolation, Reading, Renames, RuleOptions,
+};
 use crate::lang::protobuf::rules::{
     comparison_limit_exceeded, method_removed, method_streaming_changed, not_compared,
     root_message_changed, service_removed,
-};
-use crate::lang::protobuf::schema::{EnumId, Field, MessageId, Pool, Target};
-use crate::lang::protobuf::violation::{
-    FieldPair, ProtobufViolation, Reading, Renames, RuleOptions,
 };
 use crate::model::{Direction, OldNew, WriterReader};
 

@@ -4,11 +4,11 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use crate::lang::protobuf::diff::{NodePair, Replacement};
-use crate::lang::protobuf::example::ProtobufEvidence;
+use crate::compiler::schema::{Aspect, ElementId, Target};
+use crate::lang::protobuf::compare::diff::{NodePair, Replacement};
+use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::lang::protobuf::rules::not_compared;
-use crate::lang::protobuf::schema::{Aspect, ElementId, Target};
-use crate::lang::protobuf::violation::{Context, FieldPair, ProtobufViolation, Reading};
+use crate::lang::protobuf::rules::violation::{Context, FieldPair, ProtobufViolation, Reading};
 use crate::model::{Change, Description, Impact, Levels, OldNew, Property, Rule};
 use crate::wording::simple_name;
 

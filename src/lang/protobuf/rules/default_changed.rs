@@ -3,8 +3,8 @@
 //! See `DEFAULT_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::{default_texts, enum_default_texts};
-use crate::lang::protobuf::schema::DefaultValue;
+use crate::compiler::schema::DefaultValue;
+use crate::lang::protobuf::compare::diff::{default_texts, enum_default_texts};
 use crate::wording;
 
 pub static RULE: Rule = rule!(

@@ -3,7 +3,7 @@
 //! This rule is shared by all languages. See `model/rules/EDITED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::options::{self, OptionMeaning};
+use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
 pub use crate::model::rules::edited::RULE;
 
 /// Reports known-harmless changes that no other rule flags. Must run after all rules that detect

@@ -3,8 +3,8 @@
 //! See `ENUM_VALUE_NOT_READABLE.md` for the user documentation.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::enum_type;
-use crate::lang::protobuf::impact::UnreadableValue;
+use crate::lang::protobuf::compare::diff::enum_type;
+use crate::lang::protobuf::compare::impact::UnreadableValue;
 
 pub static RULE: Rule = rule!(
     ENUM_VALUE_NOT_READABLE,

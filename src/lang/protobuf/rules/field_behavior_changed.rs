@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 
 use super::edited;
 use super::prelude::*;
-use crate::lang::protobuf::descriptor::options::{Behavior, Behaviors};
+use crate::compiler::descriptor::options::{Behavior, Behaviors};
 
 pub static RULE: Rule = rule!(
     FIELD_BEHAVIOR_CHANGED,

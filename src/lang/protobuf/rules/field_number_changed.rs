@@ -3,7 +3,7 @@
 //! See `FIELD_NUMBER_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
-use crate::lang::protobuf::violation::Renames;
+use super::violation::Renames;
 
 pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
 

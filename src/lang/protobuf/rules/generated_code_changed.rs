@@ -8,10 +8,10 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
-use crate::lang::protobuf::descriptor::Visibility;
-use crate::lang::protobuf::diff::{Replacement, changed_types};
-use crate::lang::protobuf::options::{self, OptionMeaning};
-use crate::lang::protobuf::schema::FileId;
+use crate::compiler::descriptor::Visibility;
+use crate::compiler::schema::FileId;
+use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
+use crate::lang::protobuf::compare::diff::{Replacement, changed_types};
 pub use crate::model::rules::generated_code_changed::RULE;
 use crate::wording;
 

@@ -6,8 +6,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
-use crate::lang::protobuf::http::{self, BrokenRoutes};
-use crate::lang::protobuf::options::OptionMeaning;
+use crate::lang::protobuf::annotations::http::{self, BrokenRoutes};
+use crate::lang::protobuf::annotations::options::OptionMeaning;
 use crate::model::Levels;
 use crate::wording;
 

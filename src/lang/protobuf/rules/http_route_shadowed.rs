@@ -8,7 +8,7 @@ use foldhash::HashMap;
 
 use super::option_changed;
 use super::prelude::*;
-use crate::lang::protobuf::http::{self, Shadowing};
+use crate::lang::protobuf::annotations::http::{self, Shadowing};
 use crate::wording;
 
 pub static RULE: Rule = rule!(

@@ -6,8 +6,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::json_name_changed::with_json_names;
 use super::prelude::*;
-use crate::lang::protobuf::options::ENUM_VALUE_JSON;
-use crate::lang::protobuf::schema::EnumValue;
+use crate::compiler::schema::EnumValue;
+use crate::lang::protobuf::annotations::options::ENUM_VALUE_JSON;
 
 pub static RULE: Rule = rule!(
     JSON_ENUM_VALUE_RENAMED,

@@ -7,8 +7,8 @@ use std::cell::LazyCell;
 use foldhash::HashMap;
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::LocatedChange;
-use crate::lang::protobuf::schema::FileId;
+use crate::compiler::schema::FileId;
+use crate::lang::protobuf::compare::diff::LocatedChange;
 pub use crate::model::rules::message_removed::RULE;
 use crate::model::rules::message_removed::describe_removed;
 

@@ -3,21 +3,23 @@
 //! The diff lists changes, rules interpret them, and the profile assigns their severity. There are
 //! two kinds of rules:
 //!
-//! - A *reading* rule compares a writer's declaration with a reader's. `read` selects the pairs to
-//!   compare in each direction.
+//! - A *reading* rule compares a writer's declaration with a reader's. `readability` selects the
+//!   pairs to compare in each direction.
 //! - An *edit* rule scans the whole diff, and is called from [`handle_edits`].
 //!
 //! To add a rule, write its module and page, declare the module here, add the rule to [`RULES`],
 //! and call it.
 
+pub(super) mod violation;
+
 /// Common imports for rules.
 mod prelude {
-    pub use crate::lang::protobuf::diff::{Diff, Edit, NodePair};
-    pub use crate::lang::protobuf::matching::{Matching, Member, Members};
-    pub use crate::lang::protobuf::schema::{
+    pub use crate::compiler::schema::{
         Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
     };
-    pub use crate::lang::protobuf::violation::{
+    pub use crate::lang::protobuf::compare::diff::{Diff, Edit, NodePair};
+    pub use crate::lang::protobuf::compare::matching::{Matching, Member, Members};
+    pub use crate::lang::protobuf::rules::violation::{
         Collector, Context, FieldPair, MessagePair, ProtobufViolation, Reading,
     };
     pub(crate) use crate::model::{
@@ -73,8 +75,8 @@ pub mod validation_tightened;
 
 use field_removed::IsJson;
 
-use super::diff::{Diff, UsedMembers};
-use super::violation::Collector;
+use super::compare::diff::{Diff, UsedMembers};
+use super::rules::violation::Collector;
 use crate::model::Rule;
 
 /// All rules. Reading rules come first, in contract order (section 2).

@@ -4,7 +4,7 @@
 //! This rule is shared by all languages. See `model/rules/NAME_REUSED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::{BranchPrecedent, UsedMembers};
+use crate::lang::protobuf::compare::diff::{BranchPrecedent, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;
 
 /// The reason an added member's name is unavailable.

@@ -6,8 +6,8 @@ use itertools::Itertools;
 
 use super::edited;
 use super::prelude::*;
-use crate::lang::protobuf::descriptor::WireType;
-use crate::lang::protobuf::options::OptionMeaning;
+use crate::compiler::descriptor::WireType;
+use crate::lang::protobuf::annotations::options::OptionMeaning;
 pub use crate::model::rules::not_compared::RULE;
 use crate::wording;
 

@@ -3,7 +3,7 @@
 //! This rule is shared by all languages. See `model/rules/NUMBER_REUSED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
+use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
 pub use crate::model::rules::number_reused::RULE;
 
 /// The reason an added member's number is unavailable.

@@ -3,10 +3,10 @@
 //! See `ONEOF_CONFLICT.md` for the user documentation.
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::oneof_membership;
-use crate::lang::protobuf::example::ProtobufEvidence;
-use crate::lang::protobuf::impact::set_with_another;
-use crate::lang::protobuf::schema::Oneof;
+use crate::compiler::schema::Oneof;
+use crate::lang::protobuf::compare::diff::oneof_membership;
+use crate::lang::protobuf::compare::impact::set_with_another;
+use crate::lang::protobuf::explain::example::ProtobufEvidence;
 
 pub static RULE: Rule = rule!(
     ONEOF_CONFLICT,

@@ -5,9 +5,11 @@
 use foldhash::HashMap;
 
 use super::prelude::*;
-use crate::lang::protobuf::http;
-use crate::lang::protobuf::options::client_library::{ClientLibraries, Effect, Promise};
-use crate::lang::protobuf::options::{ENUM_VALUE_JSON, OptionMeaning};
+use crate::lang::protobuf::annotations::http;
+use crate::lang::protobuf::annotations::options::client_library::{
+    ClientLibraries, Effect, Promise,
+};
+use crate::lang::protobuf::annotations::options::{ENUM_VALUE_JSON, OptionMeaning};
 use crate::model::Levels;
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;

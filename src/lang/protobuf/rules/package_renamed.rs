@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::prelude::*;
-use crate::lang::protobuf::diff::LocatedChange;
+use crate::lang::protobuf::compare::diff::LocatedChange;
 pub use crate::model::rules::package_renamed::RULE;
 use crate::model::rules::package_renamed::describe_names;
 

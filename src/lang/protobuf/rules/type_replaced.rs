@@ -6,8 +6,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed::message_forms;
 use super::prelude::*;
-use crate::lang::protobuf::diff::Replacement;
-use crate::lang::protobuf::matching::without_name_of;
+use crate::lang::protobuf::compare::diff::Replacement;
+use crate::lang::protobuf::compare::matching::without_name_of;
 use crate::wording;
 
 pub static RULE: Rule = rule!(

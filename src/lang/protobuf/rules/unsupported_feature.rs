@@ -3,7 +3,7 @@
 //! See `UNSUPPORTED_FEATURE.md` for the user documentation.
 
 use super::prelude::*;
-use crate::lang::protobuf::schema::Unsupported;
+use crate::compiler::schema::Unsupported;
 use crate::model::Version;
 
 pub static RULE: Rule = rule!(

@@ -9,9 +9,9 @@ use foldhash::{HashMap, HashSet};
 
 use super::option_changed;
 use super::prelude::*;
-use crate::lang::protobuf::diff::TypeDiff;
-use crate::lang::protobuf::options::OptionMeaning;
-use crate::lang::protobuf::validation::{self, Proof, Strictness, Validator};
+use crate::lang::protobuf::annotations::options::OptionMeaning;
+use crate::lang::protobuf::annotations::validation::{self, Proof, Strictness, Validator};
+use crate::lang::protobuf::compare::diff::TypeDiff;
 use crate::model::to_u32;
 use crate::wording;
 

@@ -1,8 +1,8 @@
 //! The registry's view of field types and labels.
 
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::descriptor::features::PROTO3;
-use crate::lang::protobuf::schema::{Field, Message, MessageId, Pool, Target};
+use crate::compiler::descriptor::Kind;
+use crate::compiler::descriptor::features::PROTO3;
+use crate::compiler::schema::{Field, Message, MessageId, Pool, Target};
 use crate::wording::simple_name;
 
 /// Enums built into the registry. Their files may be unavailable to us, and any other type from a

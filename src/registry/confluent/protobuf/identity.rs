@@ -7,8 +7,9 @@ use foldhash::HashMap;
 use sha2::{Digest, Sha256};
 
 use super::fields::plain_fields;
-use crate::lang::protobuf::schema::{FileId, Pool};
-use crate::lang::protobuf::{Diff, FileSet, Matching, PackageHistory, syntax};
+use crate::compiler;
+use crate::compiler::schema::{FileId, Pool};
+use crate::lang::protobuf::{Diff, FileSet, Matching, PackageHistory};
 use crate::model::OldNew;
 
 /// A hash of the tokens of a source file and its transitive imports.
@@ -35,7 +36,7 @@ pub fn source_digests(files: &FileSet) -> Vec<(FileId, SourceDigest)> {
         if files.is_tree {
             hasher.update(pool[id].name.as_bytes());
         }
-        for token in syntax::tokens(&text) {
+        for token in compiler::tokens(&text) {
             hasher.update(token);
             hasher.update(b"\n");
         }

@@ -18,8 +18,8 @@ use scopes::MessageScopes;
 use walk::RegistryWalk;
 
 use super::words::{INVALID_SCHEMA, describe_invalid};
-use crate::lang::protobuf::descriptor::features::EDITION_2023;
-use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
+use crate::compiler::descriptor::features::EDITION_2023;
+use crate::compiler::schema::{ElementId, FileId, Pool};
 use crate::lang::protobuf::{FileSet, ProtobufViolation};
 use crate::model::{Change, Direction, FileViolation, OldNew, Property, WriterReader};
 use crate::registry::pulsar::rules::registry_rejects;

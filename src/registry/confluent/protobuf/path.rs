@@ -1,7 +1,7 @@
 //! Resolves paths from a live registry, such as `#/Order/pay/4`, to declarations.
 
 use super::scopes::MessageScopes;
-use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, Pool};
+use crate::compiler::schema::{Aspect, ElementId, FileId, Pool};
 use crate::lang::protobuf::{NodePair, ProtobufViolation};
 use crate::model::{Change, OldNew, Property, to_u32};
 use crate::registry::confluent::answer::LiveReason;

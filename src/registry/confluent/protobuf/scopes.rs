@@ -2,8 +2,8 @@
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::schema::{ElementId, MessageId, Pool};
+use crate::compiler::descriptor::Kind;
+use crate::compiler::schema::{ElementId, MessageId, Pool};
 use crate::wording::simple_name;
 
 /// The messages declared in each file or message, excluding groups and map entries.

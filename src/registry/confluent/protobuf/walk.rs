@@ -10,9 +10,7 @@ use super::fields::{
 };
 use super::reason::ConfluentReason;
 use super::scopes::MessageScopes;
-use crate::lang::protobuf::schema::{
-    Aspect, ElementId, Field, FileId, Message, MessageId, Oneof, Pool,
-};
+use crate::compiler::schema::{Aspect, ElementId, Field, FileId, Message, MessageId, Oneof, Pool};
 use crate::lang::protobuf::{NodePair, ProtobufViolation, oneof_membership, type_texts};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader, to_u32};
 use crate::registry::pulsar::rules::registry_rejects;

@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 
 use super::plan::{Action, RegistryPlan};
 use super::rejection::SchemaRejection;
-use crate::lang::protobuf::schema::Schema;
+use crate::compiler::schema::Schema;
 use crate::model::{Broker, Checker, Component, OldNew, Operation, Profile, Strategy};
 use crate::registry::pulsar::rules::registry_rejects::RejectionReason;
 use crate::registry::pulsar::stored::{KeyValue, SchemaPart, SchemaType, StoredSchema, Unreadable};

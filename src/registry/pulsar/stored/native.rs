@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use super::envelope::{self, Envelope};
 use super::unreadable::Unreadable;
-use crate::lang::protobuf::descriptor::decode::decode_set;
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::schema::{MessageId, Pool, Schema};
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::schema::{MessageId, Pool, Schema};
+use crate::compiler::{Declarations, link};
 use crate::wording;
 
 /// Reconstructs a schema from native data: parses the JSON envelope, decodes and links its

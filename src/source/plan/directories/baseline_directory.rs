@@ -4,24 +4,24 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{note_on_other_files, notes_on_unnumbered, plan_entry};
-use super::job::Job;
+use super::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
+use crate::source::plan::job::Job;
 use crate::vfs::{Child, TreePath};
 use crate::wording;
 
-pub(super) struct BaselineDirectory<'a> {
-    pub(super) context: &'a LoadContext<'a>,
-    pub(super) directory: &'a TreePath,
+pub struct BaselineDirectory<'a> {
+    pub context: &'a LoadContext<'a>,
+    pub directory: &'a TreePath,
     /// `None` for standard input, and in an audit.
-    pub(super) proposed: Option<TreePath>,
+    pub proposed: Option<TreePath>,
 }
 
 impl BaselineDirectory<'_> {
     /// Adds the versions that precede the proposed schema. Returns `false` if the directory is one version.
-    pub(super) fn add_versions(&self, job: &mut Job) -> Result<bool> {
+    pub fn add_versions(&self, job: &mut Job) -> Result<bool> {
         let Self {
             context, directory, ..
         } = *self;

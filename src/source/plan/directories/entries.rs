@@ -6,12 +6,12 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::job::PlannedVersion;
+use super::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
 use crate::lang::is_schema;
 use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
+use crate::source::plan::job::PlannedVersion;
 use crate::vfs::{Child, TreePath};
 use crate::wording;
 

@@ -7,21 +7,21 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
-use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
+use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result, Strategy};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
+use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
 use crate::vfs::{FileChange, TreePath};
 
 /// How many predecessors a non-transitive check searches for previously used numbers and names.
 const MAX_SEARCHED_VERSIONS: usize = 100;
 
 /// Plans the histories at or below one proposed source.
-pub(super) struct HistoryPlanner<'a> {
+pub struct HistoryPlanner<'a> {
     context: &'a LoadContext<'a>,
     options: LoadOptions<'a>,
     /// The source, if it is a directory that the user gave without a baseline.
@@ -32,18 +32,18 @@ pub(super) struct HistoryPlanner<'a> {
 
 /// The comparisons within history directories, and what they leave to the comparison with git.
 #[derive(Default)]
-pub(super) struct HistoryJobs {
-    pub(super) jobs: Vec<Job>,
-    pub(super) violations: Vec<FileViolation>,
+pub struct HistoryJobs {
+    pub jobs: Vec<Job>,
+    pub violations: Vec<FileViolation>,
     /// The files that these jobs and violations account for, relative to the source.
-    pub(super) omitted: OldNew<BTreeSet<PathBuf>>,
+    pub omitted: OldNew<BTreeSet<PathBuf>>,
     /// Set if the source cannot be compared as one schema.
-    pub(super) separate: Option<SeparateSchemas>,
+    pub separate: Option<SeparateSchemas>,
 }
 
 impl HistoryJobs {
     /// Whether these jobs leave nothing to check for the job of the `whole` source.
-    pub(super) fn cover(&self, whole: &Job) -> bool {
+    pub fn cover(&self, whole: &Job) -> bool {
         // Only git knows the changes to imports, and only since the latest of several baselines.
         let Some(scope) = whole
             .proposed()
@@ -66,15 +66,15 @@ impl HistoryJobs {
 
 /// The changed parts of a history directory that cannot be loaded as one schema.
 #[derive(Default)]
-pub(super) struct SeparateSchemas {
+pub struct SeparateSchemas {
     /// The paths to compare with the baseline.
-    pub(super) compared: Vec<PathBuf>,
+    pub compared: Vec<PathBuf>,
     /// The locations of the other changed files.
-    pub(super) skipped: Vec<(PathBuf, SkipReason)>,
+    pub skipped: Vec<(PathBuf, SkipReason)>,
 }
 
 impl<'a> HistoryPlanner<'a> {
-    pub(super) fn new(
+    pub fn new(
         context: &'a LoadContext<'a>,
         options: LoadOptions<'a>,
         source: &Source,
@@ -108,7 +108,7 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     /// Checks the latest version of every history, for a directory that git has no earlier state of.
-    pub(super) fn plan_all(mut self) -> Result<Vec<Job>> {
+    pub fn plan_all(mut self) -> Result<Vec<Job>> {
         let Some(directory) = self.directory.take() else {
             return Ok(Vec::new());
         };
@@ -123,7 +123,7 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     /// Checks the changed versions, and the latest ones directly in a named directory.
-    pub(super) fn plan_changes(mut self, scope: &ChangeScope) -> Result<HistoryJobs> {
+    pub fn plan_changes(mut self, scope: &ChangeScope) -> Result<HistoryJobs> {
         let changes = VersionChanges::find(self.context, scope, self.intent)?;
         self.add_changes(scope, &changes.list()?);
 

@@ -7,12 +7,12 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::entries::is_exempt;
-use super::job::ChangeScope;
+use super::layout::{Intent, Series, TypeName, VersionEntry};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::layout::{Intent, Series, TypeName, VersionEntry};
+use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
 /// The number of deleted versions among which an identical one is searched.

@@ -6,30 +6,30 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 use super::moves::{PathMove, classify_move};
 use super::renames::old_paths;
 use crate::history::NewSchema;
 use crate::model::{ErrorKind, OldNew, Result, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
+use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 use crate::vfs::{Revision, Snapshot, TrackedPath};
 use crate::wording;
 
 /// Looks up a path in several commits.
-pub(super) struct CommitPlanner<'a> {
-    pub(super) context: &'a LoadContext<'a>,
+pub struct CommitPlanner<'a> {
+    pub context: &'a LoadContext<'a>,
     /// The argument that names the commits. Without a path, `tracked` may be new or have moved.
-    pub(super) source: &'a Source,
-    pub(super) tracked: &'a TrackedPath,
+    pub source: &'a Source,
+    pub tracked: &'a TrackedPath,
     /// Whether the commits are the history of the checked path itself.
-    pub(super) is_checked_path: bool,
-    pub(super) job: &'a mut Job,
+    pub is_checked_path: bool,
+    pub job: &'a mut Job,
 }
 
 impl CommitPlanner<'_> {
     /// Adds a version for each commit, oldest first. Skips commits where the path does not exist.
-    pub(super) fn add(mut self, snapshots: &[Snapshot]) -> Result<()> {
+    pub fn add(mut self, snapshots: &[Snapshot]) -> Result<()> {
         let Some(latest) = snapshots.last() else {
             self.job.evidence_of_new = Some(NewSchema::NoCommit);
             return Ok(());

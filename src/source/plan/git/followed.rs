@@ -5,13 +5,13 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::defaults::Against;
-use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use super::moves::{crossing_files, rival_imports};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
+use crate::source::plan::defaults::Against;
+use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
 
 /// A proposed path and its baseline commits.

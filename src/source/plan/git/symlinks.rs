@@ -5,17 +5,17 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::job::ChangeScope;
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
 use crate::model::{ErrorKind, FileViolation, InputError, OldNew, Origin, Result};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
+use crate::source::plan::job::ChangeScope;
 use crate::source::project::place_of;
 use crate::vfs::{FileIndex, IndexedSymlink, TrackedPath, TreeDiff};
 
 /// Fails if a symlink to a schema has lost its target, or if a new one has none.
-pub(super) fn ensure_targets_exist(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<()> {
+pub fn ensure_targets_exist(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<()> {
     let symlinks = Symlinks::new(&scope.diff)?;
     for symlink in symlinks.new.symlinks() {
         // Loading reports the checked path itself.
@@ -49,7 +49,7 @@ pub fn uncompared_symlinks(
 }
 
 /// Finds a tracked symlink in the path of `source` that leads out of its repository, as into a submodule.
-pub(super) fn into_other_repository(
+pub fn into_other_repository(
     context: &LoadContext<'_>,
     source: &Source,
 ) -> Result<Option<TrackedPath>> {

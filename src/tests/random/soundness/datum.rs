@@ -1,6 +1,6 @@
 //! Values in messages.
 
-use crate::lang::protobuf::descriptor::Kind;
+use crate::compiler::descriptor::Kind;
 use crate::tests::reference::defaults::DefaultValue;
 use crate::tests::reference::facts::Field;
 

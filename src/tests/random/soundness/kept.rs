@@ -2,7 +2,7 @@
 
 use super::datum::{Datum, Values, default};
 use super::reader::{Reader, key};
-use crate::lang::protobuf::descriptor::Kind;
+use crate::compiler::descriptor::Kind;
 use crate::tests::reference::Side;
 use crate::tests::reference::facts::{Field, Message};
 

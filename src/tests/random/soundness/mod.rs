@@ -16,8 +16,8 @@ use kept::Comparison;
 use reader::Reader;
 use writer::Writer;
 
-use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::schema;
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::schema;
 use crate::model::Impact;
 use crate::tests::random::edits::versions;
 use crate::tests::random::file::ROOT;

@@ -8,7 +8,7 @@ use prost_reflect::{
 };
 
 use super::datum::{Datum, Values, default};
-use crate::lang::protobuf::descriptor::{
+use crate::compiler::descriptor::{
     EncodedFeatures, FileDescriptor, Kind, Label, MessageDescriptor,
 };
 use crate::tests::encode::encode_set;

@@ -1,7 +1,7 @@
 //! Writes random messages.
 
 use super::datum::{Datum, Values};
-use crate::lang::protobuf::descriptor::Kind;
+use crate::compiler::descriptor::Kind;
 use crate::tests::random::Random;
 use crate::tests::reference::Side;
 use crate::tests::reference::facts::{Field, Message};

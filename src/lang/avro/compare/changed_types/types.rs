@@ -5,9 +5,9 @@ use std::path::Path;
 
 use foldhash::{HashMap, HashSet};
 
+use crate::lang::avro::compiler::parse::FieldKey;
+use crate::lang::avro::compiler::schema::namespace_of;
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
-use crate::lang::avro::parse::FieldKey;
-use crate::lang::avro::schema::namespace_of;
 use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::loader::SearchScope;

@@ -7,8 +7,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::attributes::{AttributeChanges, AttributePlace, value_text};
-use crate::lang::avro::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::schema::{
+use crate::lang::avro::compare::matching::{AvroMatching, AvroTypePair};
+use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of,
 };
 use crate::model::{Change, OldNew, Property};

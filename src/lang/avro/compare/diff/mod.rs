@@ -17,7 +17,7 @@ use foldhash::HashSet;
 use self::renames::{AvroRenameGuesser, UnpairedField};
 use super::budget::AvroBudget;
 use super::matching::{AvroMatching, AvroTypePair};
-use super::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
+use crate::lang::avro::compiler::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten;
 
@@ -25,44 +25,44 @@ use crate::wording::shorten;
 const BYTES_PER_CHANGE: usize = 500;
 
 #[derive(Default)]
-pub(super) struct AvroDiff {
-    pub(super) edits: Vec<AvroEdit>,
+pub struct AvroDiff {
+    pub edits: Vec<AvroEdit>,
     /// Confirmed and suspected field renames.
-    pub(super) renamed_fields: Vec<AvroFieldRename>,
+    pub renamed_fields: Vec<AvroFieldRename>,
 }
 
 /// The changes to one declaration.
-pub(super) struct AvroEdit {
-    pub(super) declarations: OldNew<Option<AvroDeclaration>>,
+pub struct AvroEdit {
+    pub declarations: OldNew<Option<AvroDeclaration>>,
     /// The declaration's full name, preferring its name in the new version.
-    pub(super) element: String,
+    pub element: String,
     /// Byte offsets of the declaration. A missing field or symbol uses the offset of its parent
     /// type.
-    pub(super) offsets: OldNew<Option<usize>>,
+    pub offsets: OldNew<Option<usize>>,
     /// Never empty. An added or removed declaration has a single `name` change.
-    pub(super) changes: Vec<Change>,
+    pub changes: Vec<Change>,
 }
 
-pub(super) struct AvroFieldRename {
+pub struct AvroFieldRename {
     /// Indices into the edit list. They are equal if an alias links the two names. Otherwise the
     /// rename is a guess that pairs a removal with an addition.
-    pub(super) edits: OldNew<usize>,
-    pub(super) fields: OldNew<AvroDeclaration>,
-    pub(super) names: OldNew<String>,
+    pub edits: OldNew<usize>,
+    pub fields: OldNew<AvroDeclaration>,
+    pub names: OldNew<String>,
     /// The old type, if the type also changed.
-    pub(super) old_type: Option<String>,
+    pub old_type: Option<String>,
 }
 
 impl AvroFieldRename {
     /// Whether an alias confirms the rename.
-    pub(super) fn has_alias(&self) -> bool {
+    pub fn has_alias(&self) -> bool {
         self.edits.old == self.edits.new
     }
 }
 
 impl AvroDiff {
     /// Computes the diff, stopping early if the budget runs out.
-    pub(super) fn new(matching: &AvroMatching<'_>, budget: &mut AvroBudget) -> Self {
+    pub fn new(matching: &AvroMatching<'_>, budget: &mut AvroBudget) -> Self {
         let mut differ = AvroDiffer {
             matching,
             rename_guesser: AvroRenameGuesser::new(matching),

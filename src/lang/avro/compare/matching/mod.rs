@@ -18,40 +18,40 @@ use std::collections::hash_map::Entry;
 use foldhash::{HashMap, HashSet};
 
 use super::budget::AvroBudget;
-use super::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::schema::{AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 /// The corresponding types and fields of two schema versions.
-pub(super) struct AvroMatching<'a> {
-    pub(super) schemas: OldNew<&'a AvroSchema>,
+pub struct AvroMatching<'a> {
+    pub schemas: OldNew<&'a AvroSchema>,
     /// The named types that each schema uses. Other files may define more.
-    pub(super) used: OldNew<UsedTypes<'a>>,
+    pub used: OldNew<UsedTypes<'a>>,
     /// The pairs of named types.
-    pub(super) types: Vec<AvroTypePair>,
+    pub types: Vec<AvroTypePair>,
     /// Pairs of unnamed types that have attributes and are not inside any record.
-    pub(super) top_level_parts: Vec<OldNew<TypeId>>,
+    pub top_level_parts: Vec<OldNew<TypeId>>,
     /// The IDs in `types`, for fast lookup.
     paired_ids: HashSet<OldNew<TypeId>>,
 }
 
 /// Two versions of a record, an enum or a fixed type.
-pub(super) struct AvroTypePair {
-    pub(super) ids: OldNew<TypeId>,
+pub struct AvroTypePair {
+    pub ids: OldNew<TypeId>,
     /// The fields common to both versions of a record, in their old order.
-    pub(super) fields: Vec<AvroFieldPair>,
+    pub fields: Vec<AvroFieldPair>,
 }
 
 /// Two versions of a field.
-pub(super) struct AvroFieldPair {
+pub struct AvroFieldPair {
     /// The field's index in each record.
-    pub(super) indices: OldNew<usize>,
+    pub indices: OldNew<usize>,
     /// Corresponding unnamed types within the field's type, where either side has attributes.
-    pub(super) parts: Vec<OldNew<TypeId>>,
+    pub parts: Vec<OldNew<TypeId>>,
 }
 
 impl<'a> AvroMatching<'a> {
     /// Matches two schemas, stopping early if the budget runs out.
-    pub(super) fn new(schemas: OldNew<&'a AvroSchema>, budget: &mut AvroBudget) -> Self {
+    pub fn new(schemas: OldNew<&'a AvroSchema>, budget: &mut AvroBudget) -> Self {
         let mut matching = Self {
             schemas,
             used: schemas.map(UsedTypes::new),
@@ -77,7 +77,7 @@ impl<'a> AvroMatching<'a> {
 
     /// Returns whether a pair is a rename: the types match, their full names differ, and each name
     /// is used in only one schema.
-    pub(super) fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
+    pub fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
         let names = self.schemas.types(ids).map(AvroType::label);
         names.old != names.new
             && self.paired_ids.contains(&ids)
@@ -85,7 +85,7 @@ impl<'a> AvroMatching<'a> {
             && self.used.old.find(names.new).is_none()
     }
 
-    pub(super) fn renames(&self) -> impl Iterator<Item = OldNew<TypeId>> {
+    pub fn renames(&self) -> impl Iterator<Item = OldNew<TypeId>> {
         self.types
             .iter()
             .map(|pair| pair.ids)
@@ -93,7 +93,7 @@ impl<'a> AvroMatching<'a> {
     }
 
     /// Returns the old schema with type renames applied, or `None` if there are no renames.
-    pub(super) fn apply_renames(&self) -> Option<AvroSchema> {
+    pub fn apply_renames(&self) -> Option<AvroSchema> {
         let mut renamed = None;
         for ids in self.renames() {
             let schema = renamed.get_or_insert_with(|| self.schemas.old.clone());
@@ -152,11 +152,11 @@ impl<'a> AvroMatching<'a> {
 }
 
 /// The named types reachable from a schema's root.
-pub(super) struct UsedTypes<'a> {
+pub struct UsedTypes<'a> {
     schema: &'a AvroSchema,
     /// The IDs of the reachable named types. If a name is defined twice, only its first definition
     /// is included.
-    pub(super) ids: Vec<TypeId>,
+    pub ids: Vec<TypeId>,
     by_name: HashMap<&'a str, TypeId>,
 }
 
@@ -189,7 +189,7 @@ impl<'a> UsedTypes<'a> {
     }
 
     /// Looks up a type by full name.
-    pub(super) fn find(&self, name: &str) -> Option<TypeId> {
+    pub fn find(&self, name: &str) -> Option<TypeId> {
         self.by_name.get(name).copied()
     }
 

@@ -11,8 +11,8 @@ use std::slice;
 use foldhash::{HashMap, HashSet};
 
 use super::AvroMatching;
-use crate::lang::avro::budget::AvroBudget;
-use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compare::budget::AvroBudget;
+use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 impl AvroMatching<'_> {

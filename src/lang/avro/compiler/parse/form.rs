@@ -6,9 +6,9 @@
 use std::path::Path;
 
 use super::object::{LocatedString, SchemaObject};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
-use crate::lang::avro::schema::namespace_of;
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::compiler::schema::namespace_of;
 
 /// The format of an Avro source file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,9 +41,9 @@ impl AvroForm {
 
 /// Source text and the form to parse it as.
 #[derive(Clone, Copy)]
-pub(in crate::lang::avro) struct AvroText<'a> {
-    pub(in crate::lang::avro) form: AvroForm,
-    pub(in crate::lang::avro) bytes: &'a [u8],
+pub struct AvroText<'a> {
+    pub form: AvroForm,
+    pub bytes: &'a [u8],
 }
 
 impl<'a> AvroText<'a> {

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::form::AvroImport;
 use super::header::AvroHeader;
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::schema::{AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::wording::{self, simple_name};
 
 const COMPLEX_KEYWORDS: [&str; 5] = ["record", "enum", "fixed", "array", "map"];
@@ -24,7 +24,7 @@ pub(super) struct UnlinkedSchema {
 
 /// Whether a schema is allowed to use undefined types.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::lang::avro) enum Linking {
+pub enum Linking {
     Complete,
     Partial,
 }
@@ -63,10 +63,7 @@ impl UnlinkedSchema {
 
 impl AvroSchema {
     /// Fails at the first unresolved type that is not external.
-    pub(in crate::lang::avro) fn reject_unresolved(
-        &self,
-        is_external: impl Fn(&str) -> bool,
-    ) -> Result<(), ParseError> {
+    pub fn reject_unresolved(&self, is_external: impl Fn(&str) -> bool) -> Result<(), ParseError> {
         for avro_type in &self.types {
             if avro_type.is_unresolved() && !is_external(avro_type.label()) {
                 return Err(self.undefined_type_error(avro_type.label(), avro_type.offset));

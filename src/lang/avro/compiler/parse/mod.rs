@@ -20,12 +20,11 @@ mod outline;
 
 use std::path::Path;
 
-pub(super) use form::AvroText;
-pub use form::{AvroForm, AvroImport};
+pub use form::{AvroForm, AvroImport, AvroText};
 pub use header::{AvroHeader, AvroMessage, AvroProtocol};
 pub use idl::starts_like_idl;
 use itertools::Itertools;
-pub(super) use link::Linking;
+pub use link::Linking;
 pub use names::AvroNames;
 pub use outline::{AvroOutline, AvroShape, FieldKey};
 
@@ -44,10 +43,7 @@ impl AvroSchema {
     }
 
     /// Like [`Self::parse_all`], but accepts sources in any form.
-    pub(super) fn parse_texts(
-        texts: &[AvroText<'_>],
-        linking: Linking,
-    ) -> Result<Self, ParseError> {
+    pub fn parse_texts(texts: &[AvroText<'_>], linking: Linking) -> Result<Self, ParseError> {
         let schema = parser::parse_unlinked(texts)?.link(linking)?;
         schema.check_unions()?;
         schema.check_defaults_in_idl(texts)?;
@@ -128,7 +124,7 @@ impl AvroSchema {
 impl AvroForm {
     /// Validates a single file without resolving its references.
     #[cfg(feature = "cli")]
-    pub(super) fn validate(self, bytes: &[u8]) -> Result<(), ParseError> {
+    pub fn validate(self, bytes: &[u8]) -> Result<(), ParseError> {
         parser::parse_unlinked(&[AvroText { form: self, bytes }]).map(drop)
     }
 

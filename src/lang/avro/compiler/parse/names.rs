@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::form::AvroText;
 use super::link::UnlinkedSchema;
 use super::parser;
-use crate::lang::avro::schema::AvroKind;
+use crate::lang::avro::compiler::schema::AvroKind;
 
 /// The full names that a file provides and requires.
 #[derive(Debug, Default)]

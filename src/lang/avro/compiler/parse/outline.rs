@@ -16,8 +16,10 @@ use super::header::{AvroHeader, AvroProtocol};
 use super::link::UnlinkedSchema;
 use super::names::AvroNames;
 use super::parser;
-use crate::lang::avro::json::JsonMember;
-use crate::lang::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of};
+use crate::lang::avro::compiler::json::JsonMember;
+use crate::lang::avro::compiler::schema::{
+    AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
+};
 
 /// The hash key for all digests. It is random to prevent crafted collisions.
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);

@@ -13,9 +13,9 @@ use super::header::{AvroHeader, AvroMessage, AvroProtocol};
 use super::link::UnlinkedSchema;
 use super::object::{LocatedString, SchemaObject};
 use super::{idl, java};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{self, JsonMember, JsonNode, JsonValue};
-use crate::lang::avro::schema::{
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{self, JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
     namespace_of,
 };

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::types::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
-use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
 
 /// The maximum nesting depth of values and types, including the defaults of omitted fields.
 const MAX_DEPTH: usize = 200;
@@ -19,7 +19,7 @@ const MAX_RECORD_RESULTS: usize = 1_000_000;
 
 /// The standard that a default value must meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::lang::avro) enum DefaultCriterion {
+pub enum DefaultCriterion {
     /// Avro for Java can encode the value. Required for a reader field that is missing from the
     /// writer.
     CanBeWritten,
@@ -35,7 +35,7 @@ pub(in crate::lang::avro) enum DefaultCriterion {
 ///
 /// The time and memory limits are shared by all checks. Once they are exceeded, every default is
 /// invalid.
-pub(in crate::lang::avro) struct DefaultChecker<'a> {
+pub struct DefaultChecker<'a> {
     schema: &'a AvroSchema,
     criterion: DefaultCriterion,
     /// Caches the validity of each JSON value and record combination.

@@ -20,7 +20,7 @@ impl AvroSchema {
     }
 
     /// Returns whether two definitions in this schema are equal.
-    pub(in crate::lang::avro) fn are_equal_types(&self, left: TypeId, right: TypeId) -> bool {
+    pub fn are_equal_types(&self, left: TypeId, right: TypeId) -> bool {
         TypeRelation::equal(self, self).are_related(left, right)
     }
 }
@@ -31,7 +31,7 @@ impl AvroSchema {
 ///
 /// Types can be recursive, so a pair is assumed to be related until a difference is found. Results
 /// are cached, so each pair is examined once.
-pub(in crate::lang::avro) struct TypeRelation<'a> {
+pub struct TypeRelation<'a> {
     left_schema: &'a AvroSchema,
     right_schema: &'a AvroSchema,
     /// Compares two types, ignoring their child types.

@@ -13,7 +13,7 @@ use super::types::{AvroSchema, Primitive, TypeId};
 impl AvroSchema {
     /// Returns a schema rooted at the type with this full name, if it exists. Offsets are
     /// preserved.
-    pub(in crate::lang::avro) fn extract(&self, name: &str) -> Option<Self> {
+    pub fn extract(&self, name: &str) -> Option<Self> {
         let mut types = self.types.iter();
         let root = types.position(|avro_type| avro_type.full_name() == Some(name))?;
 
@@ -21,7 +21,7 @@ impl AvroSchema {
     }
 
     /// Returns a schema rooted at `root`, which need not be a named type.
-    pub(in crate::lang::avro) fn rooted_at(&self, root: TypeId) -> Self {
+    pub fn rooted_at(&self, root: TypeId) -> Self {
         // Primitives have the same IDs in every schema.
         let mut needed: BTreeSet<TypeId> = (0..Primitive::VARIANTS.len()).collect();
         let mut pending = vec![root];

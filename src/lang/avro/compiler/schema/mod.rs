@@ -19,11 +19,10 @@ mod extract;
 mod unresolved;
 mod write;
 
-pub(super) use defaults::{DefaultChecker, DefaultCriterion};
-pub(super) use equality::TypeRelation;
-pub use types::AvroSchema;
-pub(super) use types::{
-    AvroDeclaration, AvroField, AvroKind, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
-    namespace_of,
+pub use defaults::{DefaultChecker, DefaultCriterion};
+pub use equality::TypeRelation;
+pub use types::{
+    AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder,
+    Primitive, TypeId, namespace_of,
 };
 pub use validity::{InvalidPart, InvalidPartKind};

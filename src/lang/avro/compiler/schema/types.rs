@@ -8,30 +8,30 @@ use std::sync::Arc;
 use itertools::Itertools;
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
 use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 
 /// A parsed schema, including the source offset of each declaration.
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
-    pub(in crate::lang::avro) types: Vec<AvroType>,
-    pub(in crate::lang::avro) root: TypeId,
+    pub types: Vec<AvroType>,
+    pub root: TypeId,
     /// Whether this is a JSON reader's view of the schema. See [`Self::for_json`].
-    pub(in crate::lang::avro) is_json: bool,
+    pub is_json: bool,
     /// The error that Avro for Java raises if a name contains a hyphen. Some registries allow
     /// hyphens.
     pub hyphen_error: Option<ParseError>,
 }
 
 /// An index into [`AvroSchema::types`].
-pub(in crate::lang::avro) type TypeId = usize;
+pub type TypeId = usize;
 
 impl AvroSchema {
     /// Returns the schema as seen by JSON readers, which ignore aliases and enum defaults.
     #[must_use]
-    pub(in crate::lang::avro) fn for_json(&self) -> Self {
+    pub fn for_json(&self) -> Self {
         let mut schema = self.clone();
         schema.is_json = true;
         for avro_type in &mut schema.types {
@@ -53,7 +53,7 @@ impl AvroSchema {
     }
 
     /// Formats a type for display: `int`, `shop.Money`, `null | string` or `array<int>`.
-    pub(in crate::lang::avro) fn describe(&self, id: TypeId) -> String {
+    pub fn describe(&self, id: TypeId) -> String {
         let avro_type = &self.types[id];
         match &avro_type.kind {
             AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
@@ -68,10 +68,7 @@ impl AvroSchema {
     }
 
     /// Returns the members of a union, or else the type itself.
-    pub(in crate::lang::avro) fn alternatives(
-        &self,
-        id: TypeId,
-    ) -> impl Iterator<Item = TypeId> + Clone {
+    pub fn alternatives(&self, id: TypeId) -> impl Iterator<Item = TypeId> + Clone {
         let kind = &self.types[id].kind;
         kind.members()
             .iter()
@@ -80,7 +77,7 @@ impl AvroSchema {
     }
 
     /// Returns the named types in a type, including itself, without descending into records.
-    pub(in crate::lang::avro) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
+    pub fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
         let mut named = Vec::new();
         let mut pending = vec![id];
         while let Some(id) = pending.pop() {
@@ -93,7 +90,7 @@ impl AvroSchema {
     }
 
     /// Remaps every type ID, including the root, through `new_id`.
-    pub(in crate::lang::avro) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
+    pub fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
         self.root = new_id(self.root);
         for avro_type in &mut self.types {
             match &mut avro_type.kind {
@@ -116,12 +113,12 @@ impl AvroSchema {
 
 impl<'a> OldNew<&'a AvroSchema> {
     /// Looks up a type in each of the versions.
-    pub(in crate::lang::avro) fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
+    pub fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
         self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 
     /// Returns the element name for a change to the root type.
-    pub(in crate::lang::avro) fn top_level_name(self) -> String {
+    pub fn top_level_name(self) -> String {
         if self.old.is_union() || self.new.is_union() {
             return "top-level union".to_owned();
         }
@@ -131,17 +128,14 @@ impl<'a> OldNew<&'a AvroSchema> {
 
 impl<'a> WriterReader<&'a AvroSchema> {
     /// Looks up a type in each of the schemas.
-    pub(in crate::lang::avro) fn types(
-        self,
-        ids: WriterReader<TypeId>,
-    ) -> WriterReader<&'a AvroType> {
+    pub fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
         self.zip(ids).map(|(schema, id)| &schema.types[id])
     }
 }
 
 /// An editable element in one version of a schema.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(in crate::lang::avro) enum AvroDeclaration {
+pub enum AvroDeclaration {
     /// The schema as a whole. Like a field, it has a type.
     Schema,
     /// A record, an enum or a fixed type.
@@ -155,7 +149,7 @@ pub(in crate::lang::avro) enum AvroDeclaration {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::lang::avro) struct AvroType {
+pub struct AvroType {
     /// The byte offset of the type's name or, if it has none, of the type itself.
     pub offset: usize,
     /// Keys that the parser does not interpret, including logical type attributes.
@@ -225,7 +219,7 @@ impl AvroType {
 
 /// The name of a record, enum or fixed type, and its aliases.
 #[derive(Clone, Debug)]
-pub(in crate::lang::avro) struct DeclaredName {
+pub struct DeclaredName {
     /// The name with its namespace. Shared, because renaming can give many types the same name.
     pub full: Arc<str>,
     /// The other full names under which a reader accepts this type.
@@ -235,7 +229,7 @@ pub(in crate::lang::avro) struct DeclaredName {
 /// The kind of a type and its contents.
 #[derive(Clone, Debug, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
-pub(in crate::lang::avro) enum AvroKind {
+pub enum AvroKind {
     Primitive(Primitive),
     /// An array, with the type of its items.
     Array(TypeId),
@@ -348,7 +342,7 @@ impl AvroKind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
-pub(in crate::lang::avro) enum Primitive {
+pub enum Primitive {
     Null,
     Boolean,
     Int,
@@ -378,7 +372,7 @@ impl Primitive {
 }
 
 #[derive(Clone, Debug)]
-pub(in crate::lang::avro) struct AvroField {
+pub struct AvroField {
     /// The byte offset of the field's name.
     pub offset: usize,
     pub name: Arc<str>,
@@ -396,14 +390,14 @@ pub(in crate::lang::avro) struct AvroField {
 /// How a field affects the sort order of records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, Display)]
 #[strum(ascii_case_insensitive, serialize_all = "lowercase")]
-pub(in crate::lang::avro) enum FieldOrder {
+pub enum FieldOrder {
     Ascending,
     Descending,
     Ignore,
 }
 
 /// Returns everything before the last dot, or an empty string if there is no dot.
-pub(in crate::lang::avro) fn namespace_of(full_name: &str) -> &str {
+pub fn namespace_of(full_name: &str) -> &str {
     match full_name.rsplit_once('.') {
         Some((namespace, _)) => namespace,
         None => "",

@@ -27,7 +27,7 @@ impl AvroType {
 }
 
 impl AvroSchema {
-    pub(in crate::lang::avro) fn unresolved_names(&self) -> impl Iterator<Item = &str> {
+    pub fn unresolved_names(&self) -> impl Iterator<Item = &str> {
         self.types
             .iter()
             .filter(|avro_type| avro_type.is_unresolved())
@@ -36,7 +36,7 @@ impl AvroSchema {
 
     /// Returns a copy without the definitions that are unresolved in `other`, or `None` if `other`
     /// is fully resolved.
-    pub(in crate::lang::avro) fn unresolved_like(&self, other: &Self) -> Option<Self> {
+    pub fn unresolved_like(&self, other: &Self) -> Option<Self> {
         let names: HashSet<_> = other.unresolved_names().collect();
         if names.is_empty() {
             return None;

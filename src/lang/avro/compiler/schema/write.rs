@@ -4,7 +4,7 @@
 use foldhash::HashSet;
 
 use super::types::{AvroField, AvroKind, AvroSchema, AvroType, FieldOrder, TypeId, namespace_of};
-use crate::lang::avro::json::{JsonMember, JsonValue};
+use crate::lang::avro::compiler::json::{JsonMember, JsonValue};
 use crate::wording::simple_name;
 
 impl AvroSchema {
@@ -15,12 +15,12 @@ impl AvroSchema {
     }
 
     /// Returns a type as JSON, referring to named types by full name.
-    pub(in crate::lang::avro) fn type_to_json(&self, id: TypeId) -> String {
+    pub fn type_to_json(&self, id: TypeId) -> String {
         self.write(JsonPiece::Type(id), |_| false)
     }
 
     /// Returns a field as JSON, referring to named types by full name.
-    pub(in crate::lang::avro) fn field_to_json(&self, field: &AvroField) -> String {
+    pub fn field_to_json(&self, field: &AvroField) -> String {
         self.write(JsonPiece::Field(field), |_| false)
     }
 

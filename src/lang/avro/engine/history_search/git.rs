@@ -7,10 +7,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
+use crate::lang::avro::compare::changed_types::keeps_most_fields;
+use crate::lang::avro::compiler::parse::{AvroForm, AvroOutline, AvroShape, AvroText, Linking};
+use crate::lang::avro::compiler::schema::AvroSchema;
 use crate::lang::avro::load::is_avro;
-use crate::lang::avro::pairing::keeps_most_fields;
-use crate::lang::avro::parse::{AvroForm, AvroOutline, AvroShape, AvroText, Linking};
-use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{Archive, ArchivedText, ChangedFile, Followed, Presence, ReadPurpose, Trace};
 use crate::wording::simple_name;

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::lang::avro::budget::AvroBudget;
-use crate::lang::avro::compatibility::incompatibilities;
+use crate::lang::avro::compare::budget::AvroBudget;
+use crate::lang::avro::compare::matching::AvroMatching;
+use crate::lang::avro::compiler::parse::FieldKey;
+use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::confluent_check::incompatibilities;
 use crate::lang::avro::engine::node::SchemaPair;
-use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::parse::FieldKey;
-use crate::lang::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
-use crate::lang::avro::violation::AvroNode;
+use crate::lang::avro::rules::violation::AvroNode;
 use crate::lang::node::AnyViolation;
 use crate::model::rules::name_reused;
 use crate::model::{

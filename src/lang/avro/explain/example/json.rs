@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::datum::{Content, Datum};
-use crate::lang::avro::schema::{AvroSchema, TypeId};
+use crate::lang::avro::compiler::schema::{AvroSchema, TypeId};
 
 pub(super) fn encode(schema: &AvroSchema, datum: &Datum) -> Value {
     encode_as(schema, schema.root, datum)

@@ -15,14 +15,14 @@ mod text;
 use std::sync::{Arc, OnceLock};
 
 use self::datum::SizeBudget;
-use super::resolve::{Problem, ProblemKind, ReadPlan, Trigger};
-use super::schema::AvroSchema;
-use super::stack::on_large_stack;
+use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::readability::{Problem, ProblemKind, ReadPlan, Trigger};
+use crate::lang::avro::stack::on_large_stack;
 use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, WriterReader};
 
 /// Two versions of a schema, plus the read plans shared by their examples.
 #[derive(Debug)]
-pub(super) struct ExampleSource {
+pub struct ExampleSource {
     schemas: OldNew<Arc<AvroSchema>>,
     budget: SizeBudget,
     backward: OnceLock<ReadPlan>,

@@ -2,8 +2,8 @@
 
 use super::datum::{Datum, MAX_DEPTH, SizeBudget};
 use super::sample::Sampler;
-use crate::lang::avro::resolve::{FieldPair, ReadPlan, Trigger, TriggerValue, TypeIds};
-use crate::lang::avro::schema::{AvroSchema, TypeId};
+use crate::lang::avro::compiler::schema::{AvroSchema, TypeId};
+use crate::lang::avro::readability::{FieldPair, ReadPlan, Trigger, TriggerValue, TypeIds};
 use crate::model::WriterReader;
 
 /// Returns a value of the writer's schema that contains the trigger, unless it is too large.

@@ -1,6 +1,6 @@
 //! Finds where to insert a `null` default and formats it to match the surrounding field.
 
-use crate::lang::avro::json;
+use crate::lang::avro::compiler::json;
 
 pub(super) struct Insertion {
     pub offset: usize,

@@ -4,14 +4,14 @@
 mod insertion;
 mod zero;
 
-use super::document::AvroDocument;
-use super::parse::AvroForm;
-use super::resolve::{Problem, ProblemKind};
-use super::schema::{AvroField, AvroSchema};
+use crate::lang::avro::compiler::parse::AvroForm;
+use crate::lang::avro::compiler::schema::{AvroField, AvroSchema};
+use crate::lang::avro::load::document::AvroDocument;
+use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Direction, Fix, FixEffect};
 
 /// A field in the proposed schema that is missing a required default.
-pub(super) struct MissingDefault<'a> {
+pub struct MissingDefault<'a> {
     schema: &'a AvroSchema,
     document: Option<&'a AvroDocument>,
     field: &'a AvroField,

@@ -14,9 +14,9 @@ use itertools::Itertools;
 
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
-use super::error::ParseError;
-use super::parse::{AvroForm, Linking};
-use super::schema::AvroSchema;
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::parse::{AvroForm, Linking};
+use crate::lang::avro::compiler::schema::AvroSchema;
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
@@ -36,7 +36,7 @@ pub struct AvroDocument {
 
 /// The result of searching for the files that a schema needs.
 #[derive(Default)]
-pub(super) struct AvroImports {
+pub struct AvroImports {
     pub files: Vec<AvroFile>,
     pub missing: Vec<MissingImport>,
     /// Whether an import was skipped because several files match it.
@@ -45,7 +45,7 @@ pub(super) struct AvroImports {
 
 /// An import statement that matches no file.
 #[derive(Debug)]
-pub(super) struct MissingImport {
+pub struct MissingImport {
     pub path: String,
     /// The error to report, unless the imported file was also missing from the previous version.
     pub error: InputError,
@@ -65,7 +65,7 @@ impl AvroDocument {
     }
 
     /// Like [`Self::new`], but leaves undefined types unresolved.
-    pub(super) fn partial(main: AvroFile, imports: AvroImports) -> Self {
+    pub fn partial(main: AvroFile, imports: AvroImports) -> Self {
         let complete = Self::new(main, imports.files);
 
         // Only the loader can redact errors in confidential files. Require complete linking for
@@ -83,15 +83,15 @@ impl AvroDocument {
         }
     }
 
-    pub(super) fn missing_imports(&self) -> &[MissingImport] {
+    pub fn missing_imports(&self) -> &[MissingImport] {
         &self.missing_imports
     }
 
-    pub(super) fn has_ambiguous_import(&self) -> bool {
+    pub fn has_ambiguous_import(&self) -> bool {
         self.has_ambiguous_import
     }
 
-    pub(super) fn unresolved_names(&self) -> impl Iterator<Item = &str> {
+    pub fn unresolved_names(&self) -> impl Iterator<Item = &str> {
         self.schema()
             .into_iter()
             .flat_map(|schema| schema.unresolved_names())
@@ -106,7 +106,7 @@ impl AvroDocument {
     }
 
     /// Fails at the first unresolved type that is not external.
-    pub(super) fn reject_unresolved(
+    pub fn reject_unresolved(
         &self,
         version: &Version,
         is_external: impl Fn(&str) -> bool,
@@ -164,7 +164,7 @@ impl AvroDocument {
     }
 
     /// Maps an offset in the parsed schema to a file and a file-relative offset.
-    pub(super) fn file_at(&self, mut offset: usize) -> Option<(&AvroFile, usize)> {
+    pub fn file_at(&self, mut offset: usize) -> Option<(&AvroFile, usize)> {
         for file in self.files.iter() {
             if offset <= file.text.len() {
                 return Some((file, offset));
@@ -203,7 +203,7 @@ impl AvroDocument {
         input_error
     }
 
-    pub(super) fn main(&self) -> &AvroFile {
+    pub fn main(&self) -> &AvroFile {
         &self.files[0]
     }
 }

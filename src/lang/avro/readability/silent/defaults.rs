@@ -4,10 +4,10 @@
 use std::collections::HashSet;
 
 use super::{PRESENT, name_or_empty};
-use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{RecordPairId, Resolution, UseSite};
-use crate::lang::avro::resolve::trigger::TriggerValue;
-use crate::lang::avro::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
+use crate::lang::avro::compiler::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
+use crate::lang::avro::readability::problem::{Problem, ProblemKind};
+use crate::lang::avro::readability::resolution::{RecordPairId, Resolution, UseSite};
+use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns a problem for each reader-only field whose default does not match its type or first

@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::problem::Problem;
 use super::resolution::{LeafUse, Resolution};
-use crate::lang::avro::schema::AvroType;
+use crate::lang::avro::compiler::schema::AvroType;
 use crate::model::{Direction, WriterReader};
 
 /// The maximum number of problems of each kind. Bounds memory when many small enums replace a large

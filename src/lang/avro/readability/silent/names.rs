@@ -8,10 +8,10 @@ use std::collections::HashSet;
 use itertools::Itertools;
 
 use super::{name_or_empty, type_offsets, unions};
-use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{LeafUse, RecordPairId, RecordUse, Resolution};
-use crate::lang::avro::resolve::trigger::TriggerValue;
-use crate::lang::avro::schema::{TypeId, namespace_of};
+use crate::lang::avro::compiler::schema::{TypeId, namespace_of};
+use crate::lang::avro::readability::problem::{ChangeKey, Problem, ProblemKind};
+use crate::lang::avro::readability::resolution::{LeafUse, RecordPairId, RecordUse, Resolution};
+use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 use crate::wording::simple_name;
 

@@ -6,9 +6,9 @@
 use std::collections::HashSet;
 
 use super::{PRESENT, name_or_empty, type_offsets};
-use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
-use crate::lang::avro::resolve::trigger::TriggerValue;
+use crate::lang::avro::readability::problem::{Problem, ProblemKind};
+use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
+use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the symbols that the reader fails on. Non-enum leaves are ignored.

@@ -6,9 +6,9 @@
 use std::collections::HashSet;
 
 use super::{name_or_empty, type_offsets};
-use crate::lang::avro::resolve::problem::{Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{RecordPairId, RecordUse, Resolution};
-use crate::lang::avro::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::readability::problem::{Problem, ProblemKind};
+use crate::lang::avro::readability::resolution::{RecordPairId, RecordUse, Resolution};
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the pairs in which a writer union member is read as a different record.

@@ -3,12 +3,12 @@
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
 //! microseconds. It also allows lossy promotions, such as `long` to `float`.
 
-use crate::lang::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
-use crate::lang::avro::resolve::resolution::{LeafUse, Resolution};
-use crate::lang::avro::resolve::trigger::TriggerValue;
-use crate::lang::avro::schema::{
+use crate::lang::avro::compiler::schema::{
     AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive,
 };
+use crate::lang::avro::readability::problem::{ChangeKey, Problem, ProblemKind};
+use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
+use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns a problem for each of the `leaves` whose values change when they are read.

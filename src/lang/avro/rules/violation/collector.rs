@@ -8,16 +8,16 @@ use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
 use super::rename_help::RenameHelp;
 use super::{displaced_fields, unneeded_defaults};
-use crate::lang::avro::diff::{AvroDiff, AvroFieldRename};
-use crate::lang::avro::matching::AvroMatching;
-use crate::lang::avro::resolve::{
+use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
+use crate::lang::avro::compare::matching::AvroMatching;
+use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::readability::{
     AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind, Trigger,
 };
-use crate::lang::avro::schema::AvroSchema;
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 
 /// Creates violations and tracks which changes they cover.
-pub(in crate::lang::avro) struct AvroCollector<'a> {
+pub struct AvroCollector<'a> {
     schemas: OldNew<&'a AvroSchema>,
     diff: &'a AvroDiff,
     /// Unhandled changes to declarations that exist in both versions. A key maps to several changes
@@ -34,7 +34,7 @@ struct AvroChangeId {
 }
 
 impl<'a> AvroCollector<'a> {
-    pub(in crate::lang::avro) fn new(schemas: OldNew<&'a AvroSchema>, diff: &'a AvroDiff) -> Self {
+    pub fn new(schemas: OldNew<&'a AvroSchema>, diff: &'a AvroDiff) -> Self {
         let mut by_key: HashMap<ChangeKey, Vec<AvroChangeId>> = HashMap::default();
         for (edit_index, edit) in diff.edits.iter().enumerate() {
             let Some(declarations) = edit.declarations.both() else {
@@ -61,7 +61,7 @@ impl<'a> AvroCollector<'a> {
     ///
     /// Problems rejected by Avro's own check come first. Within each group, violations follow the
     /// new version's source order.
-    pub(in crate::lang::avro) fn handle_reading(
+    pub fn handle_reading(
         &mut self,
         reading: AvroReading,
         direction: Direction,
@@ -125,10 +125,7 @@ impl<'a> AvroCollector<'a> {
 
     /// Returns the violations unrelated to reading, in the new version's source order. These cover
     /// all remaining changes.
-    pub(in crate::lang::avro) fn handle_rest(
-        mut self,
-        matching: &AvroMatching<'_>,
-    ) -> Vec<Violation<AvroNode>> {
+    pub fn handle_rest(mut self, matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
         let mut violations = displaced_fields::find(matching);
         for (key, mut violation) in unneeded_defaults::find(self.schemas) {
             self.give_changes(&key, &mut violation);

@@ -4,8 +4,8 @@
 //! the schema, so it is `OPTION_CHANGED`.
 
 use super::node::AvroCause;
-use crate::lang::avro::diff::AvroEdit;
-use crate::lang::avro::schema::{
+use crate::lang::avro::compare::diff::AvroEdit;
+use crate::lang::avro::compiler::schema::{
     AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
 };
 use crate::model::{Change, OldNew, Property};

@@ -12,5 +12,5 @@ mod displaced_fields;
 mod leftovers;
 mod collector;
 
-pub(super) use collector::AvroCollector;
+pub use collector::AvroCollector;
 pub use node::{AvroNode, limit_exceeded};

@@ -3,9 +3,9 @@
 use super::problems::{dedup_key_for, impact_for, rule_for};
 use super::properties;
 use super::rename_help::RenameHelp;
-use crate::lang::avro::resolve::{Problem, ProblemKind};
+use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::lang::avro::rules::avro_values_affected;
-use crate::lang::avro::schema::AvroSchema;
 use crate::model::rules::{
     added, comparison_limit_exceeded, edited, enum_value_removed, field_removed,
     generated_code_changed, option_changed,
@@ -112,7 +112,7 @@ impl AvroNode {
     }
 
     /// Returns the underlying read problem, if any.
-    pub(in crate::lang::avro) fn problem(&self) -> Option<&Problem> {
+    pub fn problem(&self) -> Option<&Problem> {
         match &self.words {
             AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem),
             _ => None,

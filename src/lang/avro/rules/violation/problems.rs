@@ -1,6 +1,6 @@
 //! Maps each kind of problem to its rule and impact.
 
-use crate::lang::avro::resolve::{Problem, ProblemKind};
+use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::lang::avro::rules::{
     avro_default_missing, avro_type_not_readable, avro_union_not_readable, avro_value_not_readable,
     avro_values_affected,

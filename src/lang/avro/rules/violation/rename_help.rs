@@ -2,8 +2,8 @@
 //!
 //! A rename can cause several violations. They share one suggestion that resolves all of them.
 
-use crate::lang::avro::diff::AvroFieldRename;
-use crate::lang::avro::resolve::AvroEncoding;
+use crate::lang::avro::compare::diff::AvroFieldRename;
+use crate::lang::avro::readability::AvroEncoding;
 use crate::model::Description;
 
 #[derive(Clone, Debug)]

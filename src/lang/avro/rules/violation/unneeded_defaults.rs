@@ -6,10 +6,10 @@
 use foldhash::HashSet;
 
 use super::node::{AvroCause, AvroNode};
-use crate::lang::avro::resolve::ChangeKey;
-use crate::lang::avro::schema::{
+use crate::lang::avro::compiler::schema::{
     AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
 };
+use crate::lang::avro::readability::ChangeKey;
 use crate::model::{DedupKey, OldNew, Property, Violation};
 use crate::wording::simple_name;
 

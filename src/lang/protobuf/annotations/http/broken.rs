@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::route::{Binding, HttpBody, Route, bindings, has_route};
 use super::template::SamplePath;
-use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Method, Pool, Target};
+use crate::compiler::schema::{ElementId, Field, MessageId, Method, Pool, Target};
 use crate::model::OldNew;
 use crate::wording;
 

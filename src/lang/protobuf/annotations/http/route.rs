@@ -6,8 +6,8 @@
 use std::fmt;
 
 use super::template::{PathTemplate, SamplePath};
-use crate::lang::protobuf::descriptor::options::{HTTP, OptionValue};
-use crate::lang::protobuf::schema::{Method, Pool};
+use crate::compiler::descriptor::options::{HTTP, OptionValue};
+use crate::compiler::schema::{Method, Pool};
 use crate::wording;
 
 /// The name of the option that declares a method's routes.

@@ -9,7 +9,7 @@ use std::cell::OnceCell;
 use foldhash::{HashMap, HashSet};
 
 use super::route::{Route, has_route, routes};
-use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::compiler::schema::{ElementId, Pool};
 use crate::model::OldNew;
 
 /// The total budget for route comparisons, in path bytes. This is enough to compare about 2,000 new

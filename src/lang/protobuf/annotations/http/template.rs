@@ -6,7 +6,7 @@
 use std::fmt;
 use std::ops::Range;
 
-use crate::lang::protobuf::schema::is_word;
+use crate::compiler::schema::is_word;
 
 /// The maximum number of segments in a template. Longer templates are treated as malformed.
 const MAX_SEGMENTS: usize = 40;

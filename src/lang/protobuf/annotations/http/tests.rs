@@ -4,9 +4,9 @@ use itertools::Itertools;
 
 use super::template::PathTemplate;
 use super::{broken_routes, changes_malformed_route, fields_without_json_name, shadowed_routes};
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::schema::{ElementId, Pool, ServiceId};
-use crate::lang::protobuf::syntax;
+use crate::compiler;
+use crate::compiler::schema::{ElementId, Pool, ServiceId};
+use crate::compiler::{Declarations, link};
 use crate::model::OldNew;
 
 const FIRST_METHOD: ElementId = ElementId::Method(ServiceId(0), 0);
@@ -23,7 +23,7 @@ fn service(methods: &str) -> Pool {
         service S {{ {} }}",
         methods.format("\n")
     );
-    let file = syntax::parse("a.proto", source.as_bytes()).file;
+    let file = compiler::parse("a.proto", source.as_bytes()).file;
     link(vec![Declarations::from_descriptor(&file)], None).0
 }
 

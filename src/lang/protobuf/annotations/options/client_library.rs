@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::compiler::schema::{ElementId, Pool};
 use crate::model::OldNew;
 
 /// A message and a file can both define a resource.

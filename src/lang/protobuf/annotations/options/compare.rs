@@ -12,10 +12,8 @@ use super::formats::is_portable;
 use super::implied::implied_value;
 use super::names::{CustomOptionNames, OptionPlace};
 use super::read::{name_of, read_option};
-use crate::lang::protobuf::descriptor::options::{
-    OptionTarget, WrittenOption, without_parentheses,
-};
-use crate::lang::protobuf::schema::{ElementId, FileFormat, Pool};
+use crate::compiler::descriptor::options::{OptionTarget, WrittenOption, without_parentheses};
+use crate::compiler::schema::{ElementId, FileFormat, Pool};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten_value;
 

@@ -5,10 +5,10 @@
 
 use super::OptionValue;
 use super::value::ValuesByName;
-use crate::lang::protobuf::descriptor::features::{
+use crate::compiler::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
-use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::compiler::schema::{ElementId, Pool};
 
 pub(super) const OPTION: &str = "features";
 

@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use super::definitions::OptionDefinitions;
 use super::features::{self, DEFAULT_VISIBILITY, ONLY_FOR_COMPILERS};
 use super::read::name_of;
-use crate::lang::protobuf::schema::{ElementId, FileFormat, FileId, Pool, WrittenOptions};
+use crate::compiler::schema::{ElementId, FileFormat, FileId, Pool, WrittenOptions};
 use crate::model::OldNew;
 
 /// Whether any options are skipped because a source file is compared with a descriptor.

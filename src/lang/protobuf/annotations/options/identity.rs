@@ -9,8 +9,8 @@ use super::OptionValue;
 use super::definitions::OptionDefinitions;
 use super::names::OptionPlace;
 use super::read::read_as_written;
-use crate::lang::protobuf::descriptor::options::WrittenOption;
-use crate::lang::protobuf::schema::{ElementId, Pool};
+use crate::compiler::descriptor::options::WrittenOption;
+use crate::compiler::schema::{ElementId, Pool};
 use crate::model::OldNew;
 
 /// A declaration's option values, keyed by field number.

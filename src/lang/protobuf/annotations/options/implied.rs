@@ -1,7 +1,7 @@
 //! The values that code generators derive for unset file options.
 
-use crate::lang::protobuf::descriptor::default_json_name;
-use crate::lang::protobuf::schema::File;
+use crate::compiler::descriptor::default_json_name;
+use crate::compiler::schema::File;
 
 /// Returns the default value of a file option, if it is derived from the package name.
 pub(super) fn implied_value(option: &str, file: &File) -> Option<String> {

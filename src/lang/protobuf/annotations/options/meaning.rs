@@ -2,7 +2,7 @@
 
 use super::client_library;
 use super::features::{DEFAULT_VISIBILITY, RESOLVED_BY_LINKER};
-use crate::lang::protobuf::descriptor::options::{Behaviors, HTTP, without_parentheses};
+use crate::compiler::descriptor::options::{Behaviors, HTTP, without_parentheses};
 
 /// The option that sets the JSON name of an enum value.
 pub const ENUM_VALUE_JSON: &str = "(pb.enumvalue.json)";

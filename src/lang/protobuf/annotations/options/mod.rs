@@ -33,9 +33,9 @@ pub use formats::{has_uncompared_options, is_visibility_comparable};
 pub use identity::are_identical;
 pub use meaning::{ENUM_VALUE_JSON, OptionMeaning, meaning};
 
-pub use super::descriptor::options::OptionValue;
-use super::descriptor::options::file_option_tag;
-use super::schema::{ElementId, FileId};
+pub use crate::compiler::descriptor::options::OptionValue;
+use crate::compiler::descriptor::options::file_option_tag;
+use crate::compiler::schema::{ElementId, FileId};
 
 /// Returns the element that locates a file option, which must be set in `file`. `name` is the
 /// property name, such as `go_package`, `(acme.auth)` or `features.json_format`.

@@ -7,8 +7,8 @@
 use foldhash::HashMap;
 
 use super::definitions::{MAX_SEARCHED, MessageDefinition, extension_name};
-use crate::lang::protobuf::descriptor::options::{OptionTarget, without_parentheses};
-use crate::lang::protobuf::schema::{ElementId, Field, File, Pool};
+use crate::compiler::descriptor::options::{OptionTarget, without_parentheses};
+use crate::compiler::schema::{ElementId, Field, File, Pool};
 use crate::wording::simple_name;
 
 /// The maximum number of distinct options tracked per simple name. Beyond this limit, each

@@ -35,7 +35,7 @@ impl OptionValue {
     }
 
     /// Returns the items of a repeated field. The fields must be sorted, as returned by
-    /// [`WrittenOptions::read`](crate::lang::protobuf::schema::WrittenOptions::read).
+    /// [`WrittenOptions::read`](crate::compiler::schema::WrittenOptions::read).
     pub fn all(&self, name: &str) -> impl Iterator<Item = &Self> {
         let entries = self.entries();
         let start = entries.partition_point(|(field, _)| **field < *name);

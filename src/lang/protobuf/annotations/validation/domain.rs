@@ -1,7 +1,7 @@
 //! The value domain of a field, which determines the rules that apply to it.
 
 use super::number::Scale;
-use crate::lang::protobuf::schema::{Field, Kind, Pool, Target};
+use crate::compiler::schema::{Field, Kind, Pool, Target};
 
 /// The set of possible values for a field, list item, map key or map value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

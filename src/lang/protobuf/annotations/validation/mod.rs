@@ -30,7 +30,7 @@ use strum::VariantArray;
 use self::answer::Inclusion;
 use self::family::Family;
 pub use self::validator::Validator;
-use super::descriptor::options::WrittenOptions;
+use crate::compiler::descriptor::options::WrittenOptions;
 use crate::model::OldNew;
 
 /// How new rules compare with the old ones.

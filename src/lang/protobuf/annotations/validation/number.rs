@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 use itertools::Itertools;
 
 use super::answer::Answer;
-use crate::lang::protobuf::options::OptionValue;
+use crate::lang::protobuf::annotations::options::OptionValue;
 
 /// A second in nanoseconds.
 const SECOND: i128 = 1_000_000_000;

@@ -4,9 +4,9 @@
 use itertools::Itertools;
 
 use super::{Strictness, Validator};
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool};
-use crate::lang::protobuf::syntax;
+use crate::compiler;
+use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool};
+use crate::compiler::{Declarations, link};
 use crate::model::{OldNew, to_u32};
 
 /// The well-known types that the cases use. Only their names matter.
@@ -18,7 +18,7 @@ fn pool_with(body: &str) -> Pool {
     let body = body.replace("[rules", "[(buf.validate.field)");
     let source = format!("syntax = 'proto3'; import 'known.proto'; message M {{ {body} }}");
     let files = [("known.proto", WELL_KNOWN), ("m.proto", &source)].map(|(name, text)| {
-        Declarations::from_descriptor(&syntax::parse(name, text.as_bytes()).file)
+        Declarations::from_descriptor(&compiler::parse(name, text.as_bytes()).file)
     });
     link(files.into(), None).0
 }

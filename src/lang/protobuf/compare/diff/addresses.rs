@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::lang::protobuf::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{ElementId, Pool, Target};
 
 /// Where a message or enum is declared.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

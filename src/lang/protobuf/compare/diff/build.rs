@@ -9,8 +9,8 @@ use super::edit::{Edit, NodePair};
 use super::files::{file_changes, method_changes, service_changes};
 use super::types::TypeComparer;
 use super::{Diff, Replacement, Substitute, TypeDiff};
-use crate::lang::protobuf::matching::{Coverage, Matching, Member, Members};
-use crate::lang::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
+use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool, Target};
+use crate::lang::protobuf::compare::matching::{Coverage, Matching, Member, Members};
 use crate::model::{Change, OldNew, Property};
 use crate::parallel;
 

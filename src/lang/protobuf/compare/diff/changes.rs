@@ -2,8 +2,8 @@
 
 use std::fmt::Display;
 
-use crate::lang::protobuf::options;
-use crate::lang::protobuf::schema::{ElementId, Pool, WrittenOptions};
+use crate::compiler::schema::{ElementId, Pool, WrittenOptions};
+use crate::lang::protobuf::annotations::options;
 use crate::model::{Change, OldNew, Property};
 
 /// A list of changes. One is created for every declaration, so it must not allocate while empty.

@@ -1,7 +1,7 @@
 //! A declaration and its changes between two versions.
 
-use crate::lang::protobuf::options::{self, OptionMeaning, file_option_element};
-use crate::lang::protobuf::schema::{Aspect, ElementId, Pool};
+use crate::compiler::schema::{Aspect, ElementId, Pool};
+use crate::lang::protobuf::annotations::options::{self, OptionMeaning, file_option_element};
 use crate::model::{Change, ElementKind, OldNew, Property};
 
 /// A declaration that differs between two versions.

@@ -2,11 +2,9 @@
 
 use super::changes::ChangeList;
 use super::values;
-use crate::lang::protobuf::descriptor::options::Behaviors;
-use crate::lang::protobuf::matching::Matching;
-use crate::lang::protobuf::schema::{
-    DefaultValue, ElementId, Field, Kind, Pool, RareFacts, Target,
-};
+use crate::compiler::descriptor::options::Behaviors;
+use crate::compiler::schema::{DefaultValue, ElementId, Field, Kind, Pool, RareFacts, Target};
+use crate::lang::protobuf::compare::matching::Matching;
 use crate::model::{Change, OldNew, Property};
 
 /// The feature that makes Java treat an open enum as closed.

@@ -4,10 +4,8 @@ use std::collections::BTreeSet;
 
 use super::changes::ChangeList;
 use super::values;
-use crate::lang::protobuf::matching::Matching;
-use crate::lang::protobuf::schema::{
-    ElementId, File, FileId, MessageId, Method, Service, ServiceId,
-};
+use crate::compiler::schema::{ElementId, File, FileId, MessageId, Method, Service, ServiceId};
+use crate::lang::protobuf::compare::matching::Matching;
 use crate::model::{Change, OldNew, Property};
 
 /// Returns the differences between two files, excluding their declarations.

@@ -29,7 +29,7 @@ pub use used_members::{BranchPrecedent, Earlier, FormerMember, Occasion, UsedMem
 pub use values::{default_texts, enum_default_texts, enum_type, type_texts};
 
 use super::matching::{Matching, Member, Members};
-use super::schema::{ElementId, MessageId, Pool, Target};
+use crate::compiler::schema::{ElementId, MessageId, Pool, Target};
 use crate::model::{Change, OldNew, Property};
 
 /// All differences between two versions.

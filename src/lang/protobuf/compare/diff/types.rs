@@ -6,11 +6,11 @@ use super::changes::ChangeList;
 use super::edit::{Edit, NodePair};
 use super::fields::field_changes;
 use super::values;
-use crate::lang::protobuf::matching::{Matching, Member, Members, oneof_pairs};
-use crate::lang::protobuf::options::is_visibility_comparable;
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     ElementId, Enum, EnumId, EnumValue, FileId, Message, MessageId, Oneof, Pool, Reserved,
 };
+use crate::lang::protobuf::annotations::options::is_visibility_comparable;
+use crate::lang::protobuf::compare::matching::{Matching, Member, Members, oneof_pairs};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::simple_name;
 

@@ -10,8 +10,8 @@ use foldhash::HashMap;
 
 use super::addresses::TypeAddress;
 use super::{Diff, Edit, TypeDiff};
-use crate::lang::protobuf::matching::{Member, Members};
-use crate::lang::protobuf::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::Property;
 
 /// A version, possibly partial, that may have used a number or name before the new version did.

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     DefaultValue, ElementId, Enum, EnumValue, Field, Method, Pool, Reserved, Target,
 };
 use crate::model::OldNew;

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::Impacts;
-use crate::lang::protobuf::schema::{Enum, EnumId, Pool, Target};
+use crate::compiler::schema::{Enum, EnumId, Pool, Target};
 use crate::model::{Impact, Side, WriterReader};
 
 /// The reason a reader cannot read an enum value. Values are identified by index.

@@ -4,8 +4,8 @@ use std::mem;
 use std::ops::RangeInclusive;
 
 use super::Impacts;
-use crate::lang::protobuf::descriptor::WireType;
-use crate::lang::protobuf::schema::{DefaultValue, EnumId, Field, Kind, Target};
+use crate::compiler::descriptor::WireType;
+use crate::compiler::schema::{DefaultValue, EnumId, Field, Kind, Target};
 use crate::model::{Impact, Side, WriterReader};
 
 impl Impacts<'_> {

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::Impacts;
 use super::fields::in_map_entry;
-use crate::lang::protobuf::schema::{Field, Message, MessageId, Oneof, Target};
+use crate::compiler::schema::{Field, Message, MessageId, Oneof, Target};
 use crate::model::{Impact, WriterReader, to_u32};
 
 impl Impacts<'_> {

@@ -19,7 +19,7 @@ use foldhash::{HashMap, HashSet};
 pub use messages::set_with_another;
 
 use super::matching::Matching;
-use super::schema::{EnumId, MessageId, Pool, Target};
+use crate::compiler::schema::{EnumId, MessageId, Pool, Target};
 use crate::model::{Direction, Impact, WriterReader};
 
 /// The maximum number of fields and enum values to visit. This protects against hostile input.

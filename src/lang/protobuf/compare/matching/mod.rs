@@ -34,7 +34,9 @@ pub use roots::former_root;
 use scopes::omissible_scopes;
 use trees::CopiedExtensions;
 
-use super::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for};
+use crate::compiler::schema::{
+    ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for,
+};
 use crate::lang::copies::Ambiguity;
 use crate::model::OldNew;
 

@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use crate::lang::protobuf::schema::{Pool, Target};
+use crate::compiler::schema::{Pool, Target};
 use crate::model::OldNew;
 
 /// A set of type pairs with fast membership tests.

@@ -1,8 +1,8 @@
 //! File identity across versions, and how much to report for each file.
 
+use crate::compiler::import_root;
+use crate::compiler::schema::{ElementId, File, FileId, Pool};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::link::import_root;
-use crate::lang::protobuf::schema::{ElementId, File, FileId, Pool};
 use crate::model::{OldNew, is_test_or_third_party};
 use crate::wording::simple_name;
 

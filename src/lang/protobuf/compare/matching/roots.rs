@@ -9,7 +9,7 @@ use super::Matching;
 use super::places::Places;
 use super::trees::CopiedExtensions;
 use super::uses::UseSearch;
-use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Schema, Target};
+use crate::compiler::schema::{ElementId, MessageId, Pool, Schema, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 use crate::wording::simple_name;

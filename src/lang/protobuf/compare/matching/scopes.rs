@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use crate::lang::protobuf::schema::Pool;
+use crate::compiler::schema::Pool;
 use crate::model::OldNew;
 
 /// The maximum number of package components considered. Real packages have far fewer.

@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use super::members::Members;
 use super::pairs::TypePairs;
 use super::places::{Coverage, Places};
-use crate::lang::protobuf::schema::{ElementId, MessageId, Pool, Target};
+use crate::compiler::schema::{ElementId, MessageId, Pool, Target};
 use crate::model::OldNew;
 use crate::wording::simple_name;
 

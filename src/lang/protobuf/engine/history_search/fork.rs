@@ -9,10 +9,10 @@ use std::path::PathBuf;
 
 use foldhash::HashMap;
 
+use crate::compiler::schema::{ElementId, Pool, Reserved};
 use crate::lang::engine::EngineOptions;
 use crate::lang::protobuf::TakenMembers;
-use crate::lang::protobuf::files::FileSet;
-use crate::lang::protobuf::schema::{ElementId, Pool, Reserved};
+use crate::lang::protobuf::load::files::FileSet;
 use crate::model::{OldNew, Result};
 use crate::vfs::{FileTree, MaxSize};
 

@@ -20,8 +20,8 @@ pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
 use texts::TrackedType;
 
+use crate::compiler::schema::{ElementId, Target};
 use crate::lang::engine::EngineOptions;
-use crate::lang::protobuf::schema::{ElementId, Target};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
 use crate::model::{Incomplete, OldNew, Result};
 use crate::vfs::{Archive, FileTree, OtherBranches};

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::texts::{TrackedType, file_name, link_texts};
+use crate::compiler::schema::{Pool, Target};
 use crate::lang::protobuf::load::is_proto;
-use crate::lang::protobuf::schema::{Pool, Target};
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory, TypeAddress};
 use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{Archive, ChangedFile, ReadPurpose};

@@ -10,8 +10,8 @@ use itertools::Itertools;
 
 use super::moves::{self, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
-use crate::lang::protobuf::schema::{Pool, Target};
-use crate::lang::protobuf::syntax::Excerpt;
+use crate::compiler::Excerpt;
+use crate::compiler::schema::{Pool, Target};
 use crate::lang::protobuf::{Earlier, Occasion, TypeAddress};
 use crate::model::{OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, Followed, Presence, Trace};

@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::{FileSet, TypeAddress, syntax};
+use crate::compiler::{Declarations, link};
+use crate::lang::protobuf::{FileSet, TypeAddress};
 use crate::model::shared_parts;
-use crate::parallel;
 use crate::vfs::ArchivedText;
+use crate::{compiler, parallel};
 
 /// The minimum number of files worth parsing in parallel.
 const MANY_TEXTS: usize = 16;
@@ -62,7 +62,7 @@ pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
 
 /// Parses a file, returning `None` if it is invalid or pathological.
 fn declarations(text: &ArchivedText) -> Option<Declarations> {
-    let parsed = syntax::parse(&text.path, &text.bytes);
+    let parsed = compiler::parse(&text.path, &text.bytes);
 
     // A file with huge names would need far more memory than its text.
     if !parsed.errors.is_empty() || parsed.declared > text.bytes.len() / 4 {

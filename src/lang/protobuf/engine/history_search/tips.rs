@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::moves::{self, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
-use crate::lang::protobuf::schema::Pool;
+use crate::compiler::schema::Pool;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{OldNew, Result};
 use crate::vfs::{Archive, BranchTip, ReadPurpose};

@@ -10,11 +10,9 @@ use prost_reflect::{DynamicMessage, MessageDescriptor, ReflectMessage as _, Valu
 
 use super::descriptor::{describe, nested_fields};
 use super::evidence::{MatchBy, PooledMessage, ProtobufEvidence};
-use crate::lang::protobuf::descriptor::WireType;
-use crate::lang::protobuf::descriptor::wire::{
-    CONTINUATION_BIT, WireReader, WireRecord, WireValue,
-};
-use crate::lang::protobuf::schema::{Field, MessageId, Pool, Target};
+use crate::compiler::descriptor::WireType;
+use crate::compiler::descriptor::wire::{CONTINUATION_BIT, WireReader, WireRecord, WireValue};
+use crate::compiler::schema::{Field, MessageId, Pool, Target};
 
 /// The writer's or the reader's schema, reduced to the declarations needed for an example.
 pub(super) struct Codec<'a> {

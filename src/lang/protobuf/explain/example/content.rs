@@ -8,7 +8,7 @@ use prost_reflect::{DynamicMessage, Value};
 
 use super::codec::{Codec, value_if_set, value_or_default};
 use super::evidence::MatchBy;
-use crate::lang::protobuf::schema::{Enum, Field, MessageId, Target};
+use crate::compiler::schema::{Enum, Field, MessageId, Target};
 use crate::model::Impact;
 
 /// A normalized value, independent of the declared field type.

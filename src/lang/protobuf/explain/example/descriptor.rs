@@ -12,7 +12,7 @@ use prost_reflect::prost_types::{
 };
 use prost_reflect::{DescriptorPool, MessageDescriptor};
 
-use crate::lang::protobuf::schema::{EnumId, Field, Kind, MessageId, Pool, Target};
+use crate::compiler::schema::{EnumId, Field, Kind, MessageId, Pool, Target};
 
 /// The name of the outermost message.
 const ROOT: &str = "Root";

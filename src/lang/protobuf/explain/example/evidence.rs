@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::lang::protobuf::schema::{ElementId, Field, MessageId, Oneof, Pool};
+use crate::compiler::schema::{ElementId, Field, MessageId, Oneof, Pool};
 use crate::model::WriterReader;
 
 /// The input for an example: the changed declarations and their enclosing messages.

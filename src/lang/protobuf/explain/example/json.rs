@@ -10,7 +10,7 @@ use serde_json::{Map, Number, Value as Json};
 use super::codec::{Codec, value_if_set, value_or_default};
 use super::content::ValueContent;
 use super::evidence::MatchBy;
-use crate::lang::protobuf::schema::{Field, Kind, MessageId, Target};
+use crate::compiler::schema::{Field, Kind, MessageId, Target};
 
 impl Codec<'_> {
     /// Converts the populated fields of `message`, whose type is `id`, to a JSON object.

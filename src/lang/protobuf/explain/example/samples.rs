@@ -7,7 +7,7 @@ use prost_reflect::{DynamicMessage, MessageDescriptor, Value};
 use super::codec::{Codec, wire_number};
 use super::descriptor::{MAX_DEPTH, ROOT_DEPTH, nested_fields};
 use super::evidence::ProtobufEvidence;
-use crate::lang::protobuf::schema::{Enum, Field, Kind, MessageId, Target};
+use crate::compiler::schema::{Enum, Field, Kind, MessageId, Target};
 
 /// The maximum number of values to try for each field of a nested message.
 const MAX_NESTED_VALUES: usize = 4;

@@ -8,10 +8,10 @@ use foldhash::HashMap;
 #[cfg(feature = "cli")]
 pub use verify::objection;
 
-use super::FileSet;
-use super::matching::Members;
-use super::schema::{ElementId, Reserved};
-use super::syntax::{Insertion, Span};
+use crate::compiler::schema::{ElementId, Reserved};
+use crate::compiler::{Insertion, Span};
+use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::compare::matching::Members;
 use crate::model::{Fix, FixEffect};
 
 /// Creates the fixes for one schema version.

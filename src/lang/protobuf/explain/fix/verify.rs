@@ -7,9 +7,9 @@ use prost_reflect::prost_types::{
 use protox::Compiler;
 use protox::file::{DescriptorSetFileResolver, File};
 
-use crate::lang::protobuf::descriptor::{EnumDescriptor, MessageDescriptor};
-use crate::lang::protobuf::schema::Reserved;
-use crate::lang::protobuf::syntax;
+use crate::compiler;
+use crate::compiler::descriptor::{EnumDescriptor, MessageDescriptor};
+use crate::compiler::schema::Reserved;
 
 /// The file name passed to protox.
 const FILE_NAME: &str = "fixed.proto";
@@ -31,7 +31,7 @@ pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
 
 /// Checks `source` with our parser, returning the first error message on failure.
 fn compile_with_our_parser(source: &[u8]) -> Result<(), String> {
-    let parsed = syntax::parse("", source);
+    let parsed = compiler::parse("", source);
     if let Some(error) = parsed.errors.first() {
         return Err(error.message.clone());
     }

@@ -8,12 +8,11 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
+use crate::compiler::{Extends, FileHeader, import_root};
 use crate::lang::loader::Loader;
 use crate::lang::protobuf::SourceText;
-use crate::lang::protobuf::link::import_root;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
-use crate::lang::protobuf::syntax::{Extends, FileHeader};
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party};
 use crate::parallel;
 use crate::vfs::{ChangedPath, DirectoryFile, MaxSize, TreeDiff, TreePath};

@@ -3,7 +3,7 @@
 use foldhash::HashSet;
 
 use super::import_graph::GraphFile;
-use crate::lang::protobuf::syntax::Extends;
+use crate::compiler::Extends;
 
 /// Returns a mask of the files that must be parsed.
 pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {

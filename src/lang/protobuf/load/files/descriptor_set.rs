@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::file_set::FileSet;
 use super::source_info::SourceInfo;
-use crate::lang::protobuf::descriptor::FileDescriptor;
-use crate::lang::protobuf::descriptor::decode::{TOO_MANY, decode_set};
-use crate::lang::protobuf::descriptor::numbers::{file, set};
-use crate::lang::protobuf::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
-use crate::lang::protobuf::link::{Declarations, OPTION_FILES, link};
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::descriptor::decode::{TOO_MANY, decode_set};
+use crate::compiler::descriptor::numbers::{file, set};
+use crate::compiler::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
+use crate::compiler::{Declarations, OPTION_FILES, link};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// The field number of buf's `FileDescriptorProto` extension.

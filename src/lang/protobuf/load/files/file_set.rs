@@ -16,7 +16,7 @@ use itertools::Itertools;
 
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
-use crate::lang::protobuf::schema::{
+use crate::compiler::schema::{
     DescriptorPath, ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
 use crate::model::{

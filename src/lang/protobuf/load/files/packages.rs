@@ -7,7 +7,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::file_set::FileSet;
-use crate::lang::protobuf::schema::File;
+use crate::compiler::schema::File;
 
 /// A package among production files, or among the others. A fixture does not keep a package alive.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]

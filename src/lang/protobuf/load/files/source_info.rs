@@ -13,9 +13,9 @@ use std::sync::{Mutex, OnceLock};
 
 use foldhash::HashMap;
 
-use crate::lang::protobuf::descriptor::numbers::{file, location, set, source_code_info};
-use crate::lang::protobuf::descriptor::wire::{WireReader, bytes_fields};
-use crate::lang::protobuf::schema::{DescriptorPath, hash_path};
+use crate::compiler::descriptor::numbers::{file, location, set, source_code_info};
+use crate::compiler::descriptor::wire::{WireReader, bytes_fields};
+use crate::compiler::schema::{DescriptorPath, hash_path};
 use crate::model::{Location, Origin, to_u32};
 
 /// The sentinel for a malformed or missing number. Never occurs in a valid path or span.

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
-use crate::lang::protobuf::syntax::{Insertion, Outline, Span};
+use crate::compiler::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
 
 /// A handle to the text of a source file.

@@ -4,8 +4,8 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::node::ProtobufViolation;
-use crate::lang::protobuf::diff::{Earlier, LocatedChange, NodePair};
-use crate::lang::protobuf::schema::{ElementId, Target};
+use crate::compiler::schema::{ElementId, Target};
+use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
 use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
 
 /// The parameters of a comparison.

@@ -1,8 +1,8 @@
 //! The context that rules use to describe a violation and name its element.
 
 use super::suggester::Suggester;
-use crate::lang::protobuf::diff::NodePair;
-use crate::lang::protobuf::schema::{Field, Pool};
+use crate::compiler::schema::{Field, Pool};
+use crate::lang::protobuf::compare::diff::NodePair;
 use crate::model::{Change, Description, OldNew};
 use crate::wording::simple_name;
 

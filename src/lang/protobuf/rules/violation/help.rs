@@ -6,9 +6,9 @@
 use std::iter;
 
 use super::context::Context;
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::matching::{Member, Members};
-use crate::lang::protobuf::schema::{Field, File, Target};
+use crate::compiler::descriptor::Kind;
+use crate::compiler::schema::{Field, File, Target};
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::{OldNew, Rule};
 
 /// The highest version suffix to try in a suggested field name, such as `id_v3`.

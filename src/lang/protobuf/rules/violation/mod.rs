@@ -1,6 +1,6 @@
 //! Infrastructure for creating, collecting and describing Protobuf violations.
 //!
-//! An edit rule inspects a [`Diff`](super::diff::Diff) and adds violations to a [`Collector`]. A
+//! An edit rule inspects a [`Diff`](crate::lang::protobuf::compare::diff::Diff) and adds violations to a [`Collector`]. A
 //! reading rule compares two declarations in a [`Reading`] and returns its violation. Both attach a
 //! closure that builds the description from a [`Context`], which is only called for reported
 //! findings.

@@ -2,9 +2,9 @@
 
 use super::context::Context;
 use super::suggester::Suggester;
-use crate::lang::protobuf::diff::{Diff, Edit, NodePair};
-use crate::lang::protobuf::example::ProtobufEvidence;
-use crate::lang::protobuf::schema::{Pool, Reserved};
+use crate::compiler::schema::{Pool, Reserved};
+use crate::lang::protobuf::compare::diff::{Diff, Edit, NodePair};
+use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::model::{
     Change, DedupKey, Description, Direction, ElementKind, Impact, Levels, OldNew, Rule, Violation,
 };

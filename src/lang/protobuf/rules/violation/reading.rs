@@ -8,11 +8,11 @@ use foldhash::HashMap;
 
 use super::context::Context;
 use super::node::ProtobufViolation;
-use crate::lang::protobuf::diff::{NodePair, field_changes};
-use crate::lang::protobuf::example::ProtobufEvidence;
-use crate::lang::protobuf::impact::{ImpactDepth, Impacts};
-use crate::lang::protobuf::matching::{Matching, Member, Members};
-use crate::lang::protobuf::schema::{Aspect, ElementId, Field, Message, MessageId, Pool};
+use crate::compiler::schema::{Aspect, ElementId, Field, Message, MessageId, Pool};
+use crate::lang::protobuf::compare::diff::{NodePair, field_changes};
+use crate::lang::protobuf::compare::impact::{ImpactDepth, Impacts};
+use crate::lang::protobuf::compare::matching::{Matching, Member, Members};
+use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::model::{
     Change, DedupKey, Description, Direction, Impact, OldNew, Property, Rule, WriterReader, to_u32,
 };

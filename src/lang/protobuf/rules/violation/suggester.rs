@@ -5,11 +5,9 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::protobuf::diff::{Earlier, NodePair, TypeAddress};
-use crate::lang::protobuf::matching::Members;
-use crate::lang::protobuf::schema::{
-    ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target,
-};
+use crate::compiler::schema::{ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target};
+use crate::lang::protobuf::compare::diff::{Earlier, NodePair, TypeAddress};
+use crate::lang::protobuf::compare::matching::Members;
 use crate::model::{Level, LevelPolicy, OldNew, Rule};
 
 /// The versions of each message and enum, keyed by its full name in a compared version.

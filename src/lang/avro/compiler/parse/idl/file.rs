@@ -4,9 +4,9 @@
 use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
 use super::types;
 use super::value::{self, IdlObject};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue};
-use crate::lang::avro::parse::form::{
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::avro::compiler::parse::form::{
     AvroForm, AvroImport, WrittenFile, WrittenProtocol, protocol_namespace,
 };
 
@@ -31,7 +31,7 @@ impl<'a> IdlPreamble<'a> {
 /// Parses a file, stopping at the first error.
 ///
 /// All offsets, including error offsets, are shifted by `start`.
-pub(in crate::lang::avro::parse) fn parse(
+pub(in crate::lang::avro::compiler::parse) fn parse(
     bytes: &[u8],
     start: usize,
 ) -> Result<WrittenFile, ParseError> {

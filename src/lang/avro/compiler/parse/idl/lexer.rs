@@ -5,9 +5,9 @@
 use std::mem;
 
 use super::{doc, literal};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonNode, JsonValue};
-use crate::lang::avro::parse::object::LocatedString;
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonNode, JsonValue};
+use crate::lang::avro::compiler::parse::object::LocatedString;
 use crate::wording;
 
 /// Bounds memory use for inputs such as `[0,0,0…`.

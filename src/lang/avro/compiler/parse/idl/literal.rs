@@ -2,9 +2,9 @@
 
 use std::str::Chars;
 
-use crate::lang::avro::json::JsonValue;
-use crate::lang::avro::parse::java;
-use crate::lang::hex_float;
+use crate::hex_float;
+use crate::lang::avro::compiler::json::JsonValue;
+use crate::lang::avro::compiler::parse::java;
 
 /// Parses a number such as `-1`, `0x1F`, `017`, `5L`, `.5` or `2.5f`.
 pub(super) fn number(text: &str) -> Option<JsonValue> {

@@ -2,9 +2,9 @@
 
 use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
 use super::value::{self, IdlObject};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonNode, JsonValue};
-use crate::lang::avro::schema::Primitive;
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonNode, JsonValue};
+use crate::lang::avro::compiler::schema::Primitive;
 
 /// Keys that cannot be used as type annotations.
 const RESERVED_FOR_TYPES: [&str; 8] = [

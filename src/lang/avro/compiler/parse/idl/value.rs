@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use super::lexer::{IdlTokenKind, IdlTokens};
-use crate::lang::avro::error::ParseError;
-use crate::lang::avro::json::{JsonMember, JsonNode, JsonValue, sort_members};
-use crate::lang::avro::parse::object::LocatedString;
+use crate::lang::avro::compiler::error::ParseError;
+use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue, sort_members};
+use crate::lang::avro::compiler::parse::object::LocatedString;
 use crate::wording;
 
 /// A JSON object under construction, such as a declaration's annotations.

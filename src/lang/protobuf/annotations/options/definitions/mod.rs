@@ -7,10 +7,9 @@
 use std::sync::LazyLock;
 
 use super::OptionValue;
-use crate::lang::protobuf::descriptor::options::{OptionTarget, without_parentheses};
-use crate::lang::protobuf::link::{Declarations, link};
-use crate::lang::protobuf::schema::{Field, Kind, Message, MessageId, Pool, Target};
-use crate::lang::protobuf::syntax::{self, MAX_NAME_LENGTH};
+use crate::compiler::descriptor::options::{OptionTarget, without_parentheses};
+use crate::compiler::schema::{Field, Kind, Message, MessageId, Pool, Target};
+use crate::compiler::{self, Declarations, MAX_NAME_LENGTH, link};
 
 /// The maximum number of messages, fields or enum values to search for a definition in a user's
 /// schema. Anything not found is still compared, by its raw number or spelling.
@@ -45,11 +44,11 @@ const CUSTOM_FILES: [(&str, &str); 4] = [
 static KNOWN: LazyLock<Pool> = LazyLock::new(|| {
     let bundled = BUNDLED_FILES
         .into_iter()
-        .filter_map(|path| Some((path, syntax::bundled(path)?)));
+        .filter_map(|path| Some((path, compiler::bundled(path)?)));
 
     let mut files = Vec::new();
     for (name, text) in bundled.chain(CUSTOM_FILES) {
-        let parsed = syntax::parse(name, text.as_bytes());
+        let parsed = compiler::parse(name, text.as_bytes());
         files.push(Declarations::from_descriptor(&parsed.file));
     }
     let (pool, _) = link(files, None);

@@ -5,18 +5,16 @@
 
 use std::collections::BTreeMap;
 
-use crate::lang::protobuf::descriptor::WireType;
-use crate::lang::protobuf::descriptor::wire::WireValue::{
-    self, Bytes, Fixed32, Fixed64, Group, Varint,
-};
-use crate::lang::protobuf::descriptor::wire::{WireReader, to_int32};
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::options::definitions::{
+use crate::compiler::descriptor::WireType;
+use crate::compiler::descriptor::wire::WireValue::{self, Bytes, Fixed32, Fixed64, Group, Varint};
+use crate::compiler::descriptor::wire::{WireReader, to_int32};
+use crate::compiler::schema::{Field, Kind};
+use crate::compiler::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::options::definitions::{
     FieldDefinition, MessageDefinition, name_of_encoded,
 };
-use crate::lang::protobuf::options::value::ValuesByName;
-use crate::lang::protobuf::schema::{Field, Kind};
-use crate::lang::protobuf::syntax::{MAX_OPTION_DEPTH, MAX_OPTION_VALUES};
+use crate::lang::protobuf::annotations::options::value::ValuesByName;
 
 /// Decodes an option from all of its records. Returns `None` if a record is malformed or a limit is
 /// exceeded.

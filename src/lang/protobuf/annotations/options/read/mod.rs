@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use super::definitions::{FieldDefinition, OptionDefinitions, name_of_encoded};
 use super::value::ValuesByName;
 use super::{OptionValue, features};
-use crate::lang::protobuf::descriptor::options::{WrittenOption, WrittenOptions};
+use crate::compiler::descriptor::options::{WrittenOption, WrittenOptions};
 
 /// The placeholder name for option bytes that do not form a valid record.
 const MALFORMED_OPTIONS: &str = "(malformed)";

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::options::definitions::FieldDefinition;
-use crate::lang::protobuf::options::value::ValuesByName;
-use crate::lang::protobuf::syntax::{MAX_OPTION_VALUES, OptionAssignment};
+use crate::compiler::{MAX_OPTION_VALUES, OptionAssignment};
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::options::definitions::FieldDefinition;
+use crate::lang::protobuf::annotations::options::value::ValuesByName;
 
 /// Parses an option from the text after its name in each statement that sets it. Returns `None` if
 /// a statement is malformed or a limit is exceeded.

@@ -10,14 +10,14 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use super::{samples, strings};
-use crate::lang::protobuf::schema::Pool;
-use crate::lang::protobuf::validation::answer::{Answer, Inclusion};
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
-use crate::lang::protobuf::validation::constraint::{Check, Constraint, Sample};
-use crate::lang::protobuf::validation::domain::Domain;
-use crate::lang::protobuf::validation::number::Number;
-use crate::lang::protobuf::validation::read::{FieldPart, FieldRules, ValueRules};
-use crate::lang::protobuf::validation::{Proof, Strictness};
+use crate::compiler::schema::Pool;
+use crate::lang::protobuf::annotations::validation::answer::{Answer, Inclusion};
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::constraint::{Check, Constraint, Sample};
+use crate::lang::protobuf::annotations::validation::domain::Domain;
+use crate::lang::protobuf::annotations::validation::number::Number;
+use crate::lang::protobuf::annotations::validation::read::{FieldPart, FieldRules, ValueRules};
+use crate::lang::protobuf::annotations::validation::{Proof, Strictness};
 use crate::model::OldNew;
 
 /// The set of values allowed by a field's old rules.

@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use crate::lang::protobuf::schema::{Pool, Target};
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
-use crate::lang::protobuf::validation::constraint::{Check, Sample, SizeLimit};
-use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
-use crate::lang::protobuf::validation::mask;
-use crate::lang::protobuf::validation::number::{Number, NumberCheck, Scale};
+use crate::compiler::schema::{Pool, Target};
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::constraint::{Check, Sample, SizeLimit};
+use crate::lang::protobuf::annotations::validation::domain::{Domain, ValidatedType};
+use crate::lang::protobuf::annotations::validation::mask;
+use crate::lang::protobuf::annotations::validation::number::{Number, NumberCheck, Scale};
 
 /// The maximum message size, which also bounds the length of a list.
 const MAX_ITEMS: u64 = 1 << 31;

@@ -7,11 +7,15 @@
 //!
 //! The empty string is excluded from searches and handled separately, since rules can exempt it.
 
-use crate::lang::protobuf::validation::answer::Inclusion;
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
-use crate::lang::protobuf::validation::constraint::{Check, Constraint, Measure, SizeLimit};
-use crate::lang::protobuf::validation::domain::Domain;
-use crate::lang::protobuf::validation::text::{Certainty, Encoding, TextCheck, TextQuery};
+use crate::lang::protobuf::annotations::validation::answer::Inclusion;
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::constraint::{
+    Check, Constraint, Measure, SizeLimit,
+};
+use crate::lang::protobuf::annotations::validation::domain::Domain;
+use crate::lang::protobuf::annotations::validation::text::{
+    Certainty, Encoding, TextCheck, TextQuery,
+};
 
 /// The maximum number of strings to enumerate when proving that enough valid values exist.
 const MAX_ENUMERATED: u64 = 32;

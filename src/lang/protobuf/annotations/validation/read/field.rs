@@ -5,11 +5,13 @@ use strum::VariantArray;
 
 use super::message::{MessageRules, cel_source};
 use super::typed::typed_checks;
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::schema::{DefaultValue, Field, Pool, Target};
-use crate::lang::protobuf::validation::constraint::{Check, Constraint, Exemption, WrittenRule};
-use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
-use crate::lang::protobuf::validation::family::Family;
+use crate::compiler::schema::{DefaultValue, Field, Pool, Target};
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::validation::constraint::{
+    Check, Constraint, Exemption, WrittenRule,
+};
+use crate::lang::protobuf::annotations::validation::domain::{Domain, ValidatedType};
+use crate::lang::protobuf::annotations::validation::family::Family;
 
 /// The maximum number of rules per library and value. Larger sets are treated as a single malformed
 /// rule.

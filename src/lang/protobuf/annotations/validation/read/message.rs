@@ -6,9 +6,9 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use strum::VariantArray;
 
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::schema::{Field, Message, Oneof};
-use crate::lang::protobuf::validation::family::{Family, MESSAGE_RULES};
+use crate::compiler::schema::{Field, Message, Oneof};
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::validation::family::{Family, MESSAGE_RULES};
 
 /// The message-level and oneof rules of a message.
 pub struct MessageRules<'p> {

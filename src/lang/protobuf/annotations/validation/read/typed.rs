@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::schema::{Pool, Target};
-use crate::lang::protobuf::validation::constraint::{Check, Measure, SizeLimit};
-use crate::lang::protobuf::validation::domain::{Domain, ValidatedType};
-use crate::lang::protobuf::validation::mask::MaskCheck;
-use crate::lang::protobuf::validation::number::{NumberCheck, Scale, UNLIMITED};
-use crate::lang::protobuf::validation::text::{TextCheck, TextFormat};
+use crate::compiler::schema::{Pool, Target};
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::validation::constraint::{Check, Measure, SizeLimit};
+use crate::lang::protobuf::annotations::validation::domain::{Domain, ValidatedType};
+use crate::lang::protobuf::annotations::validation::mask::MaskCheck;
+use crate::lang::protobuf::annotations::validation::number::{NumberCheck, Scale, UNLIMITED};
+use crate::lang::protobuf::annotations::validation::text::{TextCheck, TextFormat};
 
 /// The maximum supported length of a field mask path.
 const MAX_PATH_LENGTH: usize = 1_000;

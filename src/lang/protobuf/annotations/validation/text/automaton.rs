@@ -8,7 +8,7 @@ use regex_automata::nfa::thompson::{self, WhichCaptures};
 use regex_automata::util::start;
 use regex_syntax::hir::Hir;
 
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 
 /// The memory limit for a compiled pattern and, separately, for its state cache.
 const MAX_BYTES: usize = 2 << 20;

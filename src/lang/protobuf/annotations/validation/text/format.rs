@@ -5,7 +5,7 @@
 //! string that does not match the second is certainly invalid. Strings in between are undecided.
 
 use super::Certainty;
-use crate::lang::protobuf::validation::answer::Answer;
+use crate::lang::protobuf::annotations::validation::answer::Answer;
 
 const IPV4: &str = r"(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}";
 const IPV4_LENGTH: &str = r"/(3[0-2]|[12]?\d)";

@@ -7,7 +7,7 @@
 
 use regex_syntax::hir::Hir;
 
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 
 /// The maximum supported pattern length, in bytes.
 const MAX_LENGTH: usize = 4_000;

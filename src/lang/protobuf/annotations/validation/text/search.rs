@@ -13,7 +13,7 @@ use super::Encoding;
 use super::alphabet::{self, Letter};
 use super::automaton::{Automaton, MatchState};
 use super::witness::Witness;
-use crate::lang::protobuf::validation::budget::{Budget, Undecidable};
+use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 
 /// The maximum length of a UTF-8 character, in bytes.
 const MAX_WIDTH: u64 = 4;

@@ -4,8 +4,8 @@ use itertools::Itertools;
 
 use super::Encoding;
 use super::alphabet::Letter;
-use crate::lang::protobuf::options::OptionValue;
-use crate::lang::protobuf::validation::domain::Domain;
+use crate::lang::protobuf::annotations::options::OptionValue;
+use crate::lang::protobuf::annotations::validation::domain::Domain;
 
 /// The longest run of one character to print in full. Longer runs are printed as a count.
 const MAX_REPEATED: u64 = 24;

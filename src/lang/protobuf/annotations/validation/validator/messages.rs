@@ -5,13 +5,13 @@ use itertools::Itertools;
 use strum::VariantArray;
 
 use super::Validator;
-use crate::lang::protobuf::schema::{Field, Message, MessageId, Oneof};
-use crate::lang::protobuf::validation::answer::{Answer, Inclusion};
-use crate::lang::protobuf::validation::budget::Undecidable;
-use crate::lang::protobuf::validation::compare::Naming;
-use crate::lang::protobuf::validation::family::{Family, MESSAGE_RULES};
-use crate::lang::protobuf::validation::read::{FieldGroup, MessageRules};
-use crate::lang::protobuf::validation::{Proof, Strictness};
+use crate::compiler::schema::{Field, Message, MessageId, Oneof};
+use crate::lang::protobuf::annotations::validation::answer::{Answer, Inclusion};
+use crate::lang::protobuf::annotations::validation::budget::Undecidable;
+use crate::lang::protobuf::annotations::validation::compare::Naming;
+use crate::lang::protobuf::annotations::validation::family::{Family, MESSAGE_RULES};
+use crate::lang::protobuf::annotations::validation::read::{FieldGroup, MessageRules};
+use crate::lang::protobuf::annotations::validation::{Proof, Strictness};
 use crate::model::{OldNew, to_u32};
 
 impl<'p> Validator<'p> {

@@ -13,7 +13,7 @@ use super::compare::{Naming, OldValues, rejects_unset};
 use super::constraint::{Check, Constraint, Exemption};
 use super::read::{FieldRules, MessageRules, defined_values};
 use super::{Proof, Strictness, has_rules};
-use crate::lang::protobuf::schema::{ElementId, Field, Message, MessageId, Pool, Target};
+use crate::compiler::schema::{ElementId, Field, Message, MessageId, Pool, Target};
 use crate::model::OldNew;
 
 /// The number of option bytes that can be parsed for one step of the work budget.

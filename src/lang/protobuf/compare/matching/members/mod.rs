@@ -14,8 +14,8 @@ use foldhash::HashMap;
 
 pub use self::oneofs::oneof_pairs;
 pub use self::prefixes::without_name_of;
-use crate::lang::protobuf::descriptor::Kind;
-use crate::lang::protobuf::schema::{
+use crate::compiler::descriptor::Kind;
+use crate::compiler::schema::{
     Aspect, ElementId, EnumValue, Field, File, MAX_FIELD_NUMBER, Pool, Reserved, Target, is_name,
 };
 use crate::model::{OldNew, to_u32};

@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 
-use crate::lang::protobuf::schema::Message;
+use crate::compiler::schema::Message;
 use crate::model::OldNew;
 
 /// Pairs the indices of old and new oneofs, including unmatched ones. Synthetic oneofs for proto3

@@ -6,12 +6,12 @@ use foldhash::{HashMap, HashMapExt as _, HashSet};
 
 use super::prefixes::Prefixes;
 use super::{Member, Members};
-use crate::lang::protobuf::matching::places::Places;
+use crate::lang::protobuf::compare::matching::places::Places;
 use crate::model::OldNew;
 
 impl<'p> OldNew<Members<'p>> {
     /// Returns each member with its counterpart, if any.
-    pub(in crate::lang::protobuf::matching) fn pairs(
+    pub(in crate::lang::protobuf::compare::matching) fn pairs(
         &self,
         places: &Places<'_>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
@@ -19,7 +19,7 @@ impl<'p> OldNew<Members<'p>> {
     }
 
     /// Like [`Self::pairs`], but skips leading fields that are known to be unchanged.
-    pub(in crate::lang::protobuf::matching) fn pairs_to_compare(
+    pub(in crate::lang::protobuf::compare::matching) fn pairs_to_compare(
         &self,
         places: &Places<'_>,
     ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
@@ -79,7 +79,7 @@ impl<'p> OldNew<Members<'p>> {
 
     /// Whether more than half of the old members still exist under the same or an equivalent name.
     /// Always true if the old type is empty.
-    pub(in crate::lang::protobuf::matching) fn keeps_most(&self) -> bool {
+    pub(in crate::lang::protobuf::compare::matching) fn keeps_most(&self) -> bool {
         let kept_count = if self.old.is_enum() {
             self.count_kept_meanings()
         } else {

@@ -1,9 +1,9 @@
 //! A minimal view of messages, enums and services for matching by name.
 
+use crate::compiler::schema::{ElementId, EnumId, File, FileId, ServiceId};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::equality;
-use crate::lang::protobuf::schema::{ElementId, EnumId, File, FileId, ServiceId};
+use crate::lang::protobuf::compare::equality;
 use crate::model::to_u32;
 
 /// The maximum number of similarly named pairs considered per comparison.

@@ -10,14 +10,14 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::candidate::Candidate;
+use crate::compiler::schema::{Aspect, ElementId, Pool};
 use crate::lang::copies::Pairing;
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::schema::{Aspect, ElementId, Pool};
 use crate::model::OldNew;
 
 /// The extensions that both versions declare, at least one of them more than once.
 #[derive(Debug, Default)]
-pub(in crate::lang::protobuf::matching) struct CopiedExtensions<'p>(
+pub(in crate::lang::protobuf::compare::matching) struct CopiedExtensions<'p>(
     BTreeMap<ExtensionName<'p>, OldNew<Vec<Candidate<'p>>>>,
 );
 

@@ -3,9 +3,9 @@
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use crate::compiler::schema::{ElementId, FileId, Pool};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::matching::places::Places;
-use crate::lang::protobuf::schema::{ElementId, FileId, Pool};
+use crate::lang::protobuf::compare::matching::places::Places;
 use crate::model::OldNew;
 
 /// The maximum number of files with the same base name to try when matching a file with no

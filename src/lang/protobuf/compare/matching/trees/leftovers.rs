@@ -3,9 +3,9 @@
 use foldhash::{HashMap, HashSet};
 
 use super::files::FileMatches;
+use crate::compiler::schema::{Aspect, ElementId, FileId, MessageId, Pool};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::matching::Removal;
-use crate::lang::protobuf::schema::{Aspect, ElementId, FileId, MessageId, Pool};
+use crate::lang::protobuf::compare::matching::Removal;
 use crate::model::{OldNew, to_u32};
 
 /// Declarations present in only one version.

@@ -30,8 +30,8 @@ use super::Matching;
 use super::pairs::TypePairs;
 use super::places::Places;
 use super::uses::UseSearch;
+use crate::compiler::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target};
 use crate::lang::copies::{Ambiguity, Definition, Pairing, is_archived};
-use crate::lang::protobuf::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target};
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 

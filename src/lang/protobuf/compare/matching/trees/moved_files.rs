@@ -13,9 +13,9 @@ use itertools::Itertools;
 use super::candidate::{Candidate, SearchBudget};
 use super::files::last_part;
 use super::moves::MoveSearch;
+use crate::compiler::schema::{ElementId, FileId};
 use crate::lang::copies::{Definition, gains_version};
 use crate::lang::protobuf::FileSet;
-use crate::lang::protobuf::schema::{ElementId, FileId};
 use crate::model::{OldNew, shared_parts};
 
 /// A deleted file, and an added one that it may have become.

@@ -9,11 +9,11 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget};
+use crate::compiler::schema::{ElementId, Pool, Target};
 use crate::lang::copies::Definition;
-use crate::lang::protobuf::files::Package;
-use crate::lang::protobuf::matching::members::Members;
-use crate::lang::protobuf::matching::places::Places;
-use crate::lang::protobuf::schema::{ElementId, Pool, Target};
+use crate::lang::protobuf::compare::matching::members::Members;
+use crate::lang::protobuf::compare::matching::places::Places;
+use crate::lang::protobuf::load::files::Package;
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 use crate::wording::simple_name;

@@ -2,8 +2,8 @@
 
 use foldhash::HashMap;
 
-use crate::lang::protobuf::matching::Removal;
-use crate::lang::protobuf::schema::{ElementId, Pool, ServiceId};
+use crate::compiler::schema::{ElementId, Pool, ServiceId};
+use crate::lang::protobuf::compare::matching::Removal;
 use crate::model::{OldNew, to_u32};
 
 /// The parts of a service that are unaffected by a rename.

@@ -1,0 +1,10 @@
+//! Plans the versions that come from git.
+//!
+//! `followed` tracks a proposed path, with the help of `renames`, `moves` and `symlinks`. `commits`
+//! turns each commit of a baseline into a version.
+
+mod renames;
+mod moves;
+pub mod symlinks;
+pub mod followed;
+pub mod commits;
