@@ -2,17 +2,22 @@
 
 use std::error::Error;
 
-use protoward::prost_reflect::MessageDescriptor;
-use protoward::{Verdict, can_read};
+use protoward::pip246::{Readability, RootMessage, can_read};
 
-fn order(file: &str) -> Result<MessageDescriptor, Box<dyn Error>> {
+fn order(file: &str) -> Result<RootMessage, Box<dyn Error>> {
     let mut compiler = protox::Compiler::new(["examples/pulsar"])?;
-    let pool = compiler.open_file(file)?.descriptor_pool();
-    Ok(pool.get_message_by_name("shop.Order").ok_or("no Order")?)
+    compiler.include_imports(true).open_file(file)?;
+    let descriptor_set = compiler.encode_file_descriptor_set();
+    Ok(RootMessage::decode(&descriptor_set, "shop.Order")?)
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let report = can_read(&order("history/v3.proto")?, &order("order.proto")?);
-    assert_eq!(report.verdict(), Verdict::Incompatible);
+    let writer = order("history/v3.proto")?;
+    let reader = order("order.proto")?;
+
+    let Readability::Incompatible(problem) = can_read(&writer, &reader) else {
+        return Err("expected an incompatibility".into());
+    };
+    assert_eq!(problem.rule.id, "TYPE_CHANGED");
     Ok(())
 }

@@ -1,8 +1,8 @@
 //! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
 //! The core is the directional contract of Apache Pulsar's PIP-246: can a reader's schema read the
-//! data of a writer's? [`can_read`] answers that for two Protobuf message descriptors, and a
-//! [`Strategy`] applies the question to a history. See `examples/can_read.rs` and
+//! data of a writer's? [`can_read`] answers that for two Protobuf messages, and a [`Strategy`]
+//! applies the question to a history. [`pip246`] lists the rules. See also `examples/can_read.rs` and
 //! `examples/build_script.rs`.
 //!
 //! A [`Subject`] holds the schemas and settings. [`check()`] compares a proposed schema with its
@@ -112,8 +112,8 @@ pub use model::{
     Acceptance, AllowEntry, AuditReport, AuditResult, Broker, Cell, Change, ChangeClass,
     CheckReport, CheckResult, Checker, Description, Diagnostic, Diagnostics, Direction,
     ElementKind, ErrorKind, Example, Finding, Fix, Impact, Incomplete, IncompleteCause,
-    InnerProperty, InputError, InputLog, InvalidValue, Level, Levels, Location, Matrix,
-    MissingData, Occurrence, OldNew, Operation, Origin, Profile, Property, Rule, Status, Strategy,
+    InnerProperty, InputError, InputLog, InvalidValue, Level, Location, Matrix, MissingData,
+    Occurrence, OldNew, Operation, Origin, Profile, Property, Rule, RuleClass, Status, Strategy,
     SubjectResult, Summary, UnknownName, UpgradeOrder, Verdict, Version,
 };
 pub use output::Format;

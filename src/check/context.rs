@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, ResolvedHistory, RootOptions};
-use crate::lang::{AnyViolation, EngineOptions, Mode, Pair, Schemas};
+use crate::lang::{AnyViolation, ComparisonResult, EngineOptions, Mode, Schemas};
 use crate::model::{
     ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy,
     Version,
 };
-use crate::registry::{CheckRequest, Registry, Scope, select_registry};
+use crate::registry::{CheckRequest, ComparedVersions, Registry, select_registry};
 use crate::source::Loaded;
 
 /// A history with its settings, engines and registry.
@@ -96,8 +96,8 @@ impl<'a> CheckContext<'a> {
         &self.options.levels
     }
 
-    pub fn scope(&self) -> &Scope {
-        &self.resolved.scope
+    pub fn versions(&self) -> &ComparedVersions {
+        &self.resolved.versions
     }
 
     pub fn version_count(&self) -> usize {
@@ -139,7 +139,7 @@ impl<'a> CheckContext<'a> {
     /// Returns the size of a version in all languages. `None` if a single root is compared.
     pub fn size(&self, index: usize) -> Option<SchemaSize> {
         let sizes = self
-            .scope()
+            .versions()
             .engines()
             .all()
             .filter_map(|engine| engine.size(index));
@@ -175,12 +175,16 @@ impl<'a> CheckContext<'a> {
     }
 
     /// Returns the broker's log line for a violation, if the subject is a topic.
-    pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
-        self.scope().topic()?.broker_line(pair, violation)
+    pub fn broker_line(
+        &self,
+        result: &ComparisonResult,
+        violation: &AnyViolation,
+    ) -> Option<String> {
+        self.versions().topic()?.broker_line(result, violation)
     }
 
-    /// Returns the fingerprint of the pair's existing version, if it is stored on a topic.
-    pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
-        self.scope().topic()?.fingerprint(pair)
+    /// Returns the fingerprint of the result's existing version, if it is stored on a topic.
+    pub fn fingerprint(&self, result: &ComparisonResult) -> Option<Fingerprint> {
+        self.versions().topic()?.fingerprint(result)
     }
 }

@@ -10,26 +10,26 @@ use std::ptr;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::lang::{AnyViolation, Language, Pair};
+use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::rules::not_compared;
 use crate::model::{
-    Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Levels, Location,
+    Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location, RuleClass,
 };
 
 /// Groups the violations whose level is not `off`.
 ///
 /// Groups are ordered by descending level, then by rule kind, then by discovery order.
-pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<'a>> {
+pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<ViolationGroup<'a>> {
     let mut violations = Vec::new();
-    for pair in pairs {
-        for violation in &pair.violations {
-            let level = pair.level(levels, violation);
+    for result in results {
+        for violation in &result.violations {
+            let level = result.level(levels, violation);
             if level > Level::Off {
                 violations.push(LeveledViolation {
-                    pair,
+                    result,
                     violation,
                     level,
-                    blocks_deployment: levels.blocks_deployment(violation, pair.directions()),
+                    blocks_deployment: levels.blocks_deployment(violation, result.directions()),
                 });
             }
         }
@@ -39,7 +39,7 @@ pub fn merge<'a>(levels: &LevelPolicy, pairs: &'a [Pair]) -> Vec<ViolationGroup<
     let mut groups: Vec<ViolationGroup<'_>> = Vec::new();
     let mut index_by_key: HashMap<GroupKey<'_>, usize> = HashMap::default();
     for leveled in violations {
-        match index_by_key.entry(GroupKey::new(leveled.pair, leveled.violation)) {
+        match index_by_key.entry(GroupKey::new(leveled.result, leveled.violation)) {
             Entry::Occupied(index) => groups[*index.get()].add(leveled),
             Entry::Vacant(slot) => {
                 slot.insert(groups.len());
@@ -63,14 +63,14 @@ pub struct GroupKey<'a> {
 }
 
 impl<'a> GroupKey<'a> {
-    pub fn new(pair: &Pair, violation: &'a AnyViolation) -> Self {
+    pub fn new(result: &ComparisonResult, violation: &'a AnyViolation) -> Self {
         let (language, element) = match violation.dedup_key {
             DedupKey::Root => (None, None),
             _ => (violation.node.language(), Some(violation.element.as_str())),
         };
         Self {
             language,
-            component: pair.component,
+            component: result.component,
             dedup_key: &violation.dedup_key,
             element,
         }
@@ -80,7 +80,7 @@ impl<'a> GroupKey<'a> {
 /// A violation with its level and the comparison that produced it.
 #[derive(Clone, Copy)]
 pub struct LeveledViolation<'a> {
-    pub pair: &'a Pair,
+    pub result: &'a ComparisonResult,
     pub violation: &'a AnyViolation,
     /// The level after applying the settings.
     pub level: Level,
@@ -89,15 +89,15 @@ pub struct LeveledViolation<'a> {
 
 impl LeveledViolation<'_> {
     /// Sort key that puts the most important violations first.
-    fn priority(&self) -> (Reverse<Level>, bool, Levels) {
+    fn priority(&self) -> (Reverse<Level>, bool, RuleClass) {
         // The broker stops at the first break or undecided comparison, so preserve their relative
         // order. `NOT_COMPARED` is our own rule, and ranks below definite errors.
-        let rank = match self.violation.levels {
-            Levels::Undecided if *self.violation.rule != not_compared::RULE => Levels::Break,
-            levels => levels,
+        let rank = match self.violation.class {
+            RuleClass::Undecided if *self.violation.rule != not_compared::RULE => RuleClass::Break,
+            class => class,
         };
         // Our own rules are more informative than a registry rejection.
-        let is_rejection = self.violation.registry_rejection.is_some();
+        let is_rejection = self.violation.confluent_rejection.is_some();
         (Reverse(self.level), is_rejection, rank)
     }
 }
@@ -157,7 +157,7 @@ impl<'a> ViolationGroup<'a> {
             .shown
             .iter_mut()
             .rev()
-            .take_while(|shown| ptr::eq(shown.leveled.pair, next.pair))
+            .take_while(|shown| ptr::eq(shown.leveled.result, next.result))
             .find(|shown| shown.is_repeated_by(next.violation));
         let Some(repeated) = repeated else {
             self.shown.push(ShownViolation::new(next));
@@ -218,11 +218,11 @@ impl<'a> ViolationGroup<'a> {
         let rule = self
             .shown_violations()
             .map(|leveled| leveled.violation)
-            .find(|violation| violation.direction.is_some() || violation.broker_rejection.is_some())
+            .find(|violation| violation.direction.is_some() || violation.pulsar_rejection.is_some())
             .map(|violation| violation.rule);
         self.shown_violations()
             .filter(|leveled| rule.is_none_or(|rule| leveled.violation.rule == rule))
-            .min_by_key(|leveled| Reverse(leveled.pair.existing))
+            .min_by_key(|leveled| Reverse(leveled.result.existing))
             .unwrap_or(self.shown[0].leveled)
     }
 
@@ -238,7 +238,7 @@ impl<'a> ViolationGroup<'a> {
     pub fn registry_reasons(&self) -> Vec<String> {
         let rejections = self
             .violations()
-            .filter_map(|leveled| leveled.violation.registry_rejection.as_ref());
+            .filter_map(|leveled| leveled.violation.confluent_rejection.as_ref());
         rejections
             .filter_map(|rejection| rejection.name.clone())
             .unique()
@@ -251,7 +251,7 @@ impl<'a> ViolationGroup<'a> {
         let main = self.main();
         let others = self
             .violations()
-            .filter(|leveled| leveled.pair.existing == main.pair.existing)
+            .filter(|leveled| leveled.result.existing == main.result.existing)
             .flat_map(|leveled| &leveled.violation.changes);
         main.violation
             .changes

@@ -19,7 +19,7 @@ mod allowed_paths;
 mod context;
 mod compare;
 mod merge;
-mod signature;
+mod violation_key;
 mod suppress;
 mod describe;
 mod audit;

@@ -14,16 +14,16 @@ use super::compare::{compare, summarize};
 use super::context::CheckContext;
 use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
-use super::signature::Signature;
 use super::subject::Subject;
+use super::violation_key::ViolationKey;
 use super::{summary, validate};
-use crate::lang::{AnyViolation, Mode, Pair};
+use crate::lang::{AnyViolation, ComparisonResult, Mode};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
     ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
     Version,
 };
-use crate::registry::{CheckRequest, RegistryVerdict, SelectedPairs};
+use crate::registry::{CheckRequest, RegistryVerdict, SelectedComparisons};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
 use crate::{parallel, source};
 
@@ -65,10 +65,10 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 
     let subjects = run(subject, &loaded, &allowed_paths, Mode::Check, check_latest);
     let mut findings = Vec::new();
-    if let Some(history) = &loaded.unowned {
+    if let Some(history) = &loaded.outside_jobs {
         let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
         let (found, diagnostics) =
-            report_unowned(&context, &mut Describer::new(&context, &allowed_paths));
+            report_outside_jobs(&context, &mut Describer::new(&context, &allowed_paths));
         drop(context);
         findings = found;
         loaded.diagnostics.extend(diagnostics);
@@ -128,19 +128,19 @@ fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPat
 }
 
 /// Describes the violations of a history that has nothing to compare.
-fn report_unowned(
+fn report_outside_jobs(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
     let mut diagnostics = validate::enforce_denied_rules(
-        context.history.diagnostics.clone(),
+        context.history.remarks.diagnostics.clone(),
         context.levels(),
         &context.version(0).origin,
     );
-    let pairs = validate::uncompared(context, &request, &mut diagnostics);
+    let results = validate::uncompared(context, &request, &mut diagnostics);
     (
-        findings(context, describer, &request, &pairs, &mut diagnostics),
+        findings(context, describer, &request, &results, &mut diagnostics),
         diagnostics,
     )
 }
@@ -173,23 +173,26 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let compared = compare(context, &request);
     let mut registry = context
         .registry
-        .evaluate(context.scope(), &request, &compared);
-    let SelectedPairs { mut pairs, reused } = compared;
-    pairs.append(&mut registry.rejections);
-    pairs.append(&mut registry.warnings);
-    drop_known_violations(context, &mut pairs);
-    pairs.extend(validate::uncompared(context, &request, &mut diagnostics));
-    let findings = findings(context, describer, &request, &pairs, &mut diagnostics);
+        .evaluate(context.versions(), &request, &compared);
+    let SelectedComparisons {
+        mut results,
+        reused,
+    } = compared;
+    results.append(&mut registry.rejections);
+    results.append(&mut registry.warnings);
+    drop_known_violations(context, &mut results);
+    results.extend(validate::uncompared(context, &request, &mut diagnostics));
+    let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
     let reused = reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
     diagnostics.extend(mem::take(&mut registry.diagnostics));
     let diagnostics = enforce_denied_rules(context, diagnostics);
 
-    let summary = summary::for_check(context, &pairs, &findings, &registry, &diagnostics);
-    let comparisons = pairs
+    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
+    let comparisons = results
         .iter()
-        .flat_map(|pair| summarize(context, pair))
+        .flat_map(|result| summarize(context, result))
         .collect();
     CheckResult {
         declared: context.declared_names(&findings),
@@ -201,11 +204,11 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             registry.verdict,
             summary,
         ),
-        compared_with: context.history.compared_with.clone(),
+        compared_with: context.history.provenance.compared_with.clone(),
         is_new: context.history.is_new(),
-        unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
-        has_removals: pairs.iter().any(|pair| pair.rollout.has_removals),
-        broker_line: summary::broker_line(context, &pairs),
+        unlisted: results.iter().map(|result| result.unlisted).sum(),
+        has_removals: results.iter().any(|result| result.rollout.has_removals),
+        broker_line: summary::broker_line(context, &results),
         rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
     }
@@ -217,7 +220,7 @@ fn notes(
     findings: &[Finding],
     reused: Option<&Arc<Version>>,
 ) -> impl Iterator<Item = String> {
-    let hint = context.history.hint.clone();
+    let hint = context.history.remarks.hint.clone();
     let reuse =
         reused.map(|version| format!("already registered as {}, which is reused", version.name()));
     hint.filter(|_| findings.iter().any(Finding::fails))
@@ -231,7 +234,7 @@ fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) ->
 }
 
 /// If the last version is an edit, drops the violations that it had before.
-fn drop_known_violations(context: &CheckContext<'_>, pairs: &mut [Pair]) {
+fn drop_known_violations(context: &CheckContext<'_>, results: &mut [ComparisonResult]) {
     let Some(before) = &context.history.before_edit else {
         return;
     };
@@ -242,23 +245,28 @@ fn drop_known_violations(context: &CheckContext<'_>, pairs: &mut [Pair]) {
     let compared = compare(&before, &request);
     let registry = before
         .registry
-        .evaluate(before.scope(), &request, &compared);
+        .evaluate(before.versions(), &request, &compared);
 
-    let key = |pair: &Pair, violation: &AnyViolation| {
+    let key = |result: &ComparisonResult, violation: &AnyViolation| {
         (
-            pair.existing,
+            result.existing,
             violation.direction,
-            Signature::new(context, pair, violation),
+            ViolationKey::new(context, result, violation),
         )
     };
     let mut known = HashSet::default();
-    for pair in compared.pairs.iter().chain(&registry.rejections) {
-        known.extend(pair.violations.iter().map(|violation| key(pair, violation)));
+    for result in compared.results.iter().chain(&registry.rejections) {
+        known.extend(
+            result
+                .violations
+                .iter()
+                .map(|violation| key(result, violation)),
+        );
     }
-    for pair in pairs {
-        let violations = mem::take(&mut pair.violations).into_iter();
-        pair.violations = violations
-            .filter(|violation| !known.contains(&key(pair, violation)))
+    for result in results {
+        let violations = mem::take(&mut result.violations).into_iter();
+        result.violations = violations
+            .filter(|violation| !known.contains(&key(result, violation)))
             .collect();
     }
 }
@@ -274,26 +282,26 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
     let mut verdict = RegistryVerdict::Accepted;
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
-    for (proposed, pairs) in audit.rounds.into_iter().enumerate() {
+    for (proposed, results) in audit.rounds.into_iter().enumerate() {
         let request = context.request(proposed);
-        let compared = SelectedPairs {
-            pairs,
+        let compared = SelectedComparisons {
+            results,
             reused: None,
         };
         let registry = context
             .registry
-            .evaluate(context.scope(), &request, &compared);
+            .evaluate(context.versions(), &request, &compared);
         verdict = verdict.max(registry.verdict);
         diagnostics.extend(registry.diagnostics);
 
-        let mut pairs = compared.pairs;
-        pairs.extend(reported.only_new(registry.rejections));
-        pairs.extend(validate::uncompared(context, &request, &mut diagnostics));
+        let mut results = compared.results;
+        results.extend(reported.only_new(registry.rejections));
+        results.extend(validate::uncompared(context, &request, &mut diagnostics));
         all_findings.extend(findings(
             context,
             describer,
             &request,
-            &pairs,
+            &results,
             &mut diagnostics,
         ));
     }
@@ -360,13 +368,13 @@ fn rejected_clients(
     let history = context.history;
     if context.levels().profile.mirrors_broker()
         && history.has_no_schema()
-        && history.violations.is_empty()
+        && history.remarks.violations.is_empty()
     {
         return Some(RejectedClients::default());
     }
     context
         .registry
-        .rejected_clients(context.scope(), matrix, findings)
+        .rejected_clients(context.versions(), matrix, findings)
 }
 
 /// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].
@@ -374,12 +382,12 @@ fn findings(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
     request: &CheckRequest,
-    pairs: &[Pair],
+    results: &[ComparisonResult],
     diagnostics: &mut Diagnostics,
 ) -> Vec<Finding> {
-    diagnostics.extend(pairs.iter().flat_map(|pair| pair.diagnostics.clone()));
+    diagnostics.extend(results.iter().flat_map(|result| result.diagnostics.clone()));
 
-    let groups = merge(context.levels(), pairs);
+    let groups = merge(context.levels(), results);
     if groups.iter().any(ViolationGroup::blocks_deployment) {
         diagnostics.note(
             "accepted breaks and rule levels do not apply to changes that the registry rejects",
@@ -401,7 +409,7 @@ fn findings(
         }
     }
 
-    describer.findings(request.proposed, pairs, listed)
+    describer.findings(request.proposed, results, listed)
 }
 
 /// Builds the part of a result that checks and audits share.
@@ -416,6 +424,7 @@ fn subject_result(
     SubjectResult {
         name: context
             .history
+            .provenance
             .title
             .clone()
             .or_else(|| context.subject.name.clone()),
@@ -433,7 +442,7 @@ fn subject_result(
         size: context.size(context.last()),
         comparisons,
         findings,
-        registry_accepts: verdict.accepts(&context.history.violations, &diagnostics),
+        registry_accepts: verdict.accepts(&context.history.remarks.violations, &diagnostics),
         diagnostics,
         summary,
     }

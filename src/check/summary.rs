@@ -4,7 +4,7 @@
 //! compared, nothing was removed, and nothing needs attention.
 
 use super::context::CheckContext;
-use crate::lang::{Pair, Rollout};
+use crate::lang::{ComparisonResult, Rollout};
 use crate::model::{
     Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder, Verdict,
 };
@@ -13,7 +13,7 @@ use crate::registry::{Evaluation, RegistryVerdict};
 /// Returns the summary for a check, or `None` if nothing can be promised.
 pub fn for_check(
     context: &CheckContext<'_>,
-    pairs: &[Pair],
+    results: &[ComparisonResult],
     findings: &[Finding],
     registry: &Evaluation,
     diagnostics: &Diagnostics,
@@ -30,7 +30,7 @@ pub fn for_check(
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
-    if broker_line(context, pairs).is_some() {
+    if broker_line(context, results).is_some() {
         return Some(Summary::BrokerRejects);
     }
     if registry.verdict == RegistryVerdict::Rejected {
@@ -45,27 +45,27 @@ pub fn for_check(
     if context.options.strategy.directions().is_empty() {
         return for_registry(context);
     }
-    if needs_attention(context, pairs, findings) {
+    if needs_attention(context, results, findings) {
         return None;
     }
-    for_clean_check(context, pairs, diagnostics)
+    for_clean_check(context, results, diagnostics)
 }
 
 /// Returns the summary for a check without warnings or breaks.
 fn for_clean_check(
     context: &CheckContext<'_>,
-    pairs: &[Pair],
+    results: &[ComparisonResult],
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
     let broker = context.subject.broker.unwrap_or_default();
     let operation = broker.operation.unwrap_or(Operation::Test);
-    if pairs.iter().all(|pair| pair.strategy.is_none()) {
+    if results.iter().all(|result| result.strategy.is_none()) {
         return match operation {
             Operation::Test => Some(Summary::NothingCompared),
             Operation::Register | Operation::Consume => None,
         };
     }
-    if pairs.iter().all(Pair::is_unchanged) {
+    if results.iter().all(ComparisonResult::is_unchanged) {
         return Some(Summary::Unchanged);
     }
 
@@ -78,7 +78,7 @@ fn for_clean_check(
         return None;
     }
 
-    let rollout = Rollout::from_pairs(pairs);
+    let rollout = Rollout::from_results(results);
     let order = upgrade_order(context, rollout)?;
     if rollout.adds_json_names {
         return Some(Summary::OrderWithLenientJson(order));
@@ -121,10 +121,10 @@ pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
 }
 
 /// Returns the broker's log line for the first violation it rejects. The broker stops there.
-pub fn broker_line(context: &CheckContext<'_>, pairs: &[Pair]) -> Option<String> {
-    for pair in pairs {
-        for violation in &pair.violations {
-            if let Some(line) = context.broker_line(pair, violation) {
+pub fn broker_line(context: &CheckContext<'_>, results: &[ComparisonResult]) -> Option<String> {
+    for result in results {
+        for violation in &result.violations {
+            if let Some(line) = context.broker_line(result, violation) {
                 return Some(line);
             }
         }
@@ -133,9 +133,15 @@ pub fn broker_line(context: &CheckContext<'_>, pairs: &[Pair]) -> Option<String>
 }
 
 /// Whether there are any warnings or breaks, including lowered or accepted breaks.
-fn needs_attention(context: &CheckContext<'_>, pairs: &[Pair], findings: &[Finding]) -> bool {
+fn needs_attention(
+    context: &CheckContext<'_>,
+    results: &[ComparisonResult],
+    findings: &[Finding],
+) -> bool {
     findings
         .iter()
         .any(|finding| finding.level >= Level::Warning)
-        || pairs.iter().any(|pair| pair.has_break(context.levels()))
+        || results
+            .iter()
+            .any(|result| result.has_break(context.levels()))
 }

@@ -79,12 +79,12 @@ impl<'a> Suppressor<'a> {
 
     fn old_file(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
         let location = leveled.violation.node.old_location()?;
-        self.source_file(leveled.pair.existing?, location)
+        self.source_file(leveled.result.existing?, location)
     }
 
     fn new_file(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
         let location = leveled.violation.node.new_location()?;
-        self.source_file(leveled.pair.proposed, location)
+        self.source_file(leveled.result.proposed, location)
     }
 
     /// Returns the file of `location`, or `None` if the version is a descriptor without sources.
@@ -102,7 +102,7 @@ impl<'a> Suppressor<'a> {
         if self
             .history
             .versions
-            .get(group.main().pair.proposed)
+            .get(group.main().result.proposed)
             .is_none_or(LoadedVersion::has_only_tests)
         {
             return false;
@@ -194,7 +194,7 @@ impl<'a> Suppressor<'a> {
         leveled: LeveledViolation<'_>,
         group: &ViolationGroup<'_>,
     ) -> Vec<(&'a AcceptFile, &'a AcceptedBreak)> {
-        let existing = leveled.pair.existing;
+        let existing = leveled.result.existing;
         let accept_files = self.accept_files.since(self.history, existing);
         if accept_files.is_empty() {
             return Vec::new();
@@ -293,8 +293,8 @@ impl<'a> Suppressor<'a> {
     /// Returns the file that would declare the element if it had not moved. `None` if the paths of
     /// the two versions are unrelated, as with `old.proto` and `new.proto`.
     fn file_before_move(&self, leveled: LeveledViolation<'_>) -> Option<Origin> {
-        let old = self.history.versions.get(leveled.pair.existing?)?;
-        let new = self.history.versions.get(leveled.pair.proposed)?;
+        let old = self.history.versions.get(leveled.result.existing?)?;
+        let new = self.history.versions.get(leveled.result.proposed)?;
         let file = leveled.violation.node.old_file()?;
         if old.commit.is_some() || !(old.has_source_files() || new.has_source_files()) {
             return Some(file);

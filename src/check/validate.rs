@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::context::CheckContext;
 use crate::history::Baseline;
-use crate::lang::{InvalidFile, Mode, Pair};
+use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{file_skipped, name_reused, number_reused, settings_changed};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
@@ -38,8 +38,8 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
         };
         diagnostics.extend(errors.iter().cloned());
     }
-    diagnostics.extend(context.history.diagnostics.clone());
-    if let Some(topic) = context.scope().topic() {
+    diagnostics.extend(context.history.remarks.diagnostics.clone());
+    if let Some(topic) = context.versions().topic() {
         diagnostics.extend(topic.notes().into_iter().map(Diagnostic::Note));
     }
 
@@ -71,7 +71,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             diagnostics.push(error.help(help));
         }
         Baseline::Versions([only])
-            if request.strategy.is_transitive() && context.history.compared_with.is_some() =>
+            if request.strategy.is_transitive()
+                && context.history.provenance.compared_with.is_some() =>
         {
             let name = only.version.name();
             diagnostics.note(format!(
@@ -100,7 +101,7 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
 pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     let mut diagnostics = of_history(context, 0);
     for index in 0..context.version_count() {
-        for engine in context.scope().engines().all() {
+        for engine in context.versions().engines().all() {
             let files = engine.validate(0..0, index).invalid_files.into_iter();
             let errors = files
                 .filter(|file| !file.is_test_only)
@@ -134,12 +135,12 @@ pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
     diagnostics: &mut Diagnostics,
-) -> Vec<Pair> {
+) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    let mut pairs = changes_around_schemas(context, request);
-    for engine in context.scope().engines().all() {
+    let mut results = changes_around_schemas(context, request);
+    for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
-        pairs.extend(validation.pairs);
+        results.extend(validation.results);
         diagnostics.extend(validation.diagnostics);
 
         for InvalidFile {
@@ -151,14 +152,14 @@ pub fn uncompared(
         {
             if version != proposed {
                 // Failing on an invalid baseline would prevent the fix from being merged.
-                pairs.push(Pair::file_level(
+                results.push(ComparisonResult::file_level(
                     Some(version),
                     proposed,
                     file_skipped::had_errors(&name, &errors[0]),
                 ));
             } else if is_test_only {
                 // Test files are often invalid on purpose, and vendored files cannot be fixed.
-                pairs.push(Pair::file_level(
+                results.push(ComparisonResult::file_level(
                     None,
                     proposed,
                     file_skipped::has_errors(&name, &errors[0]),
@@ -168,7 +169,7 @@ pub fn uncompared(
             }
         }
     }
-    pairs
+    results
 }
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing
@@ -251,11 +252,14 @@ fn rules_that_need(part: &MissingData) -> Vec<&'static Rule> {
     }
 }
 
-/// Returns a pair for each load-time violation, such as a changed submodule, that applies to the
+/// Returns a result for each load-time violation, such as a changed submodule, that applies to the
 /// proposed version.
-fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<Pair> {
-    let mut pairs = Vec::new();
-    for violation in &context.history.violations {
+fn changes_around_schemas(
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+) -> Vec<ComparisonResult> {
+    let mut results = Vec::new();
+    for violation in &context.history.remarks.violations {
         let named_version = violation.node.existing.as_ref();
         let existing = named_version.and_then(|version| existing_index(context, version));
 
@@ -266,14 +270,14 @@ fn changes_around_schemas(context: &CheckContext<'_>, request: &CheckRequest) ->
             (None, _) => counts_without_existing(context, request, violation),
         };
         if counts {
-            pairs.push(Pair::file_level(
+            results.push(ComparisonResult::file_level(
                 existing,
                 request.proposed,
                 violation.clone(),
             ));
         }
     }
-    pairs
+    results
 }
 
 /// Returns the index of `version`, excluding the last version.

@@ -9,7 +9,7 @@ use foldhash::HashSet;
 use super::files;
 use super::terminal::print_note;
 use crate::lang::Language;
-use crate::model::{CheckReport, Finding, Fix, Levels};
+use crate::model::{CheckReport, Finding, Fix, RuleClass};
 use crate::vfs::{is_in_git_directory, relative_to_here};
 
 /// Applies all fixes and returns whether any file was edited. Skips files that would no longer
@@ -27,7 +27,7 @@ pub fn fix_schemas(
     for finding in report.findings() {
         // If a removal is a break even with the fix, the help says to keep the declaration.
         let is_open_break = finding.fails()
-            || (finding.rule.levels == Levels::Break && finding.accepted().is_none());
+            || (finding.rule.class == RuleClass::Break && finding.accepted().is_none());
         let Some(fix) = finding
             .fix
             .as_deref()

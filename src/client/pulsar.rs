@@ -62,9 +62,10 @@ pub(super) fn fetch_history(
     let unnumbered = Version::new(origin.clone(), None);
     let mut history =
         versions::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
-    history.evidence_of_new = Some(NewSchema::NotRegistered);
+    history.provenance.why_new = Some(NewSchema::NotRegistered);
     if schemas.is_empty() {
         history
+            .remarks
             .diagnostics
             .note(format!("`{topic}` has no schema yet"));
     }
@@ -76,7 +77,7 @@ pub(super) fn fetch_history(
         if history.live.strategy.is_none() {
             let note = "the broker does not report its default strategy, so FULL is assumed: use \
                         `--strategy` to override it";
-            history.diagnostics.note(note);
+            history.remarks.diagnostics.note(note);
         }
     } else if proposed.is_some() {
         history.live.strategy = fetch_strategy(server, topic)

@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY};
-use crate::history::{Content, History, LoadedVersion, NewSchema};
+use crate::history::{Content, History, LoadedVersion, NewSchema, Provenance, Remarks};
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
 use crate::model::rules::not_compared;
@@ -70,7 +70,7 @@ pub fn read<'r>(
     };
     if is_empty {
         let note = format!("`{origin}` contains no versions; check the topic name");
-        history.diagnostics.note(note);
+        history.remarks.diagnostics.note(note);
     }
     Ok(history)
 }
@@ -124,16 +124,19 @@ pub(super) fn of_subject(
         // version, even if this leaves the history empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
-                history.violations.push(report_missing(reference, &version));
+                history
+                    .remarks
+                    .violations
+                    .push(report_missing(reference, &version));
             }
-            history.evidence_of_new = Some(NewSchema::Skipped);
+            history.provenance.why_new = Some(NewSchema::Skipped);
             continue;
         }
 
         // The version loaded despite any missing references, so report them against it.
         for reference in missing {
             let violation = report_missing(reference, &version).against(Some(Arc::clone(&version)));
-            history.violations.push(violation);
+            history.remarks.violations.push(violation);
         }
 
         let input = LoadedVersion::new(version, content);
@@ -163,8 +166,14 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         None => "check the name, or accept this change if it has not been created yet".to_owned(),
     };
     History {
-        violations: vec![not_compared::change(origin.to_string(), message, help)],
-        evidence_of_new: Some(NewSchema::NotRegistered),
+        remarks: Remarks {
+            violations: vec![not_compared::change(origin.to_string(), message, help)],
+            ..Remarks::default()
+        },
+        provenance: Provenance {
+            why_new: Some(NewSchema::NotRegistered),
+            ..Provenance::default()
+        },
         ..History::default()
     }
 }
@@ -178,7 +187,9 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
             if response.subject.is_none() {
                 history.restart();
             }
-            history.skip(with_version(origin, response.version), "deleted");
+            history
+                .remarks
+                .skipped(with_version(origin, response.version), "deleted");
             continue;
         }
 
@@ -245,10 +256,12 @@ fn select_versions<'r>(
     for response in only_referenced {
         let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
         let name = with_version(format!("{origin}#{subject}"), response.version);
-        history.skip(name, "only a reference");
+        history.remarks.skipped(name, "only a reference");
     }
     for response in versions.extract_if(.., |response| response.is_deleted) {
-        history.skip(with_version(origin, response.version), "deleted");
+        history
+            .remarks
+            .skipped(with_version(origin, response.version), "deleted");
     }
     Ok(versions)
 }

@@ -26,7 +26,7 @@ impl AcceptFiles {
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {
         let commit = match existing {
             Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,
-            _ => &history.base,
+            _ => &history.provenance.base,
         };
         let list = match commit {
             Some(commit) => self.since_commit.get(commit),

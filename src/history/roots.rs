@@ -14,7 +14,7 @@ use crate::lang::avro::AvroRoot;
 use crate::lang::{EngineOptions, Engines, protobuf};
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
-use crate::registry::{Locator, Scope, TopicHistory};
+use crate::registry::{ComparedVersions, Locator, TopicHistory};
 
 /// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
@@ -31,7 +31,7 @@ pub struct RootOptions<'a> {
 
 /// A history that is ready to be compared.
 pub struct ResolvedHistory {
-    pub scope: Scope,
+    pub versions: ComparedVersions,
     /// For each version, the errors that make it unusable.
     pub errors: Vec<Vec<InputError>>,
     /// The full name of the root in the latest usable version. `None` if whole files are compared.
@@ -74,9 +74,9 @@ impl RootOptions<'_> {
                 .next_back()
                 .and_then(StoredSchema::title);
             let mut topic = TopicHistory::new(options, schemas);
-            topic.may_lack_versions = history.diagnostics.has_errors();
+            topic.may_lack_versions = history.remarks.diagnostics.has_errors();
             return ResolvedHistory {
-                scope: Scope::Topic(Box::new(topic)),
+                versions: ComparedVersions::Topic(Box::new(topic)),
                 errors,
                 root: root.or(self.name.map(str::to_owned)),
             };
@@ -95,7 +95,7 @@ impl RootOptions<'_> {
             .filter(|input| is_one_avro_schema(input))
             .and_then(only_root);
         ResolvedHistory {
-            scope: Scope::Files(Engines::new(options, versions)),
+            versions: ComparedVersions::Files(Engines::new(options, versions)),
             errors,
             root: root.or(self.name.map(str::to_owned)),
         }

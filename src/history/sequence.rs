@@ -1,5 +1,7 @@
 //! The ordered versions of one schema.
 
+use std::fmt::Display;
+
 use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, Origin, Strategy,
@@ -13,30 +15,56 @@ use crate::vfs::Snapshot;
 pub struct History {
     /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<LoadedVersion>,
-    /// The name of the history, if the arguments stand for several.
-    pub title: Option<String>,
     /// The last version before the branch edited it. The problems that it already had are not reported.
     pub before_edit: Option<LoadedVersion>,
+    pub provenance: Provenance,
+    pub remarks: Remarks,
+    pub live: LiveAnswers,
+    /// Whether the registry has deleted all earlier versions.
+    pub restarts: bool,
+    /// Whether a version comes from a response of a Confluent-compatible registry.
+    pub is_from_confluent: bool,
+}
+
+/// Where the versions of a history come from.
+#[derive(Clone, Debug, Default)]
+pub struct Provenance {
+    /// The name of the history, if the arguments stand for several.
+    pub title: Option<String>,
+    /// The latest commit in which the checked path was looked up. `None` if a later version came
+    /// from a different source.
+    pub base: Option<Snapshot>,
+    /// The automatically chosen baseline, and the reason for choosing it.
+    pub compared_with: Option<GitBaseline>,
     /// The reason why there are no existing versions, if known.
-    pub evidence_of_new: Option<NewSchema>,
+    pub why_new: Option<NewSchema>,
+}
+
+/// What planning and loading have to report, before anything is compared.
+#[derive(Clone, Debug, Default)]
+pub struct Remarks {
     /// Diagnostics not tied to a specific version.
     pub diagnostics: Diagnostics,
     /// File-level violations, such as a changed submodule.
     pub violations: Vec<FileViolation>,
     /// A note that only matters if the check fails.
     pub hint: Option<String>,
-    /// The latest commit in which the checked path was looked up. `None` if a later version came
-    /// from a different source.
-    pub base: Option<Snapshot>,
-    /// The automatically chosen baseline, and the reason for choosing it.
-    pub compared_with: Option<GitBaseline>,
-    pub live: LiveAnswers,
-    /// Log lines for `--verbose`.
+    /// Lines for `--verbose`.
     pub log: Vec<String>,
-    /// Whether the registry has deleted all earlier versions.
-    pub restarts: bool,
-    /// Whether a version comes from a response of a Confluent-compatible registry.
-    pub is_from_confluent: bool,
+}
+
+impl Remarks {
+    /// Logs why a candidate version was skipped.
+    pub fn skipped(&mut self, what: impl Display, why: &str) {
+        self.log.push(format!("skipped: {what}: {why}"));
+    }
+
+    pub fn append(&mut self, later: Self) {
+        self.diagnostics.extend(later.diagnostics);
+        self.violations.extend(later.violations);
+        self.hint = later.hint.or(self.hint.take());
+        self.log.extend(later.log);
+    }
 }
 
 /// The versions that a proposed schema is compared with.
@@ -88,7 +116,7 @@ impl LiveAnswers {
 impl History {
     /// Returns the baseline of the last version.
     pub fn baseline(&self) -> Baseline<'_> {
-        match (self.versions.split_last(), self.evidence_of_new) {
+        match (self.versions.split_last(), self.provenance.why_new) {
             (Some((_, existing @ [_, ..])), _) => Baseline::Versions(existing),
             (_, Some(evidence)) => Baseline::New(evidence),
             (_, None) => Baseline::Missing,
@@ -108,15 +136,11 @@ impl History {
         only.is_empty()
     }
 
-    /// Logs why a candidate version was skipped.
-    pub fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
-        self.log.push(format!("skipped: {what}: {why}"));
-    }
-
     /// Discards the versions collected so far because the registry has deleted them.
     pub fn restart(&mut self) {
         for input in std::mem::take(&mut self.versions) {
-            self.skip(input.version.name(), "before the last deleted version");
+            self.remarks
+                .skipped(input.version.name(), "before the last deleted version");
         }
         self.restarts = true;
     }
@@ -126,14 +150,11 @@ impl History {
             self.restart();
         }
         self.versions.extend(newer.versions);
-        self.evidence_of_new = newer.evidence_of_new.or(self.evidence_of_new);
-        self.diagnostics.extend(newer.diagnostics);
-        self.violations.extend(newer.violations);
+        self.provenance.why_new = newer.provenance.why_new.or(self.provenance.why_new);
+        self.remarks.append(newer.remarks);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.no_auto_update |= newer.live.no_auto_update;
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());
-
-        self.log.extend(newer.log);
         self.is_from_confluent |= newer.is_from_confluent;
     }
 

@@ -3,8 +3,8 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::request::PairRequest;
-use super::result::Pair;
+use super::request::ComparisonRequest;
+use super::result::ComparisonResult;
 use crate::model::{
     Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
 };
@@ -14,7 +14,7 @@ use crate::vfs::{FileTree, MaxSize};
 /// first. A version with no files in the language is treated as empty.
 pub trait Engine: Sync {
     /// Compares two readable versions.
-    fn compare(&self, job: &PairRequest<'_>) -> Pair;
+    fn compare(&self, request: &ComparisonRequest<'_>) -> ComparisonResult;
 
     /// Finds problems that prevent parts of the `proposed` version from being compared with the
     /// `existing` versions. Unchanged invalid files are ignored.
@@ -33,7 +33,7 @@ pub trait Engine: Sync {
 pub struct Validation {
     pub invalid_files: Vec<InvalidFile>,
     /// Violations found outside a comparison, such as a type that no longer resolves.
-    pub pairs: Vec<Pair>,
+    pub results: Vec<ComparisonResult>,
     pub diagnostics: Diagnostics,
 }
 

@@ -33,7 +33,7 @@ pub struct FileInput<'a> {
     pub path: Option<&'a Path>,
     pub bytes: Vec<u8>,
     /// See [`LoadSelection::beside`].
-    pub beside: &'a [PathBuf],
+    pub move_candidates: &'a [PathBuf],
 }
 
 /// A directory's files in one language.

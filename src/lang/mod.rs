@@ -22,8 +22,8 @@ use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
 pub use node::{AnyViolation, Fixable, Usage};
-pub use request::PairRequest;
-pub use result::{Pair, Rollout};
+pub use request::ComparisonRequest;
+pub use result::{ComparisonResult, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
@@ -218,7 +218,7 @@ impl Schemas {
 pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.
-    pub beside: Vec<PathBuf>,
+    pub move_candidates: Vec<PathBuf>,
     /// Files that are checked separately, relative to the directory. They can still be imported.
     pub omitted: BTreeSet<PathBuf>,
     /// The files not covered by `affected`, if the directory has already been listed.
@@ -262,7 +262,7 @@ impl LoadSelection {
             .affected
             .as_ref()
             .is_some_and(|affected| affected.directory == path);
-        self.beside.iter().any(|file| language.owns(file))
+        self.move_candidates.iter().any(|file| language.owns(file))
             || (language == Language::Protobuf && has_affected)
     }
 }

@@ -1,11 +1,11 @@
 //! A request to compare two versions.
 
 use super::node::AnyViolation;
-use super::result::Pair;
-use crate::model::{Component, Direction, Level, LevelPolicy, Levels, OldNew, Rule, Strategy};
+use super::result::ComparisonResult;
+use crate::model::{Component, Direction, Level, LevelPolicy, OldNew, Rule, RuleClass, Strategy};
 
 /// The parameters of a single comparison.
-pub struct PairRequest<'a> {
+pub struct ComparisonRequest<'a> {
     pub levels: &'a LevelPolicy,
     /// Whether to apply all rules, not just the readability rules.
     pub is_about_edits: bool,
@@ -16,7 +16,7 @@ pub struct PairRequest<'a> {
     pub strategy: Strategy,
 }
 
-impl PairRequest<'_> {
+impl ComparisonRequest<'_> {
     /// Returns the directions required by the strategy.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.directions()
@@ -30,7 +30,7 @@ impl PairRequest<'_> {
     /// Whether to run a JSON or edit rule. All other rules always run.
     pub fn is_wanted(&self, rule: &Rule) -> bool {
         let level = self.levels.highest_level(rule);
-        if matches!(rule.levels, Levels::Json | Levels::Loss) {
+        if matches!(rule.class, RuleClass::Json | RuleClass::Loss) {
             return level > Level::Off;
         }
         if !self.is_about_edits {
@@ -46,27 +46,27 @@ impl PairRequest<'_> {
     }
 
     /// Builds the comparison result from violations in either direction.
-    pub fn pair(&self, violations: impl IntoIterator<Item = AnyViolation>) -> Pair {
+    pub fn result(&self, violations: impl IntoIterator<Item = AnyViolation>) -> ComparisonResult {
         let (violations, opposite) = violations
             .into_iter()
             .partition(|violation| violation.counts_for_any(self.directions()));
         let skips_rules = !self.is_about_edits || self.levels.turns_rules_off();
-        Pair {
+        ComparisonResult {
             violations,
             opposite,
             skips_changes: self.is_latest() && skips_rules,
-            ..self.empty_pair()
+            ..self.empty_result()
         }
     }
 
     /// Builds a comparison result with no violations.
-    pub fn empty_pair(&self) -> Pair {
-        Pair {
+    pub fn empty_result(&self) -> ComparisonResult {
+        ComparisonResult {
             existing: Some(self.indices.old),
             proposed: self.indices.new,
             component: self.component,
             strategy: Some(self.strategy),
-            ..Pair::default()
+            ..ComparisonResult::default()
         }
     }
 }

@@ -25,10 +25,10 @@ pub struct Rollout {
 
 impl Rollout {
     /// Combines the restrictions of several comparisons.
-    pub fn from_pairs(pairs: &[Pair]) -> Self {
-        pairs
+    pub fn from_results(results: &[ComparisonResult]) -> Self {
+        results
             .iter()
-            .map(|pair| pair.rollout)
+            .map(|result| result.rollout)
             .fold(Self::default(), Self::join)
     }
 
@@ -42,9 +42,9 @@ impl Rollout {
     }
 }
 
-/// A pair of versions and the violations found between them.
+/// The violations that were found between two versions.
 #[derive(Default)]
-pub struct Pair {
+pub struct ComparisonResult {
     /// The index of the existing version. `None` if the proposed version is rejected on its own.
     pub existing: Option<usize>,
     /// The index of the proposed version.
@@ -72,8 +72,8 @@ pub struct Pair {
     pub skips_changes: bool,
 }
 
-impl Pair {
-    /// Creates a pair for a violation found outside a comparison.
+impl ComparisonResult {
+    /// Creates a result for a violation found outside a comparison.
     pub fn file_level(existing: Option<usize>, proposed: usize, violation: FileViolation) -> Self {
         Self {
             existing,
@@ -193,9 +193,7 @@ impl Pair {
     ) -> impl Iterator<Item = &AnyViolation> {
         self.violations
             .iter()
-            .filter(|violation| {
-                violation.direction.is_some() || violation.levels.is_about_reading()
-            })
+            .filter(|violation| violation.direction.is_some() || violation.class.is_about_reading())
             .filter(move |violation| violation.counts_for(direction))
     }
 

@@ -55,11 +55,11 @@ impl LevelPolicy {
 
     /// Returns the highest level that the violations of a rule can have.
     pub fn highest_level(&self, rule: &Rule) -> Level {
-        self.apply_settings(rule, rule.levels.in_profile(self.profile))
+        self.apply_settings(rule, rule.class.in_profile(self.profile))
     }
 
     fn level_in_profile<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
-        let level = violation.levels.in_profile(self.profile);
+        let level = violation.class.in_profile(self.profile);
         if level != Level::Error {
             return level;
         }
@@ -82,6 +82,6 @@ impl LevelPolicy {
 /// Whether a registry rejects a violation. Pulsar's broker has no concept of responses, so it
 /// ignores violations that apply only through a response.
 fn is_rejected<S>(violation: &Violation<S>, asked: &[Direction]) -> bool {
-    violation.registry_rejection.is_some()
-        || (violation.broker_rejection.is_some() && violation.is_asked_directly(asked))
+    violation.confluent_rejection.is_some()
+        || (violation.pulsar_rejection.is_some() && violation.is_asked_directly(asked))
 }

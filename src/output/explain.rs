@@ -3,7 +3,7 @@
 use std::iter::Peekable;
 use std::str::Lines;
 
-use crate::model::{Choice, Level, Levels, Profile, Rule};
+use crate::model::{Choice, Level, Profile, Rule, RuleClass};
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::rules;
 
@@ -22,9 +22,8 @@ struct RuleSection {
 
 impl RuleSection {
     fn contains(&self, rule: &Rule) -> bool {
-        let is_undecided = rule.levels == Levels::Undecided;
-        rule.levels.in_profile(Profile::default()) == self.level
-            && is_undecided == self.is_undecided
+        let is_undecided = rule.class == RuleClass::Undecided;
+        rule.class.in_profile(Profile::default()) == self.level && is_undecided == self.is_undecided
     }
 }
 
@@ -82,7 +81,7 @@ pub fn page(rule: &Rule, style: Style) -> String {
     let page = rule.page.trim_end();
     let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
     for profile in Profile::listed() {
-        let item = format!("- `{profile}`: {}\n", describe_level(rule.levels, profile));
+        let item = format!("- `{profile}`: {}\n", describe_level(rule.class, profile));
         markdown += &item;
     }
 
@@ -101,23 +100,23 @@ pub fn page(rule: &Rule, style: Style) -> String {
 
 /// Describes a rule's level in a profile, including any exception: `off, but an error behind an
 /// HTTP route`.
-fn describe_level(levels: Levels, profile: Profile) -> String {
-    let exception = match (levels, profile) {
-        (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
-        (Levels::Break, Profile::Pulsar) => {
+fn describe_level(class: RuleClass, profile: Profile) -> String {
+    let exception = match (class, profile) {
+        (RuleClass::Break, Profile::Wire) => ", but info if no value or call is affected",
+        (RuleClass::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
         }
-        (Levels::Json, Profile::Wire | Profile::Standard | Profile::Confluent) => {
+        (RuleClass::Json, Profile::Wire | Profile::Standard | Profile::Confluent) => {
             ", but an error behind an HTTP route"
         }
-        (Levels::Json, Profile::Pulsar)
+        (RuleClass::Json, Profile::Pulsar)
         | (
-            Levels::Removal,
+            RuleClass::Removal,
             Profile::Wire | Profile::Standard | Profile::Confluent | Profile::Pulsar,
         ) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{exception}", levels.in_profile(profile))
+    format!("{}{exception}", class.in_profile(profile))
 }
 
 /// Formats Markdown for a terminal. Supports only the syntax used in rule pages: headings,

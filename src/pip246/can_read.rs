@@ -1,31 +1,139 @@
-//! PIP-246's `can_read`, for programs that already have descriptors.
+//! The contract's question, for programs that already have descriptors.
 
-use base64::prelude::{BASE64_STANDARD, Engine};
+use std::sync::Arc;
+
 use prost_reflect::MessageDescriptor;
-use serde_json::json;
 
-use crate::check::{Subject, check};
-use crate::model::{CheckReport, Strategy};
-use crate::source::Source;
+use super::walk::walk;
+use crate::compiler::descriptor::FileDescriptor;
+use crate::compiler::descriptor::decode::decode_set;
+use crate::compiler::schema::Schema;
+use crate::compiler::{Declarations, link};
+use crate::lang::protobuf::Matching;
+use crate::model::{BrokerFacts, Direction, OldNew, Rule};
 
-/// Checks whether a program that uses `reader` can read the data written with `writer`, as Apache
-/// Pulsar's PIP-246 defines it.
+/// Checks whether a program that uses `reader` can read the data written with `writer`, as
+/// [PIP-246](crate::pip246) defines it.
 ///
-/// The report's [verdict](CheckReport::verdict) is the answer. It is undecided if a message uses a
-/// feature that PIP-246 does not cover, such as extension ranges. The two messages must have the same
-/// full name. For other rules, or a whole history, pass [`Source::descriptors`] to [`check()`].
-pub fn can_read(writer: &MessageDescriptor, reader: &MessageDescriptor) -> CheckReport {
-    let mut subject = Subject::new(as_stored("reader", reader), [as_stored("writer", writer)]);
-    subject.strategy = Some(Strategy::Backward);
-    check(&subject)
+/// Like the broker, this returns only the first problem. For all of them, for other rules or for a
+/// whole history, use [`check()`](crate::check()). See `examples/can_read.rs`.
+pub fn can_read(writer: &RootMessage, reader: &RootMessage) -> Readability {
+    let matching = Matching::of_roots(OldNew {
+        old: &writer.0,
+        new: &reader.0,
+    });
+    let violations = walk(&matching, Direction::Backward).violations;
+    let Some(first) = violations.into_iter().next() else {
+        return Readability::Readable;
+    };
+
+    let facts: BrokerFacts = *first.pulsar_rejection.unwrap_or_default();
+    let path = facts.path.unwrap_or(first.element);
+    if first.is_undecided {
+        return Readability::Undecided(Undecided {
+            rule: first.rule,
+            path,
+            feature: facts.detail,
+        });
+    }
+    Readability::Incompatible(Incompatibility {
+        rule: first.rule,
+        path,
+        field: facts.field,
+        writer: facts.writer.unwrap_or_default(),
+        reader: facts.reader.unwrap_or_default(),
+    })
 }
 
-/// Encodes a message as a Pulsar client would, which also selects the `pulsar` profile.
-fn as_stored(name: &str, message: &MessageDescriptor) -> Source {
-    let data = json!({
-        "fileDescriptorSet": BASE64_STANDARD.encode(message.parent_pool().encode_to_vec()),
-        "rootMessageTypeName": message.full_name(),
-        "rootFileDescriptorName": message.parent_file().name(),
-    });
-    Source::text(name, data.to_string())
+/// The answer of [`can_read`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[must_use]
+pub enum Readability {
+    /// The reader can read all of the writer's values.
+    Readable,
+    /// The schemas violate a rule.
+    Incompatible(Incompatibility),
+    /// The contract has no answer, so the broker rejects the schema.
+    Undecided(Undecided),
+}
+
+/// The first violated rule, with the values that the broker logs. It truncates long ones.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Incompatibility {
+    /// The rule, such as `TYPE_CHANGED`.
+    pub rule: &'static Rule,
+    /// The root's full name, followed by the reader's field names: `shop.Order.total.cents`.
+    pub path: String,
+    /// The field number. `None` if the roots have different names.
+    pub field: Option<i32>,
+    /// What the writer declares, such as `INT64`.
+    pub writer: String,
+    /// What the reader declares, such as `INT32`.
+    pub reader: String,
+}
+
+/// Why a comparison has no answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Undecided {
+    /// `UNSUPPORTED_FEATURE` or `COMPARISON_LIMIT_EXCEEDED`.
+    pub rule: &'static Rule,
+    /// The message or field at which the checker stopped.
+    pub path: String,
+    /// The unsupported feature, such as `extension range or MessageSet`.
+    pub feature: Option<String>,
+}
+
+/// A message with all types that it uses: the schema of a writer or a reader. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct RootMessage(Schema);
+
+/// Explains why descriptors do not make a [`RootMessage`].
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidSchema(String);
+
+impl RootMessage {
+    /// Loads the message with `full_name`, such as `shop.Order`, from an encoded `FileDescriptorSet`,
+    /// as written by `protoc --include_imports -o`. Supports proto2, proto3 and Editions.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the set is malformed or lacks the message, or if the message's file or one of its
+    /// imports is missing or invalid.
+    pub fn decode(descriptor_set: &[u8], full_name: &str) -> Result<Self, InvalidSchema> {
+        let files = decode_set(descriptor_set)
+            .map_err(|error| InvalidSchema(format!("not a valid descriptor set: {error}")))?;
+        let Some(file) = files.iter().find(|file| encloses(file, full_name)) else {
+            return Err(InvalidSchema(format!(
+                "the set has no message `{full_name}`"
+            )));
+        };
+
+        let declarations = files.iter().map(Declarations::from_descriptor).collect();
+        let (pool, _) = link(declarations, Some(&file.name));
+        let root = pool
+            .find_root(&file.name, full_name)
+            .map_err(InvalidSchema)?;
+        Ok(Self(Schema::new(Arc::new(pool), root)))
+    }
+}
+
+impl TryFrom<&MessageDescriptor> for RootMessage {
+    type Error = InvalidSchema;
+
+    fn try_from(message: &MessageDescriptor) -> Result<Self, InvalidSchema> {
+        Self::decode(&message.parent_pool().encode_to_vec(), message.full_name())
+    }
+}
+
+/// Whether `full_name` names one of the file's top-level messages, or something inside it.
+fn encloses(file: &FileDescriptor<'_>, full_name: &str) -> bool {
+    let mut parts = full_name.split('.');
+    let mut package = file.package.split_terminator('.');
+    package.all(|expected| parts.next() == Some(expected))
+        && parts
+            .next()
+            .is_some_and(|name| file.messages.iter().any(|message| message.name == name))
 }

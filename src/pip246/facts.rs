@@ -8,7 +8,7 @@ use crate::lang::protobuf::rules::{
     cardinality_changed, default_changed, map_changed, utf8_validation_added,
 };
 use crate::lang::protobuf::{ProtobufViolation, UnreadableValue};
-use crate::model::{BrokerFacts, Rule, WriterReader};
+use crate::model::{BrokerFacts, Rule, RuleClass, WriterReader};
 use crate::wording::cut_utf16;
 
 /// The maximum length of a logged path, in UTF-16 code units.
@@ -21,9 +21,14 @@ const MAX_VALUE: usize = 256;
 const MAX_DEFAULT: usize = 64;
 
 impl ProtobufViolation {
+    /// Whether PIP-246 has the readability rule that this violates. We have some more.
+    pub(super) fn is_in_contract(&self) -> bool {
+        self.class == RuleClass::Break
+    }
+
     /// Marks the violation as rejected by the broker, which logs `facts`.
     pub(super) fn rejected(mut self, facts: BrokerFacts) -> Self {
-        self.broker_rejection = Some(Box::new(facts));
+        self.pulsar_rejection = Some(Box::new(facts));
         self
     }
 }

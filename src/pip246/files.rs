@@ -14,15 +14,15 @@ use crate::lang::protobuf::{
     Collector, Coverage, Diff, Edit, ImpactDepth, NodePair, ProtobufViolation, Reading, Renames,
     RuleOptions, RuleResults,
 };
-use crate::model::{Levels, OldNew, Property, Side};
+use crate::model::{OldNew, Property, Side};
 
 /// Compares all matched declarations and marks the violations the broker would reject. Unsupported
 /// constructs are only reported in changed messages.
-pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
+pub fn compare_files(diff: &Diff<'_>, options: RuleOptions<'_>) -> RuleResults {
     let matching = diff.matching;
-    let mut violations = Collector::new(request);
+    let mut violations = Collector::new(options);
 
-    for violation in protobuf::readability::violations(diff, &request, Renames::Ignored) {
+    for violation in protobuf::readability::violations(diff, &options, Renames::Ignored) {
         if is_rejected(diff.pools, &violation) {
             let facts = facts::at_path(&violation.element, None);
             violations.add(violation.rejected(facts));
@@ -39,7 +39,7 @@ pub fn compare_files(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
 
     let changed = changed_messages(diff);
     let one_sided = used_on_one_side(diff, &changed);
-    for &direction in request.directions {
+    for &direction in options.directions {
         let reading = Reading::new(
             matching,
             direction,
@@ -156,7 +156,7 @@ fn unsupported_in_each(
 /// Whether the broker implements the violation's rule and would reach its declaration.
 fn is_rejected(pools: OldNew<&Pool>, violation: &ProtobufViolation) -> bool {
     let location = violation.node.location;
-    if violation.levels != Levels::Break {
+    if !violation.is_in_contract() {
         return false;
     }
     // A broken call fails the check, although the verdict of the registry ignores it.

@@ -1,83 +1,57 @@
-//! The broker's checker for native Protobuf schemas (PIP-246; contract, sections 2 to 5).
+//! The compatibility contract of Apache Pulsar's [PIP-246], as its broker implements it.
 //!
-//! The broker applies the same rules as `protobuf::read`, but with a different algorithm. It walks
-//! from the root message in a fixed order, reports the first problem, rejects unsupported
-//! constructs and enforces a work limit. These details determine its verdict and log output, so
-//! they are reproduced here and pinned by the conformance vectors. Unlike the broker, we continue
-//! after the first problem, so that accepting one change cannot hide another.
+//! The contract asks one question. [`can_read(writer, reader)`](can_read()): can a program with the
+//! reader's schema read every value that the writer's schema declares? A
+//! [`Strategy`](crate::Strategy) asks it of a proposed schema and the existing ones:
 //!
-//! `scan` finds unsupported constructs, `walk` compares messages, `budget` tracks work, and `facts`
-//! provides the logged values. `files` applies the checker to whole files.
+//! | strategy | requires |
+//! |---|---|
+//! | `BACKWARD` | `can_read(latest, proposed)` |
+//! | `FORWARD` | `can_read(proposed, latest)` |
+//! | `FULL` | both |
+//! | `…_TRANSITIVE` | the same for every existing schema, not only the latest |
+//!
+//! # Rules
+//!
+//! The checker starts at the two root messages, and follows the fields that have the same number.
+//! It applies these rules in order. All profiles share the functions in `lang/protobuf/rules/`.
+//!
+//! | the contract requires that | implemented in `lang/protobuf/rules/` by |
+//! |---|---|
+//! | the roots have the same full name | `root_message_changed::check` |
+//! | a field name keeps its number | `field_number_changed::moved` |
+//! | the writer sets each field that the reader requires | `required_field_not_guaranteed::check` |
+//! | the writer sets at most one member of the reader's oneof | `oneof_conflict::check` |
+//! | both fields are maps, or neither | `map_changed::check` |
+//! | both fields are repeated, or neither | `cardinality_changed::check` |
+//! | both fields have the same type | `type_changed::check` |
+//! | both fields have the same default | `default_changed::check` |
+//! | the writer validates UTF-8 if the reader does | `utf8_validation_added::check` |
+//! | enum names keep their numbers, and a closed reader knows every value | `enum_value_not_readable::violation`, for each of `unreadable_values` in `compare/impact/enums.rs` |
+//!
+//! | the answer is undecided if | implemented in this directory by |
+//! |---|---|
+//! | a schema uses an unsupported feature, such as an extension range | `Scanner::scan_from` in `scan.rs` |
+//! | the comparison exceeds its work budget | `WorkBudget::charge` in `budget.rs` |
+//!
+//! `walk.rs` calls all of these. Its order and costs determine what the broker reports, so
+//! `docs/contributing/contract.md` specifies them, and the conformance vectors pin them. The pipeline
+//! enters through `roots.rs`, or through `files.rs` if the user names no root.
+//!
+//! [PIP-246]: https://github.com/apache/pulsar/blob/master/pip/pip-246.md
 
 mod budget;
 mod facts;
 mod scan;
 mod walk;
+mod can_read;
+mod roots;
 mod outermost;
 mod files;
 
-pub use files::compare_files;
-pub use scan::Scan;
+pub use can_read::{Incompatibility, InvalidSchema, Readability, RootMessage, Undecided, can_read};
+pub(crate) use files::compare_files;
+pub(crate) use roots::compare_roots;
+pub(crate) use scan::Scan;
 #[cfg(any(test, fuzzing))]
-pub use walk::BrokerReading;
-pub use walk::can_read;
-
-use crate::lang::protobuf::{
-    self, Collector, Diff, Matching, ProtobufViolation, Renames, RuleOptions, RuleResults,
-};
-use crate::model::Direction;
-
-/// Compares root messages the way the broker does, then adds the violations it does not check for.
-pub fn compare_roots(diff: &Diff<'_>, request: RuleOptions<'_>) -> RuleResults {
-    let mut violations = Collector::new(request);
-    let mut work = Vec::new();
-    for (direction, reading) in read_as_broker(diff.matching, request) {
-        if let Some(finished) = reading.work {
-            work.push((direction, finished));
-        }
-        for violation in reading.violations {
-            violations.add(violation);
-        }
-    }
-
-    // The broker ignores JSON and only reaches types through fields present in both versions. Run
-    // our own rules on all types to catch anything it missed.
-
-    let mut overlooked = protobuf::readability::violations(diff, &request, Renames::Ignored);
-    overlooked.retain(|violation| is_overlooked(violation, &violations));
-    for violation in overlooked {
-        violations.add(violation);
-    }
-
-    RuleResults {
-        work,
-        ..RuleResults::with_reading_violations(diff, violations)
-    }
-}
-
-/// Runs the broker's comparison in the requested directions. After a rejection, the opposite
-/// direction is also checked, to find out whether upgrade order would help.
-fn read_as_broker(
-    matching: &Matching<'_>,
-    request: RuleOptions<'_>,
-) -> Vec<(Direction, walk::BrokerReading)> {
-    let mut readings = Vec::new();
-    let mut is_rejected = false;
-    for direction in request.asked_directions_first() {
-        if is_rejected || request.directions.contains(&direction) {
-            let reading = can_read(matching, direction);
-            is_rejected |= !reading.violations.is_empty();
-            readings.push((direction, reading));
-        }
-    }
-    readings
-}
-
-/// Whether one of our violations reports something not covered by the broker's `violations`.
-fn is_overlooked(violation: &ProtobufViolation, violations: &Collector<'_>) -> bool {
-    if violation.is_about_json() {
-        return true;
-    }
-    let first_change = violation.changes.first();
-    first_change.is_some_and(|change| !violations.understands(violation.node.location, change))
-}
+pub(crate) use walk::{BrokerReading, walk};

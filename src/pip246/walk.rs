@@ -18,7 +18,7 @@ use crate::lang::protobuf::{
     FieldPair, ImpactDepth, Matching, MessagePair, ProtobufViolation, Reading, Renames,
     set_with_another, unreadable_values,
 };
-use crate::model::{Change, Direction, Impact, Levels, Property, Side, Work, WriterReader};
+use crate::model::{Change, Direction, Impact, Property, Side, Work, WriterReader};
 
 /// The maximum depth tracked for logged paths. Paths are truncated to 768 characters, so deeper
 /// fields never appear in them.
@@ -44,7 +44,9 @@ pub struct BrokerReading {
 }
 
 /// Compares the root messages and everything reachable from them, the way the broker does.
-pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading {
+///
+/// The broker stops at the first problem. We continue, so that accepting one change cannot hide another.
+pub fn walk(matching: &Matching<'_>, direction: Direction) -> BrokerReading {
     let Some(roots) = matching.roots else {
         return BrokerReading::default();
     };
@@ -311,7 +313,7 @@ impl<'a> Walk<'a> {
         for violation in compared
             .violations
             .into_iter()
-            .filter(|violation| violation.levels != Levels::Loss)
+            .filter(|violation| violation.is_in_contract() || violation.is_undecided)
         {
             let values = facts::field_values(violation.rule, fields.fields);
             self.reject(violation, position, values);
@@ -430,7 +432,7 @@ impl<'a> Walk<'a> {
             Some(user) => self.for_user(violation, user),
             None => violation,
         };
-        if *violation.rule == not_compared::RULE {
+        if !violation.is_in_contract() {
             self.violations.push(violation);
             return;
         }

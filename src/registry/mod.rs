@@ -1,7 +1,7 @@
 //! The boundary between the pipeline and schema registries.
 //!
 //! A registry affects a check in two ways. For a topic, it selects the versions to compare (see
-//! [`Scope`]). It also gives its own verdict, which settings cannot override (see [`Registry`]).
+//! [`ComparedVersions`]). It also gives its own verdict, which settings cannot override (see [`Registry`]).
 //! The clients for live registries are in `client`, because they load versions.
 
 mod locator;
@@ -14,10 +14,10 @@ use confluent::{Confluent, LiveResponse};
 pub use locator::{Locator, Topic, is_name};
 use pulsar::Pulsar;
 pub use pulsar::TopicHistory;
-pub use request::{CheckRequest, SelectedPairs};
+pub use request::{CheckRequest, SelectedComparisons};
 pub use verdict::{Evaluation, RegistryVerdict};
 
-use crate::lang::{EngineOptions, Engines, Language, Pair, PairRequest};
+use crate::lang::{ComparisonRequest, ComparisonResult, EngineOptions, Engines, Language};
 use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedClients, Strategy};
 use crate::pip246;
 
@@ -26,16 +26,20 @@ pub trait Registry: Sync {
     /// Returns the verdict on the proposed version, given the results of our own comparisons.
     fn evaluate(
         &self,
-        _scope: &Scope,
+        _versions: &ComparedVersions,
         _request: &CheckRequest,
-        _compared: &SelectedPairs,
+        _compared: &SelectedComparisons,
     ) -> Evaluation {
         Evaluation::from(RegistryVerdict::Unknown)
     }
 
     /// Returns the rejections between two versions in an audit, in both directions, excluding any
     /// already found by the comparisons.
-    fn rejections_between(&self, _scope: &Scope, _indices: OldNew<usize>) -> Vec<Pair> {
+    fn rejections_between(
+        &self,
+        _versions: &ComparedVersions,
+        _indices: OldNew<usize>,
+    ) -> Vec<ComparisonResult> {
         Vec::new()
     }
 
@@ -43,7 +47,7 @@ pub trait Registry: Sync {
     /// an optimization.
     fn rejected_clients(
         &self,
-        _scope: &Scope,
+        _versions: &ComparedVersions,
         _matrix: Option<&Matrix>,
         _findings: &[Finding],
     ) -> Option<RejectedClients> {
@@ -80,14 +84,14 @@ pub fn select_registry<'a>(
 }
 
 /// The versions of a history, prepared for comparison.
-pub enum Scope {
+pub enum ComparedVersions {
     /// All declarations of each version.
     Files(Engines),
     /// The single schema that a topic stores for each version.
     Topic(Box<TopicHistory>),
 }
 
-impl Scope {
+impl ComparedVersions {
     pub fn engines(&self) -> &Engines {
         match self {
             Self::Files(engines) => engines,
@@ -111,15 +115,15 @@ impl Scope {
 pub fn compare_language(
     engines: &Engines,
     language: Language,
-    job: &PairRequest<'_>,
+    request: &ComparisonRequest<'_>,
     checker: Checker,
-) -> Pair {
-    let is_pulsar = job.levels.profile == Profile::Pulsar;
+) -> ComparisonResult {
+    let is_pulsar = request.levels.profile == Profile::Pulsar;
     match language {
         Language::Protobuf if is_pulsar && checker == Checker::Advanced => {
-            let has_root = engines.protobuf.has_root(job.indices.new);
+            let has_root = engines.protobuf.has_root(request.indices.new);
             engines.protobuf.compare_with(
-                job,
+                request,
                 if has_root {
                     pip246::compare_roots
                 } else {
@@ -127,7 +131,7 @@ pub fn compare_language(
                 },
             )
         }
-        Language::Avro if is_pulsar => engines.avro.compare_with(job, pulsar::avro_rejection),
-        _ => engines.get(language).compare(job),
+        Language::Avro if is_pulsar => engines.avro.compare_with(request, pulsar::avro_rejection),
+        _ => engines.get(language).compare(request),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::lang::{Pair, PairRequest};
+use crate::lang::{ComparisonRequest, ComparisonResult};
 use crate::model::{Broker, Checker, LevelPolicy, OldNew, Operation, Strategy};
 
 /// A proposed version and the history to check it against.
@@ -45,9 +45,13 @@ impl CheckRequest {
         request
     }
 
-    /// Returns the job that compares the proposed version with an existing one.
-    pub fn job<'a>(&self, levels: &'a LevelPolicy, existing: usize) -> PairRequest<'a> {
-        PairRequest {
+    /// Returns the request to compare the proposed version with an existing one.
+    pub fn comparison<'a>(
+        &self,
+        levels: &'a LevelPolicy,
+        existing: usize,
+    ) -> ComparisonRequest<'a> {
+        ComparisonRequest {
             levels,
             is_about_edits: self.is_about_edits,
             indices: OldNew {
@@ -93,8 +97,8 @@ pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) 
 
 /// The comparison results for a request.
 #[derive(Default)]
-pub struct SelectedPairs {
-    pub pairs: Vec<Pair>,
+pub struct SelectedComparisons {
+    pub results: Vec<ComparisonResult>,
     /// The index of the existing version that the topic reuses, if any.
     pub reused: Option<usize>,
 }

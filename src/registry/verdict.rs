@@ -1,6 +1,6 @@
 //! The verdict of a registry on a proposed schema.
 
-use crate::lang::Pair;
+use crate::lang::ComparisonResult;
 use crate::model::{Diagnostics, FileViolation, Rejection};
 
 /// Whether a registry accepts a proposed schema. Variants are ordered from best to worst.
@@ -27,19 +27,20 @@ impl RegistryVerdict {
         }
     }
 
-    pub(super) fn from_pairs(pairs: &[Pair]) -> Self {
+    pub(super) fn from_results(results: &[ComparisonResult]) -> Self {
         let mut verdict = Self::Accepted;
-        let violations = pairs.iter().flat_map(|pair| {
-            pair.violations
+        let violations = results.iter().flat_map(|result| {
+            result
+                .violations
                 .iter()
-                .map(move |violation| (pair, violation))
+                .map(move |violation| (result, violation))
         });
         // Registries know nothing about methods, or about the direction in which responses travel.
-        for (pair, violation) in
+        for (result, violation) in
             violations.filter(|(_, violation)| !violation.node.is_about_calls())
         {
             if violation.is_rejected_by_server()
-                && (!violation.is_in_response || violation.is_asked_directly(pair.directions()))
+                && (!violation.is_in_response || violation.is_asked_directly(result.directions()))
             {
                 return Self::Rejected;
             }
@@ -55,9 +56,9 @@ impl RegistryVerdict {
 pub struct Evaluation {
     pub verdict: RegistryVerdict,
     /// The rejections that are not already part of the comparisons.
-    pub rejections: Vec<Pair>,
+    pub rejections: Vec<ComparisonResult>,
     /// Breaks that the registry overlooks because it reuses an old version.
-    pub warnings: Vec<Pair>,
+    pub warnings: Vec<ComparisonResult>,
     pub diagnostics: Diagnostics,
     /// Set if a producer with the schema is accepted, but a consumer is not.
     pub rejected_consumer: Option<Rejection>,

@@ -9,7 +9,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::conformance::vectors;
-use crate::lang::avro::{self, AvroEncoding, AvroNode, AvroRequest, AvroSchema, ParseError};
+use crate::lang::avro::{self, AvroEncoding, AvroNode, AvroOptions, AvroSchema, ParseError};
 use crate::model::{Direction, OldNew, Violation};
 
 fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {
@@ -22,7 +22,7 @@ fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<Avr
         old: writer,
         new: reader,
     };
-    let request = AvroRequest {
+    let request = AvroOptions {
         directions: &[Direction::Backward],
         encoding: AvroEncoding::Binary,
     };
@@ -352,7 +352,7 @@ fn limit_that_only_readers_of_json_reach() {
         let directions = &[Direction::Backward];
         let violations = avro::compare(
             schemas,
-            &AvroRequest {
+            &AvroOptions {
                 directions,
                 encoding,
             },

@@ -75,7 +75,7 @@ pub(crate) fn can_read(writer: &Schema, reader: &Schema) -> BrokerReading {
         old: writer,
         new: reader,
     });
-    pip246::can_read(&matching, Direction::Backward)
+    pip246::walk(&matching, Direction::Backward)
 }
 
 /// The worst impact on binary data that the rules predict from the specification, or `None` if
@@ -85,14 +85,14 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         old: writer,
         new: reader,
     });
-    let request = RuleOptions {
+    let options = RuleOptions {
         directions: &[Direction::Backward],
         is_wanted: &|_| false,
         earlier: &|_| Vec::new(),
     };
 
     let mut worst = Impact::None;
-    for violation in RuleResults::new(&Diff::new(&matching), request).violations {
+    for violation in RuleResults::new(&Diff::new(&matching), options).violations {
         if violation.counts_for(Direction::Backward) {
             worst = worst.max(violation.impact?);
         }

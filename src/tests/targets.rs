@@ -19,7 +19,7 @@ use crate::compiler::{self, Span};
 use crate::history::LoadedVersion;
 use crate::lang::avro;
 use crate::lang::protobuf::objection;
-use crate::model::{Direction, Levels, OldNew, Origin, Property};
+use crate::model::{Direction, OldNew, Origin, Property, RuleClass};
 use crate::output::{self, AuditLayout, Format, ReportView, Style};
 use crate::source::{self, InputType};
 use crate::{
@@ -110,7 +110,7 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
     }
     if let [Ok(old), Ok(new)] = &schemas {
         for encoding in [avro::AvroEncoding::Binary, avro::AvroEncoding::Json] {
-            let request = avro::AvroRequest {
+            let request = avro::AvroOptions {
                 directions: &Direction::BOTH,
                 encoding,
             };
@@ -320,10 +320,10 @@ fn inspect(input: &LoadedVersion) {
 fn reads_itself(schema: &Schema) {
     for violation in can_read(schema, schema).violations {
         assert_eq!(
-            violation.levels,
-            Levels::Undecided,
+            violation.class,
+            RuleClass::Undecided,
             "{:?}",
-            violation.broker_rejection
+            violation.pulsar_rejection
         );
     }
 }

@@ -6,19 +6,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-/// Variables that only CI systems set. Not all of them set `CI`, and some builds turn it off.
-const CI: [&str; 10] = [
-    "CI",
-    "GITHUB_ACTIONS",
-    "GITLAB_CI",
-    "JENKINS_URL",
-    "TF_BUILD",
-    "BITBUCKET_BUILD_NUMBER",
-    "BUILDKITE",
-    "CIRCLECI",
-    "TEAMCITY_VERSION",
-    "CODEBUILD_BUILD_ID",
-];
+use super::ci_variables::{CI_VARIABLES, CiFact};
 
 /// The environment of a single run. The default value has no variables.
 #[derive(Clone, Default)]
@@ -47,10 +35,17 @@ impl Environment {
             .map(OsString::as_os_str)
     }
 
+    /// Returns the values of the variables in which CI systems report `fact`.
+    pub(super) fn ci_values(&self, fact: CiFact) -> impl Iterator<Item = &str> {
+        CI_VARIABLES
+            .iter()
+            .filter(move |(_, held)| *held == fact)
+            .filter_map(|(name, _)| self.get(name))
+    }
+
     /// Whether the program is running in CI.
     pub fn is_ci(&self) -> bool {
-        CI.iter()
-            .filter_map(|name| self.get(name))
+        self.ci_values(CiFact::IsCi)
             .any(|value| value != "false" && value != "0")
     }
 

@@ -7,6 +7,7 @@
 
 mod max_size;
 mod cache;
+mod ci_variables;
 mod environment;
 mod paths;
 pub mod disk;

@@ -46,7 +46,7 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
 
 fn is_warning_or_info(rule: &Rule) -> bool {
     matches!(
-        rule.levels.in_profile(Profile::Standard),
+        rule.class.in_profile(Profile::Standard),
         Level::Warning | Level::Info
     )
 }
@@ -126,7 +126,7 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
 
 impl Example {
     fn new(rule: &Rule, files: Vec<(String, String)>, shape: Shape) -> Self {
-        let profile = match rule.levels.in_profile(Profile::Standard) {
+        let profile = match rule.class.in_profile(Profile::Standard) {
             Level::Off => Some(Profile::Json),
             _ => (rule.id == "UNSUPPORTED_FEATURE").then_some(Profile::Pulsar),
         };
@@ -180,7 +180,7 @@ impl Example {
             names.join(" ")
         );
         args.extend(self.profile.map(|profile| format!(" --profile {profile}")));
-        args.extend((rule.levels.in_profile(Profile::Standard) == Level::Info).then_some(" -v"));
+        args.extend((rule.class.in_profile(Profile::Standard) == Level::Info).then_some(" -v"));
         args.extend(self.root.as_ref().map(|root| format!(" --root {root}")));
         let text = directory.transcript(&format!("{args} {options}"));
         (args, text)

@@ -7,9 +7,9 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::context::CheckContext;
-use crate::lang::Pair;
+use crate::lang::ComparisonResult;
 use crate::model::{
-    Cell, Direction, Impact, Incompatibility, Levels, Matrix, OldNew, Verdict, WriterReader,
+    Cell, CellCause, Direction, Impact, Matrix, OldNew, RuleClass, Verdict, WriterReader,
 };
 
 /// Maximum number of declarations compared for the matrix, which takes a few seconds.
@@ -35,7 +35,7 @@ pub fn is_affordable(context: &CheckContext<'_>) -> bool {
     let mut work: usize = 0;
     for index in 0..context.version_count() {
         let declarations = context
-            .scope()
+            .versions()
             .engines()
             .all()
             .map(|engine| engine.declaration_count(index))
@@ -52,7 +52,7 @@ pub struct MatrixRow {
     /// One entry per later version, oldest first.
     cells: Vec<BothWays>,
     /// The incompatibilities behind each cell's verdict, keyed by writer and reader index.
-    incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
+    incompatibilities: HashMap<WriterReader<usize>, Vec<CellCause>>,
 }
 
 /// Whether two versions can read each other.
@@ -63,14 +63,19 @@ struct BothWays {
 }
 
 impl MatrixRow {
-    /// Appends the cells for the next later version. `pairs` must cover both directions.
-    pub fn add(&mut self, context: &CheckContext<'_>, indices: OldNew<usize>, pairs: &[Pair]) {
+    /// Appends the cells for the next later version. `results` must cover both directions.
+    pub fn add(
+        &mut self,
+        context: &CheckContext<'_>,
+        indices: OldNew<usize>,
+        results: &[ComparisonResult],
+    ) {
         let rejections = context
             .registry
-            .rejections_between(context.scope(), indices);
+            .rejections_between(context.versions(), indices);
         self.cells.push(BothWays {
-            backward: combined_cell(context, pairs, &rejections, Direction::Backward),
-            forward: combined_cell(context, pairs, &rejections, Direction::Forward),
+            backward: combined_cell(context, results, &rejections, Direction::Backward),
+            forward: combined_cell(context, results, &rejections, Direction::Forward),
         });
 
         let is_explained =
@@ -80,7 +85,7 @@ impl MatrixRow {
         }
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
-            let all_pairs = pairs.iter().chain(&rejections);
+            let all_pairs = results.iter().chain(&rejections);
             self.incompatibilities
                 .insert(versions, incompatibilities(context, all_pairs, direction));
         }
@@ -151,9 +156,15 @@ fn cell(
 /// checked, such as a submodule update.
 fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
     let version = context.version(index);
-    let violation = context.history.violations.iter().find(|violation| {
-        violation.levels == Levels::Undecided && violation.node.existing.as_ref() == Some(version)
-    })?;
+    let violation = context
+        .history
+        .remarks
+        .violations
+        .iter()
+        .find(|violation| {
+            violation.class == RuleClass::Undecided
+                && violation.node.existing.as_ref() == Some(version)
+        })?;
     Some(Cell {
         verdict: Verdict::Undecided,
         impact: None,
@@ -165,8 +176,8 @@ fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
 /// Combines our own `comparisons` of two versions with the registry's `rejections`.
 fn combined_cell(
     context: &CheckContext<'_>,
-    comparisons: &[Pair],
-    rejections: &[Pair],
+    comparisons: &[ComparisonResult],
+    rejections: &[ComparisonResult],
     direction: Direction,
 ) -> Cell {
     let ours = worst_cell(context, comparisons, direction);
@@ -183,11 +194,15 @@ fn combined_cell(
     }
 }
 
-/// Returns the worst result among `pairs`. A key/value schema has one pair per component.
-fn worst_cell(context: &CheckContext<'_>, pairs: &[Pair], direction: Direction) -> Cell {
-    pairs
+/// Returns the worst result among `results`. A key/value schema has one pair per component.
+fn worst_cell(
+    context: &CheckContext<'_>,
+    results: &[ComparisonResult],
+    direction: Direction,
+) -> Cell {
+    results
         .iter()
-        .map(|pair| pair.cell(context.levels(), direction))
+        .map(|result| result.cell(context.levels(), direction))
         .max_by_key(|cell| (cell.verdict, cell.impact))
         .unwrap_or(READABLE)
 }
@@ -195,14 +210,14 @@ fn worst_cell(context: &CheckContext<'_>, pairs: &[Pair], direction: Direction) 
 /// Returns the first few incompatibilities in `direction`.
 fn incompatibilities<'a>(
     context: &CheckContext<'_>,
-    pairs: impl Iterator<Item = &'a Pair>,
+    results: impl Iterator<Item = &'a ComparisonResult>,
     direction: Direction,
-) -> Vec<Incompatibility> {
-    pairs
-        .flat_map(|pair| pair.incompatibilities(context.levels(), direction))
+) -> Vec<CellCause> {
+    results
+        .flat_map(|result| result.incompatibilities(context.levels(), direction))
         .unique_by(|violation| (&violation.dedup_key, &violation.element))
-        .take(Incompatibility::MAX_PER_CELL)
-        .map(|violation| Incompatibility {
+        .take(CellCause::MAX_PER_CELL)
+        .map(|violation| CellCause {
             rule: violation.rule.id,
             element: violation.element.clone(),
             change: violation.changes.first().cloned(),

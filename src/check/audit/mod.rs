@@ -14,7 +14,7 @@ pub use rejections::ReportedRejections;
 use row::AuditRow;
 
 use super::context::CheckContext;
-use crate::lang::Pair;
+use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
 
@@ -25,7 +25,7 @@ const MANY_VERSIONS: usize = 3;
 pub struct Audit {
     /// For each version, the pairs selected by the strategy, with only the violations that the
     /// version introduced.
-    pub rounds: Vec<Vec<Pair>>,
+    pub rounds: Vec<Vec<ComparisonResult>>,
     /// Summaries of the pairs in `rounds`, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// The compatibility matrix, or `None` if the history is too large.
@@ -43,12 +43,12 @@ impl Audit {
             AuditRow::new(context, existing, matrix_row)
         });
 
-        let mut rounds: Vec<Vec<Pair>> = (0..count).map(|_| Vec::new()).collect();
+        let mut rounds: Vec<Vec<ComparisonResult>> = (0..count).map(|_| Vec::new()).collect();
         let mut comparisons = Vec::new();
         let mut matrix_rows = Vec::new();
         for row in rows {
-            for pair in row.pairs {
-                rounds[pair.proposed].push(pair);
+            for result in row.results {
+                rounds[result.proposed].push(result);
             }
             comparisons.extend(row.comparisons);
             matrix_rows.extend(row.matrix_row);
@@ -56,7 +56,7 @@ impl Audit {
 
         // Put the nearest version first, since it shows a change most clearly.
         for round in &mut rounds {
-            round.sort_by_key(|pair| Reverse(pair.existing));
+            round.sort_by_key(|result| Reverse(result.existing));
         }
 
         Self {

@@ -4,7 +4,7 @@ use std::mem;
 
 use foldhash::HashSet;
 
-use crate::lang::{AnyViolation, Pair};
+use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::Change;
 
 /// The rejections of the previous version.
@@ -13,14 +13,14 @@ pub struct ReportedRejections(HashSet<RejectionKey>);
 
 impl ReportedRejections {
     /// Filters out the rejections that the previous version already had.
-    pub fn only_new(&mut self, mut pairs: Vec<Pair>) -> Vec<Pair> {
-        let reported = mem::replace(&mut self.0, rejection_keys(&pairs));
-        for pair in &mut pairs {
-            pair.violations.retain(|violation| {
-                !reported.contains(&RejectionKey::new(pair.existing, violation))
+    pub fn only_new(&mut self, mut results: Vec<ComparisonResult>) -> Vec<ComparisonResult> {
+        let reported = mem::replace(&mut self.0, rejection_keys(&results));
+        for result in &mut results {
+            result.violations.retain(|violation| {
+                !reported.contains(&RejectionKey::new(result.existing, violation))
             });
         }
-        pairs
+        results
     }
 }
 
@@ -42,11 +42,11 @@ impl RejectionKey {
     }
 }
 
-fn rejection_keys(pairs: &[Pair]) -> HashSet<RejectionKey> {
+fn rejection_keys(results: &[ComparisonResult]) -> HashSet<RejectionKey> {
     let mut keys = HashSet::default();
-    for pair in pairs {
-        for violation in &pair.violations {
-            keys.insert(RejectionKey::new(pair.existing, violation));
+    for result in results {
+        for violation in &result.violations {
+            keys.insert(RejectionKey::new(result.existing, violation));
         }
     }
     keys

@@ -9,14 +9,14 @@ use super::super::compare::compare;
 use super::super::context::CheckContext;
 use super::matrix::MatrixRow;
 use crate::check::compare::summarize;
-use crate::check::signature::Signature;
-use crate::lang::Pair;
+use crate::check::violation_key::ViolationKey;
+use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Direction, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
 pub struct AuditRow {
     /// The pairs selected by the strategy, with only newly introduced violations.
-    pub pairs: Vec<Pair>,
+    pub results: Vec<ComparisonResult>,
     /// Summaries of the compared pairs, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// `None` if the audit has no matrix.
@@ -27,7 +27,7 @@ impl AuditRow {
     /// Compares version `existing` with all later versions, filling in `matrix_row` if given.
     pub fn new(context: &CheckContext<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
         let mut row = Self {
-            pairs: Vec::new(),
+            results: Vec::new(),
             comparisons: Vec::new(),
             matrix_row,
         };
@@ -39,20 +39,20 @@ impl AuditRow {
                 old: existing,
                 new: proposed,
             };
-            let pairs = selected_pairs(context, indices);
+            let results = selected_pairs(context, indices);
             if let Some(matrix_row) = &mut row.matrix_row {
-                add_to_matrix(matrix_row, context, indices, &pairs);
+                add_to_matrix(matrix_row, context, indices, &results);
             }
 
             // Keep `known` unchanged across an unreadable version, so that its changes are not
             // reported again afterwards.
             let made_earlier = if context.are_readable(indices) {
-                mem::replace(&mut known, signatures(context, &pairs))
+                mem::replace(&mut known, signatures(context, &results))
             } else {
                 HashSet::default()
             };
-            for pair in pairs {
-                row.add(context, pair, &made_earlier);
+            for result in results {
+                row.add(context, result, &made_earlier);
             }
         }
         row
@@ -62,28 +62,32 @@ impl AuditRow {
     fn add(
         &mut self,
         context: &CheckContext<'_>,
-        mut pair: Pair,
-        made_earlier: &HashSet<Signature>,
+        mut result: ComparisonResult,
+        made_earlier: &HashSet<ViolationKey>,
     ) {
-        self.comparisons.extend(summarize(context, &pair));
+        self.comparisons.extend(summarize(context, &result));
 
-        let mut violations = mem::take(&mut pair.violations);
-        violations
-            .retain(|violation| !made_earlier.contains(&Signature::new(context, &pair, violation)));
+        let mut violations = mem::take(&mut result.violations);
+        violations.retain(|violation| {
+            !made_earlier.contains(&ViolationKey::new(context, &result, violation))
+        });
         violations.shrink_to_fit();
 
         // There can be hundreds of thousands of pairs, and most contain nothing new.
-        if !violations.is_empty() || pair.is_incomplete || pair.is_latest() {
-            self.pairs.push(Pair { violations, ..pair });
+        if !violations.is_empty() || result.is_incomplete || result.is_latest() {
+            self.results.push(ComparisonResult {
+                violations,
+                ..result
+            });
         }
     }
 }
 
-fn signatures(context: &CheckContext<'_>, pairs: &[Pair]) -> HashSet<Signature> {
+fn signatures(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
     let mut signatures = HashSet::default();
-    for pair in pairs {
-        for violation in &pair.violations {
-            signatures.insert(Signature::new(context, pair, violation));
+    for result in results {
+        for violation in &result.violations {
+            signatures.insert(ViolationKey::new(context, result, violation));
         }
     }
     signatures
@@ -94,7 +98,7 @@ fn add_to_matrix(
     row: &mut MatrixRow,
     context: &CheckContext<'_>,
     indices: OldNew<usize>,
-    selected: &[Pair],
+    selected: &[ComparisonResult],
 ) {
     if !context.are_readable(indices) {
         row.add_unread();
@@ -114,7 +118,7 @@ fn add_to_matrix(
 }
 
 /// Compares two versions if the strategy selects them.
-fn selected_pairs(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<Pair> {
+fn selected_pairs(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
     if !is_selected(context, indices) {
         return Vec::new();
     }
@@ -124,8 +128,8 @@ fn selected_pairs(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<Pai
     )
 }
 
-fn answer(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<Pair> {
-    compare(context, request).pairs
+fn answer(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<ComparisonResult> {
+    compare(context, request).results
 }
 
 /// Whether the strategy compares two versions.

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
-use crate::lang::{AnyViolation, Pair, Rollout, Usage};
+use crate::lang::{AnyViolation, ComparisonResult, Rollout, Usage};
 use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
 /// An index of each finding's violations in both directions, regardless of the strategy.
@@ -24,21 +24,21 @@ pub struct Advice<'a> {
 
 impl<'a> Advice<'a> {
     /// Indexes the violations of one proposed version.
-    pub fn new(context: &'a CheckContext<'a>, pairs: &'a [Pair]) -> Self {
+    pub fn new(context: &'a CheckContext<'a>, results: &'a [ComparisonResult]) -> Self {
         let mut violations_by_key: HashMap<_, Vec<_>> = HashMap::default();
-        for pair in pairs {
-            for violation in pair.violations.iter().chain(&pair.opposite) {
+        for result in results {
+            for violation in result.violations.iter().chain(&result.opposite) {
                 if violation.direction.is_some()
                     || context.levels().level(violation) == Level::Error
                 {
-                    let key = GroupKey::new(pair, violation);
+                    let key = GroupKey::new(result, violation);
                     violations_by_key.entry(key).or_default().push(violation);
                 }
             }
         }
 
         let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
-        let rollout = Rollout::from_pairs(pairs);
+        let rollout = Rollout::from_results(results);
         // A removal normally makes every upgrade order unsafe. The exception is a removal that is
         // among these violations, since the suggested order accounts for it.
         let has_passing_removal =
@@ -76,7 +76,7 @@ impl<'a> Advice<'a> {
         let main = group.main();
         let violations = self
             .violations_by_key
-            .get(&GroupKey::new(main.pair, main.violation))?;
+            .get(&GroupKey::new(main.result, main.violation))?;
         let safe = safe_direction(violations)?;
         let is_in_request = usage.is_some_and(|usage| usage.is_in_request);
 
@@ -129,7 +129,7 @@ fn how_to_pass(
     let is_rejected = levels.profile.mirrors_broker()
         || errors
             .iter()
-            .any(|error| error.registry_rejection.is_some());
+            .any(|error| error.confluent_rejection.is_some());
     if is_rejected || harmful(&errors).next().is_some() {
         return None;
     }
@@ -206,6 +206,6 @@ fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
 /// indicate the impact on values.
 fn harmful<'c>(violations: &[&'c AnyViolation]) -> impl Iterator<Item = &'c AnyViolation> {
     violations.iter().copied().filter(|violation| {
-        violation.impact != Some(Impact::None) && violation.registry_rejection.is_none()
+        violation.impact != Some(Impact::None) && violation.confluent_rejection.is_none()
     })
 }

@@ -15,9 +15,9 @@ use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
-use crate::lang::{Fixable, Mode, Pair, Usage};
+use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, Finding, Fix, FixEffect, Level, Levels, Occurrence, Signature, Status, UsedBy,
+    Description, Finding, Fix, FixEffect, Level, Occurrence, RuleClass, Signature, Status, UsedBy,
 };
 use crate::parallel;
 
@@ -53,7 +53,7 @@ impl<'a> Describer<'a> {
     pub fn findings(
         &mut self,
         proposed: usize,
-        pairs: &[Pair],
+        results: &[ComparisonResult],
         groups: &[ViolationGroup<'_>],
     ) -> Vec<Finding> {
         let context = self.context;
@@ -67,13 +67,13 @@ impl<'a> Describer<'a> {
             parallel::join(|| node.old_location(), || node.new_location());
         }
 
-        let advice = LazyCell::new(|| Advice::new(context, pairs));
-        let changed_now = changed_since_latest(pairs);
+        let advice = LazyCell::new(|| Advice::new(context, results));
+        let changed_now = changed_since_latest(results);
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
             // Skip usages for harmless changes. The referencing files may not have been parsed.
             let main = group.main().violation;
-            let usage = if main.levels == Levels::Info {
+            let usage = if main.class == RuleClass::Info {
                 None
             } else {
                 main.node.usage()
@@ -133,7 +133,7 @@ impl<'a> Describer<'a> {
             package: main.violation.node.element().namespace,
             signature: self.signature(main),
             used_types: main.violation.node.types_of_removed_call(),
-            component: main.pair.component,
+            component: main.result.component,
             description,
             changes: group.changes(),
             registry_reasons: group.registry_reasons(),
@@ -181,7 +181,7 @@ impl<'a> Describer<'a> {
     ) -> Description {
         let affects_latest = group
             .shown_violations()
-            .any(|leveled| leveled.pair.existing.is_none() || leveled.pair.is_latest());
+            .any(|leveled| leveled.result.existing.is_none() || leveled.result.is_latest());
 
         // If both versions have the problem, fixing the proposed version does not resolve it.
         let is_fault_of_existing = group
@@ -204,7 +204,7 @@ impl<'a> Describer<'a> {
 
         let main = group.main();
         let mut violations = group.violations();
-        if let Some(existing) = main.pair.existing
+        if let Some(existing) = main.result.existing
             && violations.any(|leveled| {
                 leveled
                     .violation
@@ -232,9 +232,9 @@ impl<'a> Describer<'a> {
 
         // Only older versions are affected, so reverting the change may break the latest version.
         let introduced = main
-            .pair
+            .result
             .existing
-            .map_or(main.pair.proposed, |existing| existing + 1);
+            .map_or(main.result.proposed, |existing| existing + 1);
         let since = self.context.version(introduced).name();
         let mut violations = group.violations();
         let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
@@ -249,7 +249,7 @@ impl<'a> Describer<'a> {
     fn occurrence(&self, shown: ShownViolation<'_>, examples: Examples) -> Occurrence {
         let context = self.context;
         let LeveledViolation {
-            pair, violation, ..
+            result, violation, ..
         } = shown.leveled;
         let evidence = match examples {
             Examples::Shown => shown.worst.node.evidence(),
@@ -257,23 +257,25 @@ impl<'a> Describer<'a> {
         };
 
         Occurrence {
-            existing: pair
+            existing: result
                 .existing
                 .map(|index| Arc::clone(context.version(index))),
-            age: pair.existing.map_or(0, |index| pair.proposed - index - 1),
-            proposed: context.options.later_version(pair.proposed),
+            age: result
+                .existing
+                .map_or(0, |index| result.proposed - index - 1),
+            proposed: context.options.later_version(result.proposed),
             direction: violation.direction,
             location: violation.node.old_location(),
             changes: violation.changes.clone(),
             impact: shown.worst.impact,
             evidence,
-            fingerprint: context.fingerprint(pair),
+            fingerprint: context.fingerprint(result),
             facts: violation
-                .broker_rejection
+                .pulsar_rejection
                 .as_deref()
                 .cloned()
                 .unwrap_or_default(),
-            broker_line: context.broker_line(pair, violation),
+            broker_line: context.broker_line(result, violation),
         }
     }
 
@@ -298,11 +300,11 @@ impl<'a> Describer<'a> {
 }
 
 /// Returns the elements that the proposed version itself changes, which no older one is to blame for.
-fn changed_since_latest(pairs: &[Pair]) -> HashSet<&str> {
-    let violations = pairs
+fn changed_since_latest(results: &[ComparisonResult]) -> HashSet<&str> {
+    let violations = results
         .iter()
-        .filter(|pair| pair.is_latest())
-        .flat_map(|pair| &pair.violations);
+        .filter(|result| result.is_latest())
+        .flat_map(|result| &result.violations);
     violations.map(|violation| &*violation.element).collect()
 }
 
@@ -326,7 +328,7 @@ fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u Use
     let affects_requests = group.shown_violations().any(|leveled| {
         leveled
             .violation
-            .is_asked_directly(leveled.pair.directions())
+            .is_asked_directly(leveled.result.directions())
     });
     if affects_requests {
         &usage.methods

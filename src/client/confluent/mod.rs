@@ -125,8 +125,8 @@ impl ConfluentSubject<'_> {
         history.live.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
             // Unsupported schemas are skipped, so the history may be empty.
-            history.evidence_of_new = Some(NewSchema::NotRegistered);
-            history.violations.extend(fetched.unsupported);
+            history.provenance.why_new = Some(NewSchema::NotRegistered);
+            history.remarks.violations.extend(fetched.unsupported);
         }
 
         // Only send schemas that we could parse ourselves.
@@ -141,6 +141,7 @@ impl ConfluentSubject<'_> {
             Ok(verdict) => history.live.verdict = Some(verdict),
             Err(NoVerdict::Failed(error)) => return Err(error),
             Err(NoVerdict::NotAsked(why)) => history
+                .remarks
                 .diagnostics
                 .note(format!("skipped the registry's compatibility check: {why}")),
         }

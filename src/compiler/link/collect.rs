@@ -38,12 +38,12 @@ impl Declarations {
 
     /// Like [`Self::from_descriptor`], but overrides the file name.
     pub fn from_renamed_descriptor(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
-        Collector::collect(file, name, MemberNames::Unchecked)
+        FileCollector::collect(file, name, MemberNames::Unchecked)
     }
 
     /// Collects the declarations in the parsed source file `name`.
     pub fn from_source(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
-        Collector::collect(file, name, MemberNames::CheckedByParser)
+        FileCollector::collect(file, name, MemberNames::CheckedByParser)
     }
 }
 
@@ -65,7 +65,7 @@ struct EnclosingScope {
 }
 
 /// Traversal state for a single file.
-struct Collector {
+struct FileCollector {
     declarations: Declarations,
     field_builder: FieldBuilder,
     member_names: MemberNames,
@@ -74,7 +74,7 @@ struct Collector {
     path: Vec<u32>,
 }
 
-impl Collector {
+impl FileCollector {
     fn collect(
         descriptor: &FileDescriptor<'_>,
         name: Arc<str>,
@@ -399,7 +399,7 @@ impl Collector {
 }
 
 /// Validation. Errors are reported relative to the current element.
-impl Collector {
+impl FileCollector {
     /// Checks that every public import index is in bounds.
     fn check_public_imports(&mut self, file: &FileDescriptor<'_>) {
         let import_count = i32::try_from(file.dependencies.len()).unwrap_or(i32::MAX);

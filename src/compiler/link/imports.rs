@@ -192,7 +192,7 @@ enum ImportProblem {
 }
 
 /// The dependencies between topologically sorted files.
-pub(super) struct ImportGraph {
+pub(super) struct FileDependencies {
     /// Each file's direct imports, excluding `import option`.
     pub(super) imports: Vec<Vec<FileId>>,
     /// The files visible to each file, sorted by ID: its direct imports and their transitive public
@@ -202,7 +202,7 @@ pub(super) struct ImportGraph {
     cut_off: Vec<FileId>,
 }
 
-impl ImportGraph {
+impl FileDependencies {
     /// Builds the graph. `files` must already be sorted by [`sort_by_imports`].
     pub(super) fn build(files: &[Declarations]) -> Self {
         let ids_by_name: HashMap<&str, FileId> = (0..)

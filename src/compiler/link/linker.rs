@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::declarations::{Declarations, IdOffset, UnresolvedExtension};
 use super::error::MAX_ERRORS_PER_FILE;
-use super::imports::{ImportGraph, sort_by_imports};
+use super::imports::{FileDependencies, sort_by_imports};
 use super::resolve::TypeResolver;
 use super::symbols::{Symbol, SymbolTable};
 use super::unknown::UnknownTypes;
@@ -31,7 +31,7 @@ const MIN_FILES_FOR_THREADS: usize = 64;
 pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
     // Sort the files and assign each a range of type IDs.
     let mut files = sort_by_imports(files, root);
-    let graph = ImportGraph::build(&files);
+    let graph = FileDependencies::build(&files);
     graph.report_long_chains(&mut files);
     let offsets = IdOffset::for_files(&files);
 
@@ -180,7 +180,7 @@ fn build_pool(
     files: Vec<Declarations>,
     enums: Vec<Enum>,
     unknown_types: UnknownTypes,
-    graph: &ImportGraph,
+    graph: &FileDependencies,
     offsets: &[IdOffset],
 ) -> (Pool, Vec<LinkError>) {
     let message_count = files.iter().map(|file| file.messages.len()).sum();

@@ -7,8 +7,22 @@ use regex_lite::{NoExpand, Regex};
 
 use super::ids::{FileId, MessageId};
 use super::pool::Pool;
+use crate::wording;
 
 impl Pool {
+    /// Finds a root message. Fails if its file is missing, could not be linked or does not declare it.
+    pub fn find_root(&self, file_name: &str, name: &str) -> Result<MessageId, String> {
+        let Some(file) = self.file_named(file_name) else {
+            let file_name = wording::cut(file_name);
+            return Err(format!("the set has no root file `{file_name}`"));
+        };
+        if let Some(error) = &self[file].error {
+            return Err(error.to_string());
+        }
+        self.find_root_in(file, name)
+            .ok_or_else(|| format!("`{file_name}` has no message `{}`", wording::cut(name)))
+    }
+
     /// Resolves a stored root name to a message in `file`.
     ///
     /// Two lookups are tried. The relative lookup resolves the name within the file's package. The

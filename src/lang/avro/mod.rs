@@ -33,9 +33,9 @@ pub use compiler::parse::{
     starts_like_idl,
 };
 pub use compiler::schema::{AvroSchema, InvalidPart, InvalidPartKind};
-pub use confluent_check::{Incompatibility, IncompatibilityKind, incompatibilities};
+pub use confluent_check::{AvroMismatch, AvroMismatchKind, incompatibilities};
 #[cfg(any(test, fuzzing))]
-pub use engine::comparison::{AvroRequest, compare};
+pub use engine::comparison::{AvroOptions, compare};
 pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
 #[cfg(feature = "cli")]
 pub use explain::fix::objection;

@@ -5,8 +5,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::lang::node::AnyViolation;
-use crate::lang::request::PairRequest;
-use crate::lang::result::Pair;
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::ComparisonResult;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
 
@@ -98,7 +98,7 @@ pub trait CopyComparer: Sized {
     type Definition;
 
     /// Compares two definitions, which can also be from the same version.
-    fn compare(&self, definitions: OldNew<&Self::Definition>) -> Pair;
+    fn compare(&self, definitions: OldNew<&Self::Definition>) -> ComparisonResult;
 
     /// Estimates the work of [`Self::compare`], in declarations.
     fn cost(&self, definitions: OldNew<&Self::Definition>) -> usize;
@@ -109,9 +109,9 @@ pub trait CopyComparer: Sized {
     fn settle(
         &self,
         ambiguities: &[Ambiguity<Self::Definition>],
-        request: &PairRequest<'_>,
-        certain: Pair,
-    ) -> Pair {
+        request: &ComparisonRequest<'_>,
+        certain: ComparisonResult,
+    ) -> ComparisonResult {
         if ambiguities.is_empty() {
             return certain;
         }
@@ -135,7 +135,10 @@ pub trait CopyComparer: Sized {
                 break;
             }
         }
-        readings.results.into_iter().fold(certain, Pair::join)
+        readings
+            .results
+            .into_iter()
+            .fold(certain, ComparisonResult::join)
     }
 }
 
@@ -143,12 +146,12 @@ struct LimitExceeded;
 
 struct Readings<'a, C> {
     comparer: &'a C,
-    request: &'a PairRequest<'a>,
+    request: &'a ComparisonRequest<'a>,
     cost: usize,
     /// The elements that already fail the check.
     broken_elements: HashSet<String>,
     conflicting_files: HashSet<OldNew<String>>,
-    results: Vec<Pair>,
+    results: Vec<ComparisonResult>,
 }
 
 impl<C: CopyComparer> Readings<'_, C> {
@@ -166,10 +169,10 @@ impl<C: CopyComparer> Readings<'_, C> {
             let reading = self.compare(variants)?;
             self.report_conflict(variants, &reading);
             // Whoever switches to the other copy sees its differences.
-            self.results.push(Pair {
+            self.results.push(ComparisonResult {
                 rollout: reading.rollout,
                 skips_changes: true,
-                ..self.request.empty_pair()
+                ..self.request.empty_result()
             });
             if ambiguity.is_service
                 && ambiguity.kind == AmbiguityKind::Deleted
@@ -200,7 +203,7 @@ impl<C: CopyComparer> Readings<'_, C> {
                 }
             }
 
-            let severity = |reading: &Pair| {
+            let severity = |reading: &ComparisonResult| {
                 let level = |violation| reading.level(self.request.levels, violation);
                 let breaks = reading
                     .violations
@@ -252,7 +255,7 @@ impl<C: CopyComparer> Readings<'_, C> {
     fn compare(
         &mut self,
         variants: OldNew<&Variant<C::Definition>>,
-    ) -> Result<Pair, LimitExceeded> {
+    ) -> Result<ComparisonResult, LimitExceeded> {
         let definitions = variants.map(|variant| &variant.definition);
         self.cost += self.comparer.cost(definitions).max(MIN_COST);
         if self.cost > MAX_COST {
@@ -262,7 +265,7 @@ impl<C: CopyComparer> Readings<'_, C> {
     }
 
     /// Returns the first break, apart from the fact that the copies are in different files.
-    fn first_break<'p>(&self, reading: &'p Pair) -> Option<&'p AnyViolation> {
+    fn first_break<'p>(&self, reading: &'p ComparisonResult) -> Option<&'p AnyViolation> {
         reading.violations.iter().find(|violation| {
             let is_about_file = violation
                 .changes
@@ -275,7 +278,11 @@ impl<C: CopyComparer> Readings<'_, C> {
         })
     }
 
-    fn report_conflict(&mut self, variants: OldNew<&Variant<C::Definition>>, reading: &Pair) {
+    fn report_conflict(
+        &mut self,
+        variants: OldNew<&Variant<C::Definition>>,
+        reading: &ComparisonResult,
+    ) {
         if self.request.is_wanted(&copy_conflict::RULE)
             && let Some(first) = self.first_break(reading)
             && let Some(mut sites) = self.unreported(variants)
@@ -301,12 +308,12 @@ impl<C: CopyComparer> Readings<'_, C> {
     }
 
     fn report(&mut self, violation: FileViolation) {
-        self.results.push(self.request.pair([violation.into()]));
+        self.results.push(self.request.result([violation.into()]));
     }
 }
 
 /// Whether a violation is an error, regardless of `--deny warnings`.
-fn is_break(request: &PairRequest<'_>, violation: &AnyViolation) -> bool {
+fn is_break(request: &ComparisonRequest<'_>, violation: &AnyViolation) -> bool {
     match request.levels.level_of(violation.rule) {
         Some(level) => level == Level::Error || violation.is_undecided,
         None => request.levels.is_break(violation, request.directions()),

@@ -5,7 +5,7 @@
 
 use super::change::{Change, ChangeKind, Property};
 use super::impact::Impact;
-use crate::model::{BrokerFacts, Direction, Levels, Rule};
+use crate::model::{BrokerFacts, Direction, Rule, RuleClass};
 
 /// A rule's report on changes to one declaration, including the readers they affect.
 ///
@@ -15,9 +15,9 @@ use crate::model::{BrokerFacts, Direction, Levels, Rule};
 pub struct Violation<S> {
     /// The rule that reported the violation.
     pub rule: &'static Rule,
-    /// The violation's level in each profile. These are the rule's levels, except that JSON rules
+    /// Determines the level in each profile. This is the rule's class, except that JSON rules
     /// are raised when a method with an HTTP route uses the element.
-    pub levels: Levels,
+    pub class: RuleClass,
     /// The full name of the edited declaration, taken from the proposed schema unless it was
     /// removed.
     pub element: String,
@@ -39,9 +39,9 @@ pub struct Violation<S> {
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
     /// The values that Pulsar's broker logs when it rejects the change. Only `pulsar` sets this.
-    pub broker_rejection: Option<Box<BrokerFacts>>,
+    pub pulsar_rejection: Option<Box<BrokerFacts>>,
     /// Set if a Confluent-compatible registry rejects the change.
-    pub registry_rejection: Option<Box<RegistryRejection>>,
+    pub confluent_rejection: Option<Box<ConfluentRejection>>,
     /// The data needed to locate and describe the violation.
     pub node: S,
 }
@@ -56,17 +56,17 @@ impl<S> Violation<S> {
         };
         Self {
             rule,
-            levels: rule.levels,
+            class: rule.class,
             element,
             changes,
             dedup_key,
-            is_undecided: rule.levels == Levels::Undecided,
+            is_undecided: rule.class == RuleClass::Undecided,
             blames_existing: false,
             direction: None,
             is_in_response: false,
             impact: None,
-            broker_rejection: None,
-            registry_rejection: None,
+            pulsar_rejection: None,
+            confluent_rejection: None,
             node,
         }
     }
@@ -75,7 +75,7 @@ impl<S> Violation<S> {
     #[must_use]
     pub fn rejected_as(mut self, name: Option<&str>) -> Self {
         let name = name.map(str::to_owned);
-        self.registry_rejection = Some(Box::new(RegistryRejection { name }));
+        self.confluent_rejection = Some(Box::new(ConfluentRejection { name }));
         self
     }
 
@@ -90,7 +90,7 @@ impl<S> Violation<S> {
     pub fn map_node<T>(self, convert: impl FnOnce(S) -> T) -> Violation<T> {
         Violation {
             rule: self.rule,
-            levels: self.levels,
+            class: self.class,
             element: self.element,
             changes: self.changes,
             dedup_key: self.dedup_key,
@@ -99,8 +99,8 @@ impl<S> Violation<S> {
             direction: self.direction,
             is_in_response: self.is_in_response,
             impact: self.impact,
-            broker_rejection: self.broker_rejection,
-            registry_rejection: self.registry_rejection,
+            pulsar_rejection: self.pulsar_rejection,
+            confluent_rejection: self.confluent_rejection,
             node: convert(self.node),
         }
     }
@@ -112,7 +112,7 @@ impl<S> Violation<S> {
 
     /// Whether Pulsar's broker or Confluent's registry would reject the change.
     pub fn is_rejected_by_server(&self) -> bool {
-        self.broker_rejection.is_some() || self.registry_rejection.is_some()
+        self.pulsar_rejection.is_some() || self.confluent_rejection.is_some()
     }
 
     /// Whether the violation applies to a strategy that checks `direction`.
@@ -135,7 +135,7 @@ impl<S> Violation<S> {
 
 /// The reason a Confluent-compatible registry rejects a change.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct RegistryRejection {
+pub struct ConfluentRejection {
     /// The reason code, such as `MESSAGE_REMOVED`. Not all registries provide one.
     pub name: Option<String>,
 }

@@ -12,32 +12,32 @@ pub struct Rule {
     pub summary: &'static str,
     /// The documentation, in Markdown.
     pub page: &'static str,
-    /// The rule's level in each profile.
-    pub levels: Levels,
+    /// Determines the rule's level in each profile.
+    pub class: RuleClass,
 }
 
-/// Creates a [`Rule`] from its id, [`Levels`] and summary. The documentation is read from `ID.md`,
+/// Creates a [`Rule`] from its id, [`RuleClass`] and summary. The documentation is read from `ID.md`,
 /// next to the calling file.
 macro_rules! rule {
-    ($id:ident, $levels:ident, $summary:literal) => {
+    ($id:ident, $class:ident, $summary:literal) => {
         $crate::model::Rule {
             id: stringify!($id),
             summary: $summary,
             page: include_str!(concat!(stringify!($id), ".md")),
-            levels: $crate::model::Levels::$levels,
+            class: $crate::model::RuleClass::$class,
         }
     };
 }
 
 pub(crate) use rule;
 
-/// The level of a rule in each profile.
+/// The kind of harm that a rule reports, which determines its level in each profile.
 ///
 /// Variant order matters: if several rules report one edit at the same level, the earliest variant
 /// wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
-pub enum Levels {
+pub enum RuleClass {
     /// An error, except that `wire` lowers it to info if no value is affected.
     Break,
     /// An error, except in `pulsar`, because the broker does not check for it.
@@ -62,7 +62,7 @@ pub enum Levels {
     Undecided,
 }
 
-impl Levels {
+impl RuleClass {
     /// Returns the highest level that a finding can have in a profile.
     ///
     /// Individual findings can be lowered later: in `wire` if no value is affected, and in `pulsar`

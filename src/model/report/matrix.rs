@@ -17,9 +17,9 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// The first [`Incompatibility::MAX_PER_CELL`] incompatibilities between each pair of versions,
+    /// The first [`CellCause::MAX_PER_CELL`] incompatibilities between each pair of versions,
     /// keyed by writer and reader index. Only collected on request.
-    pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<Incompatibility>>,
+    pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<CellCause>>,
 }
 
 impl Matrix {
@@ -104,7 +104,7 @@ impl Matrix {
 /// A reason why one version cannot read another version's data.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
-pub struct Incompatibility {
+pub struct CellCause {
     /// The id of the rule.
     pub rule: &'static str,
     /// The full name of the declaration, as in a finding.
@@ -115,7 +115,7 @@ pub struct Incompatibility {
     pub impact: Option<Impact>,
 }
 
-impl Incompatibility {
+impl CellCause {
     /// The maximum number of incompatibilities stored per cell.
     pub const MAX_PER_CELL: usize = 40;
 }

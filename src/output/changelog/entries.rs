@@ -15,7 +15,7 @@ use crate::output::parts::words::count;
 const MIN_OPTION_GROUP: usize = 4;
 
 /// One line of a changelog.
-pub struct Entry<'a> {
+pub struct ChangelogLine<'a> {
     pub section: Section,
     /// The name of a declaration, a package or an option.
     pub name: &'a str,
@@ -24,7 +24,7 @@ pub struct Entry<'a> {
     pub items: Vec<Item<'a>>,
 }
 
-impl<'a> Entry<'a> {
+impl<'a> ChangelogLine<'a> {
     fn single(item: Item<'a>) -> Self {
         Self::new(&item.finding.element, item.describe(), vec![item])
     }
@@ -62,7 +62,7 @@ impl<'a> Entry<'a> {
 
 /// Key for grouping findings into one changelog entry.
 #[derive(PartialEq, Eq, Hash)]
-enum GroupKey<'a> {
+enum LineKey<'a> {
     Package {
         name: &'a str,
         verb: &'static str,
@@ -77,29 +77,29 @@ enum GroupKey<'a> {
 }
 
 /// Returns the entries of all subjects, sorted by section, level and name.
-pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<Entry<'_>> {
+pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<ChangelogLine<'_>> {
     let mut items = unique_items(report);
     if verbosity != Verbosity::Verbose {
         drop_payloads(&mut items);
     }
     let edited = edited_packages(&items);
     let groups = items.into_iter().into_group_map_by(|item| match verbosity {
-        Verbosity::Verbose => GroupKey::Ungrouped,
+        Verbosity::Verbose => LineKey::Ungrouped,
         _ => group_key(*item, &edited),
     });
 
     let mut entries = Vec::new();
     for (key, items) in groups {
         match key {
-            GroupKey::Package { name, verb } => {
+            LineKey::Package { name, verb } => {
                 let description = format!("package {verb} ({})", count_nouns(&items));
-                entries.push(Entry::new(name, description, items));
+                entries.push(ChangelogLine::new(name, description, items));
             }
-            GroupKey::Option { name, verb, .. } if items.len() >= MIN_OPTION_GROUP => {
+            LineKey::Option { name, verb, .. } if items.len() >= MIN_OPTION_GROUP => {
                 let description = format!("{verb} {}", count_nouns(&items));
-                entries.push(Entry::new(name, description, items));
+                entries.push(ChangelogLine::new(name, description, items));
             }
-            _ => entries.extend(items.into_iter().map(Entry::single)),
+            _ => entries.extend(items.into_iter().map(ChangelogLine::single)),
         }
     }
     entries.sort_by_cached_key(|entry| {
@@ -189,7 +189,7 @@ fn changed_values<'a>(items: &[Item<'a>], property: &Property) -> HashSet<&'a st
     found
 }
 
-fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a> {
+fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> LineKey<'a> {
     if let Some(name) = item.whole_package()
         && !edited_packages.contains(name)
     {
@@ -198,7 +198,7 @@ fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a
         } else {
             "removed"
         };
-        return GroupKey::Package { name, verb };
+        return LineKey::Package { name, verb };
     }
 
     let finding = item.finding;
@@ -209,19 +209,19 @@ fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> GroupKey<'a
         },
     ] = &finding.changes[..]
     else {
-        return GroupKey::Ungrouped;
+        return LineKey::Ungrouped;
     };
     // Don't group these findings, because users need to see each broken route and deprecated field
     // by name.
-    if finding.rule.levels.is_about_reading() || item.section() == Section::Deprecated {
-        return GroupKey::Ungrouped;
+    if finding.rule.class.is_about_reading() || item.section() == Section::Deprecated {
+        return LineKey::Ungrouped;
     }
     let verb = match (&values.old, &values.new) {
         (None, _) => "added to",
         (_, None) => "removed from",
         _ => "changed on",
     };
-    GroupKey::Option {
+    LineKey::Option {
         name,
         verb,
         level: finding.level,

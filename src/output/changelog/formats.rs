@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use serde::Serialize;
 
-use super::entries::{Entry, entries};
+use super::entries::{ChangelogLine, entries};
 use super::item::Section;
 use crate::model::{CheckReport, Choice, Level};
 use crate::output::json;
@@ -62,7 +62,7 @@ fn empty_message(report: &CheckReport) -> String {
     }
 }
 
-fn print_text(out: &mut Printer, entries: &[Entry<'_>]) {
+fn print_text(out: &mut Printer, entries: &[ChangelogLine<'_>]) {
     let widths = entries.iter().map(|entry| entry.name.chars().count());
     let limit = out
         .style
@@ -92,7 +92,7 @@ fn color(section: Section) -> Color {
     }
 }
 
-fn print_markdown(out: &mut Printer, entries: &[Entry<'_>]) {
+fn print_markdown(out: &mut Printer, entries: &[ChangelogLine<'_>]) {
     let sections = entries.iter().chunk_by(|entry| entry.section);
     for (index, (section, entries)) in sections.into_iter().enumerate() {
         if index > 0 {
@@ -109,7 +109,7 @@ fn print_markdown(out: &mut Printer, entries: &[Entry<'_>]) {
 }
 
 /// Returns the text after the name of an entry.
-fn details(entry: &Entry<'_>) -> String {
+fn details(entry: &ChangelogLine<'_>) -> String {
     let description = &entry.description;
     match entry.accepted() {
         Some(reason) => format!("{description} (accepted: {reason})"),
@@ -120,7 +120,7 @@ fn details(entry: &Entry<'_>) -> String {
     }
 }
 
-fn render_json(report: &CheckReport, entries: &[Entry<'_>]) -> String {
+fn render_json(report: &CheckReport, entries: &[ChangelogLine<'_>]) -> String {
     document::to_string(&object! {
         format_version: FORMAT_VERSION,
         tool: json::tool(),
@@ -131,7 +131,7 @@ fn render_json(report: &CheckReport, entries: &[Entry<'_>]) -> String {
     })
 }
 
-fn entry_json(entry: &Entry<'_>) -> impl Serialize {
+fn entry_json(entry: &ChangelogLine<'_>) -> impl Serialize {
     object! {
         section: entry.section,
         name: entry.name,

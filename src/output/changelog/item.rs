@@ -4,7 +4,7 @@ use itertools::Itertools;
 
 use crate::model::rules::file_skipped;
 use crate::model::{
-    Change, ChangeKind, DeclaredNames, Finding, Level, Levels, OldNew, Property, Status,
+    Change, ChangeKind, DeclaredNames, Finding, Level, OldNew, Property, RuleClass, Status,
 };
 
 /// The maximum length of a value in a description. Longer values, such as documentation, appear
@@ -53,7 +53,7 @@ impl<'a> Item<'a> {
         let OldNew { old, new } = self.declared;
         let element = &self.finding.element;
         self.kind() != ChangeKind::Other
-            && self.finding.rule.levels == Levels::Info
+            && self.finding.rule.class == RuleClass::Info
             && old.types.contains(element)
             && new.types.contains(element)
     }
@@ -80,7 +80,7 @@ impl<'a> Item<'a> {
     pub fn section(self) -> Section {
         let finding = self.finding;
         if finding.status == Status::Undecided
-            || finding.rule.levels == Levels::Undecided
+            || finding.rule.class == RuleClass::Undecided
             || *finding.rule == file_skipped::RULE
         {
             return Section::NotCompared;
@@ -138,7 +138,7 @@ impl<'a> Item<'a> {
         };
 
         match (&change.property, &description.consequence) {
-            (Property::Option(_), Some(consequence)) if rule.levels.is_about_reading() => {
+            (Property::Option(_), Some(consequence)) if rule.class.is_about_reading() => {
                 format!("{}: {consequence}", description.message)
             }
             (Property::Content | Property::Inside(_), _) => description.message.clone(),

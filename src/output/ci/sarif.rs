@@ -69,7 +69,7 @@ fn rule_descriptor(rule: &Rule) -> Value {
         .skip_while(|line| line.is_empty())
         .take_while(|line| !line.is_empty())
         .join(" ");
-    let default_level = rule.levels.in_profile(Profile::default());
+    let default_level = rule.class.in_profile(Profile::default());
 
     json!({
         "id": rule.id,

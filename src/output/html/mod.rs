@@ -11,7 +11,7 @@ use askama::filters::{Escaper, Html};
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::model::{AuditReport, AuditResult, Incompatibility, Level, Matrix, WriterReader};
+use crate::model::{AuditReport, AuditResult, CellCause, Level, Matrix, WriterReader};
 use crate::output::audit::answer::{self, AuditAnswer};
 use crate::output::audit::excerpt::AuditExcerpt;
 use crate::output::audit::history::{AuditedHistory, GridSign};
@@ -147,8 +147,8 @@ struct HtmlGrid<'a> {
     opening_step: usize,
     /// The deduplicated incompatibilities of all cells. Neighboring cells share most of them, so
     /// cells refer to this list by index.
-    incompatibilities: Vec<&'a Incompatibility>,
-    incompatibility_indices: HashMap<&'a Incompatibility, usize>,
+    incompatibilities: Vec<&'a CellCause>,
+    incompatibility_indices: HashMap<&'a CellCause, usize>,
 }
 
 struct HtmlCell {
@@ -159,7 +159,7 @@ struct HtmlCell {
     incompatibilities: Vec<usize>,
 }
 
-fn distinct_incompatibilities(matrix: &Matrix) -> Vec<&Incompatibility> {
+fn distinct_incompatibilities(matrix: &Matrix) -> Vec<&CellCause> {
     // The cells come from a hash map, so sort them for deterministic output.
     let cells = matrix.incompatibilities.iter();
     cells

@@ -3,7 +3,7 @@
 
 use super::words::{INVALID_SCHEMA, describe_edit, describe_invalid};
 use crate::lang::avro::{
-    self, AvroNode, AvroSchema, Incompatibility, IncompatibilityKind, InvalidPart, InvalidPartKind,
+    self, AvroMismatch, AvroMismatchKind, AvroNode, AvroSchema, InvalidPart, InvalidPartKind,
 };
 use crate::model::{Change, DedupKey, Description, Direction, OldNew, Property, Violation};
 use crate::registry::pulsar::rules::registry_rejects;
@@ -66,10 +66,10 @@ fn invalid_violation(part: InvalidPart) -> Violation<AvroNode> {
     violation.rejected_as(Some(INVALID_SCHEMA))
 }
 
-fn incompatible_violation(incompatibility: Incompatibility) -> Violation<AvroNode> {
+fn incompatible_violation(incompatibility: AvroMismatch) -> Violation<AvroNode> {
     let name = incompatibility.name().unwrap_or(INVALID_SCHEMA);
     let node = AvroNode::described(incompatibility.offsets, describe(&incompatibility));
-    let Incompatibility {
+    let AvroMismatch {
         kind,
         element,
         change,
@@ -78,41 +78,39 @@ fn incompatible_violation(incompatibility: Incompatibility) -> Violation<AvroNod
 
     let mut violation = Violation::new(&registry_rejects::RULE, element, vec![change], node);
     violation.dedup_key = match kind {
-        IncompatibilityKind::Type
-        | IncompatibilityKind::UnionMember
-        | IncompatibilityKind::Size => DedupKey::Property(Property::Type),
+        AvroMismatchKind::Type | AvroMismatchKind::UnionMember | AvroMismatchKind::Size => {
+            DedupKey::Property(Property::Type)
+        }
         _ => DedupKey::Identity,
     };
     violation.rejected_as(Some(name))
 }
 
-fn describe(incompatibility: &Incompatibility) -> Description {
+fn describe(incompatibility: &AvroMismatch) -> Description {
     let element = &incompatibility.element;
     let values = incompatibility.change.texts();
     let OldNew { old, new } = values;
 
     match incompatibility.kind {
-        IncompatibilityKind::Type
-        | IncompatibilityKind::UnionMember
-        | IncompatibilityKind::Size => {
+        AvroMismatchKind::Type | AvroMismatchKind::UnionMember | AvroMismatchKind::Size => {
             let edit = format!("`{element}` changed from {old} to {new}");
             describe_edit(&edit, "keep the type, and add a new field with a default")
                 .label_values(values)
         }
-        IncompatibilityKind::Name => describe_edit(
+        AvroMismatchKind::Name => describe_edit(
             &format!("`{old}` was replaced by `{new}`"),
             "keep the original type name",
         ),
-        IncompatibilityKind::MissingDefault => describe_edit(
+        AvroMismatchKind::MissingDefault => describe_edit(
             &format!("field `{element}` was added or removed without a default"),
             "give the field a default; to remove it, first register a version with that default",
         ),
-        IncompatibilityKind::MissingSymbol => describe_edit(
+        AvroMismatchKind::MissingSymbol => describe_edit(
             &format!("symbol `{element}` was added or removed"),
             "keep the symbols unchanged",
         )
         .or("give the enum a `default` in the version without the symbol"),
-        IncompatibilityKind::AmbiguousAlias => describe_invalid(
+        AvroMismatchKind::AmbiguousAlias => describe_invalid(
             &format!("the name and aliases of `{element}` match multiple fields"),
             "remove the alias that matches another field's name",
         ),

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::protobuf::violation_at_path;
 use super::subjects;
 use super::subjects::KnownSubjects;
-use crate::lang::{AnyViolation, Engines, Pair};
+use crate::lang::{AnyViolation, ComparisonResult, Engines};
 use crate::model::OldNew;
 use crate::registry::confluent::{LiveReason, LiveRejection};
 use crate::registry::request::CheckRequest;
@@ -19,30 +19,30 @@ pub(super) fn rejections(
     engines: &Engines,
     request: &CheckRequest,
     rejection: &LiveRejection,
-) -> Vec<Pair> {
+) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
     let latest = request.existing.clone().next_back();
     let indices = latest.map(|old| OldNew { old, new: proposed });
     let reasons = place_reasons(engines, indices, &rejection.reasons);
 
-    let mut pairs = confirmed_rejections(engines, request, &reasons);
-    let (at_paths, unplaced) = split_unconfirmed(reasons, &pairs);
-    pairs.push(Pair {
+    let mut results = confirmed_rejections(engines, request, &reasons);
+    let (at_paths, unplaced) = split_unconfirmed(reasons, &results);
+    results.push(ComparisonResult {
         existing: latest,
         proposed,
         violations: at_paths,
-        ..Pair::default()
+        ..ComparisonResult::default()
     });
 
     // Fall back to a subject-level violation so that a rejection never goes unreported. If there
     // already is a violation, rejection reasons without an error type probably describe the same
     // edit, so they do not need another.
-    let is_explained = pairs.iter().any(|pair| !pair.violations.is_empty());
+    let is_explained = results.iter().any(|result| !result.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
         let violation = rejection.violation_about_subject(&unplaced);
-        pairs.push(Pair::file_level(None, proposed, violation));
+        results.push(ComparisonResult::file_level(None, proposed, violation));
     }
-    pairs
+    results
 }
 
 /// Returns the violations from our copy of the registry's rules that the live registry also
@@ -51,13 +51,14 @@ fn confirmed_rejections(
     engines: &Engines,
     request: &CheckRequest,
     reasons: &[PlacedReason<'_>],
-) -> Vec<Pair> {
-    let mut pairs = subjects::rejections(engines, request, &KnownSubjects::default());
-    for pair in &mut pairs {
-        pair.violations
+) -> Vec<ComparisonResult> {
+    let mut results = subjects::rejections(engines, request, &KnownSubjects::default());
+    for result in &mut results {
+        result
+            .violations
             .retain(|violation| reasons.iter().any(|reason| reason.confirms(violation)));
     }
-    pairs
+    results
 }
 
 /// Handles the registry's rejection reasons that match no violation in `confirmed`. Returns a
@@ -65,12 +66,12 @@ fn confirmed_rejections(
 /// reasons.
 fn split_unconfirmed<'r>(
     reasons: Vec<PlacedReason<'r>>,
-    confirmed: &[Pair],
+    confirmed: &[ComparisonResult],
 ) -> (Vec<AnyViolation>, Vec<&'r LiveReason>) {
     let mut at_paths = Vec::new();
     let mut unplaced = Vec::new();
     for placed in reasons {
-        let mut violations = confirmed.iter().flat_map(|pair| &pair.violations);
+        let mut violations = confirmed.iter().flat_map(|result| &result.violations);
         if violations.any(|violation| placed.confirms(violation)) {
             continue;
         }
@@ -115,7 +116,7 @@ impl PlacedReason<'_> {
     /// Whether this reason describes the same problem as `violation`.
     fn confirms(&self, violation: &AnyViolation) -> bool {
         let name = violation
-            .registry_rejection
+            .confluent_rejection
             .as_ref()
             .and_then(|rejection| rejection.name.as_ref());
         let at_path = self.at_path.as_ref();

@@ -21,10 +21,10 @@ pub use answer::{LiveReason, LiveRejection, LiveResponse};
 use foldhash::HashMap;
 use subjects::KnownSubjects;
 
-use super::request::{CheckRequest, SelectedPairs};
+use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
-use super::{Registry, Scope};
-use crate::lang::{Engines, Mode, Pair};
+use super::{ComparedVersions, Registry};
+use crate::lang::{ComparisonResult, Engines, Mode};
 use crate::model::{Broker, OldNew, Origin, Strategy};
 use crate::parallel::lock;
 
@@ -58,12 +58,12 @@ impl<'a> Confluent<'a> {
         // First assume that no subject is already registered. Most edits are accepted anyway, which
         // avoids searching all versions for identical schemas.
         let mut rejections = subjects::rejections(engines, request, &KnownSubjects::default());
-        if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Rejected {
+        if RegistryVerdict::from_results(&rejections) == RegistryVerdict::Rejected {
             let known = self.known_subjects(engines, request.proposed);
             rejections = subjects::rejections(engines, request, &known);
 
             // A file that has not changed since the latest version needs no note.
-            if RegistryVerdict::from_pairs(&rejections) == RegistryVerdict::Accepted
+            if RegistryVerdict::from_results(&rejections) == RegistryVerdict::Accepted
                 && let Some(index) = known.since
                 && index + 1 < request.proposed
                 && engines.options.mode == Mode::Check
@@ -75,7 +75,7 @@ impl<'a> Confluent<'a> {
             }
         }
 
-        let verdict = RegistryVerdict::from_pairs(&rejections);
+        let verdict = RegistryVerdict::from_results(&rejections);
         Evaluation {
             rejections,
             ..verdict.into()
@@ -86,28 +86,32 @@ impl<'a> Confluent<'a> {
 impl Registry for Confluent<'_> {
     fn evaluate(
         &self,
-        scope: &Scope,
+        versions: &ComparedVersions,
         request: &CheckRequest,
-        _compared: &SelectedPairs,
+        _compared: &SelectedComparisons,
     ) -> Evaluation {
         match self.live {
-            None if !is_registered(scope, request.proposed) => {
-                self.apply_rules(scope.engines(), request)
+            None if !is_registered(versions, request.proposed) => {
+                self.apply_rules(versions.engines(), request)
             }
             None | Some(LiveResponse::Accepted) => RegistryVerdict::Accepted.into(),
             Some(LiveResponse::Registered(number)) => reused(&format!("v{number}")),
             Some(LiveResponse::Rejected(rejection)) => Evaluation {
-                rejections: live::rejections(scope.engines(), request, rejection),
+                rejections: live::rejections(versions.engines(), request, rejection),
                 ..RegistryVerdict::Rejected.into()
             },
         }
     }
 
-    fn rejections_between(&self, scope: &Scope, indices: OldNew<usize>) -> Vec<Pair> {
-        if is_registered(scope, indices.new) {
+    fn rejections_between(
+        &self,
+        versions: &ComparedVersions,
+        indices: OldNew<usize>,
+    ) -> Vec<ComparisonResult> {
+        if is_registered(versions, indices.new) {
             return Vec::new();
         }
-        let engines = scope.engines();
+        let engines = versions.engines();
         let request = CheckRequest::new(Strategy::Full, Broker::default(), indices.new)
             .only_against(indices.old);
         subjects::rejections(
@@ -127,7 +131,7 @@ fn reused(version: &str) -> Evaluation {
 }
 
 /// Whether an audited version comes from a live registry, which has therefore accepted it.
-fn is_registered(scope: &Scope, index: usize) -> bool {
-    let options = scope.options();
+fn is_registered(versions: &ComparedVersions, index: usize) -> bool {
+    let options = versions.options();
     options.mode == Mode::Audit && matches!(options.versions[index].origin, Origin::Registry(_))
 }

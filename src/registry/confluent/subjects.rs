@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::{avro, protobuf};
 use crate::compiler::schema::FileId;
 use crate::lang::avro::{AvroPlan, AvroSchema};
-use crate::lang::{AnyViolation, Engines, Pair};
+use crate::lang::{AnyViolation, ComparisonResult, Engines};
 use crate::model::OldNew;
 use crate::registry::request::CheckRequest;
 
@@ -84,12 +84,12 @@ pub(super) fn rejections(
     engines: &Engines,
     request: &CheckRequest,
     known: &KnownSubjects,
-) -> Vec<Pair> {
+) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    let mut pairs = vec![Pair {
+    let mut pairs = vec![ComparisonResult {
         proposed,
         violations: invalid_parts(engines, request, known),
-        ..Pair::default()
+        ..ComparisonResult::default()
     }];
 
     for existing in request.compared() {
@@ -100,12 +100,12 @@ pub(super) fn rejections(
         let (violations, opposite) = rejections_between(engines, indices, known)
             .into_iter()
             .partition(|violation| violation.counts_for_any(request.strategy.directions()));
-        pairs.push(Pair {
+        pairs.push(ComparisonResult {
             existing: Some(existing),
             proposed,
             violations,
             opposite,
-            ..Pair::default()
+            ..ComparisonResult::default()
         });
     }
     pairs

@@ -10,7 +10,7 @@ use crate::model::{
 };
 use crate::parallel;
 use crate::registry::pulsar::{Action, PlannedStep, ReturningClient};
-use crate::registry::request::{CheckRequest, SelectedPairs};
+use crate::registry::request::{CheckRequest, SelectedComparisons};
 
 /// Below this many versions, spawning threads costs more than checking the consumers.
 const MIN_PARALLEL_VERSIONS: usize = 16;
@@ -20,11 +20,14 @@ const MIN_PARALLEL_VERSIONS: usize = 16;
 pub(super) fn advice(
     topic: Option<&TopicHistory>,
     request: &CheckRequest,
-    compared: &SelectedPairs,
+    compared: &SelectedComparisons,
 ) -> (Diagnostics, Option<Rejection>) {
-    let violations = compared.pairs.iter().flat_map(|pair| &pair.violations);
+    let violations = compared
+        .results
+        .iter()
+        .flat_map(|result| &result.violations);
     let rejected: Vec<&BrokerFacts> = violations
-        .filter_map(|violation| violation.broker_rejection.as_deref())
+        .filter_map(|violation| violation.pulsar_rejection.as_deref())
         .collect();
 
     let mut notes = Diagnostics::default();
@@ -226,9 +229,9 @@ fn first_rejected(
         if matrix.is_some_and(|matrix| is_known_to_pass(&step, request, matrix)) {
             continue;
         }
-        let mut pair = topic.run(request, step);
-        for violation in std::mem::take(&mut pair.violations) {
-            if let Some(broker_line) = topic.broker_line(&pair, &violation) {
+        let mut result = topic.run(request, step);
+        for violation in std::mem::take(&mut result.violations) {
+            if let Some(broker_line) = topic.broker_line(&result, &violation) {
                 return Some(RejectedViolation {
                     violation,
                     broker_line,

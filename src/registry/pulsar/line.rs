@@ -23,7 +23,7 @@ pub struct LineContext {
 
 /// Returns the line for a violation, or `None` if the broker does not reject it.
 pub fn for_violation<S>(violation: &Violation<S>, context: LineContext) -> Option<String> {
-    let facts = violation.broker_rejection.as_deref()?;
+    let facts = violation.pulsar_rejection.as_deref()?;
     match &facts.form {
         LineForm::Native => {
             let mut line = RuleLine::new(violation.rule);

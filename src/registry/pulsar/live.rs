@@ -3,11 +3,11 @@
 use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
 use super::{Pulsar, clients};
-use crate::lang::Pair;
+use crate::lang::ComparisonResult;
 use crate::model::{Operation, Profile, Strategy};
-use crate::registry::request::{CheckRequest, SelectedPairs};
+use crate::registry::request::{CheckRequest, SelectedComparisons};
 use crate::registry::verdict::{Evaluation, RegistryVerdict};
-use crate::registry::{Registry, Scope};
+use crate::registry::{ComparedVersions, Registry};
 
 /// A topic on a live broker.
 pub struct LiveTopic {
@@ -19,39 +19,48 @@ pub struct LiveTopic {
 impl Registry for LiveTopic {
     fn evaluate(
         &self,
-        scope: &Scope,
+        versions: &ComparedVersions,
         request: &CheckRequest,
-        compared: &SelectedPairs,
+        compared: &SelectedComparisons,
     ) -> Evaluation {
-        let is_reported = RegistryVerdict::from_pairs(&compared.pairs) == RegistryVerdict::Rejected;
-        if !is_reported && let Some(reason) = self.missed_rejection(scope, request) {
-            let proposed = &scope.options().versions[request.proposed];
+        let is_reported =
+            RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
+        if !is_reported && let Some(reason) = self.missed_rejection(versions, request) {
+            let proposed = &versions.options().versions[request.proposed];
             let violation =
                 SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
             return Evaluation {
-                rejections: vec![Pair::file_level(None, request.proposed, violation)],
+                rejections: vec![ComparisonResult::file_level(
+                    None,
+                    request.proposed,
+                    violation,
+                )],
                 ..RegistryVerdict::Rejected.into()
             };
         }
 
         let broker = request.broker;
-        Pulsar { broker }.evaluate(scope, request, compared)
+        Pulsar { broker }.evaluate(versions, request, compared)
     }
 }
 
 impl LiveTopic {
     /// Returns the reason that the live topic rejects the schema, if the comparisons for `request`
     /// could not have detected it, for example because they used a different strategy.
-    fn missed_rejection(&self, scope: &Scope, request: &CheckRequest) -> Option<RejectionReason> {
+    fn missed_rejection(
+        &self,
+        versions: &ComparedVersions,
+        request: &CheckRequest,
+    ) -> Option<RejectionReason> {
         // A topic with no versions has no root message, so whole files were checked.
-        let Some(topic) = scope.topic() else {
+        let Some(topic) = versions.topic() else {
             let is_producer = request.broker.operation == Some(Operation::Register);
             return (is_producer && request.broker.no_auto_update)
                 .then_some(RejectionReason::NoAutoUpdate);
         };
 
         let strategy = self.strategy.unwrap_or(request.strategy);
-        if strategy == request.strategy && scope.options().levels.profile.mirrors_broker() {
+        if strategy == request.strategy && versions.options().levels.profile.mirrors_broker() {
             return None;
         }
 

@@ -28,9 +28,9 @@ pub use live::LiveTopic;
 pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
 pub use topic::TopicHistory;
 
-use super::request::{CheckRequest, SelectedPairs};
+use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
-use super::{Registry, Scope};
+use super::{ComparedVersions, Registry};
 use crate::lang::Mode;
 use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients};
 
@@ -42,16 +42,17 @@ pub struct Pulsar {
 impl Registry for Pulsar {
     fn evaluate(
         &self,
-        scope: &Scope,
+        versions: &ComparedVersions,
         request: &CheckRequest,
-        compared: &SelectedPairs,
+        compared: &SelectedComparisons,
     ) -> Evaluation {
-        let mut evaluation = Evaluation::from(match RegistryVerdict::from_pairs(&compared.pairs) {
-            RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
-            verdict => verdict,
-        });
+        let mut evaluation =
+            Evaluation::from(match RegistryVerdict::from_results(&compared.results) {
+                RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
+                verdict => verdict,
+            });
 
-        if let Scope::Files(engines) = scope {
+        if let ComparedVersions::Files(engines) = versions {
             let version = &engines.options.versions[request.proposed];
             let plan = engines
                 .avro
@@ -67,12 +68,12 @@ impl Registry for Pulsar {
                 }));
         }
 
-        if scope.options().mode == Mode::Check {
-            let (notes, rejected_consumer) = clients::advice(scope.topic(), request, compared);
+        if versions.options().mode == Mode::Check {
+            let (notes, rejected_consumer) = clients::advice(versions.topic(), request, compared);
             evaluation.diagnostics.extend(notes);
             evaluation.rejected_consumer = rejected_consumer;
         }
-        if let (Some(topic), Some(reused)) = (scope.topic(), compared.reused) {
+        if let (Some(topic), Some(reused)) = (versions.topic(), compared.reused) {
             evaluation.warnings = rollback::warnings(topic, request, reused);
         }
         evaluation
@@ -80,12 +81,12 @@ impl Registry for Pulsar {
 
     fn rejected_clients(
         &self,
-        scope: &Scope,
+        versions: &ComparedVersions,
         matrix: Option<&Matrix>,
         findings: &[Finding],
     ) -> Option<RejectedClients> {
         // Clients are checked under PIP-246, so results from a different checker do not apply.
         let matrix = matrix.filter(|_| self.broker.checker == Checker::Advanced);
-        clients::rejected_clients(scope.topic()?, matrix, findings)
+        clients::rejected_clients(versions.topic()?, matrix, findings)
     }
 }

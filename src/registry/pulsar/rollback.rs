@@ -3,12 +3,16 @@
 //! The broker reuses that version without a check, even if current consumers cannot read it.
 
 use super::topic::TopicHistory;
-use crate::lang::{AnyViolation, Pair};
-use crate::model::{Broker, Levels, Strategy};
+use crate::lang::{AnyViolation, ComparisonResult};
+use crate::model::{Broker, RuleClass, Strategy};
 use crate::registry::request::CheckRequest;
 
 /// Returns the problems that consumers on later versions would have reading version `reused`.
-pub(super) fn warnings(topic: &TopicHistory, request: &CheckRequest, reused: usize) -> Vec<Pair> {
+pub(super) fn warnings(
+    topic: &TopicHistory,
+    request: &CheckRequest,
+    reused: usize,
+) -> Vec<ComparisonResult> {
     let later = reused + 1..request.existing.end;
     if later.is_empty() {
         return Vec::new();
@@ -28,25 +32,29 @@ pub(super) fn warnings(topic: &TopicHistory, request: &CheckRequest, reused: usi
     // Leave `strategy` unset, so that the report does not list these pairs among the broker's
     // comparisons.
     let mut warnings = Vec::new();
-    for pair in topic.compare(&consumers).pairs {
-        warnings.push(Pair {
-            existing: pair.existing,
-            proposed: pair.proposed,
-            component: pair.component,
-            violations: pair.violations.into_iter().filter_map(to_warning).collect(),
-            ..Pair::default()
+    for result in topic.compare(&consumers).results {
+        warnings.push(ComparisonResult {
+            existing: result.existing,
+            proposed: result.proposed,
+            component: result.component,
+            violations: result
+                .violations
+                .into_iter()
+                .filter_map(to_warning)
+                .collect(),
+            ..ComparisonResult::default()
         });
     }
     warnings
 }
 
 fn to_warning(violation: AnyViolation) -> Option<AnyViolation> {
-    if violation.is_undecided || !violation.levels.is_about_reading() {
+    if violation.is_undecided || !violation.class.is_about_reading() {
         return None;
     }
     Some(AnyViolation {
-        levels: Levels::Warning,
-        broker_rejection: None,
+        class: RuleClass::Warning,
+        pulsar_rejection: None,
         ..violation
     })
 }

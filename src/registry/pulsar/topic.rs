@@ -9,10 +9,12 @@ use super::{line, notes};
 use crate::compiler::schema::{ElementId, Schema};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
-use crate::lang::{AnyViolation, EngineOptions, Engines, Language, Pair, PairRequest};
+use crate::lang::{
+    AnyViolation, ComparisonRequest, ComparisonResult, EngineOptions, Engines, Language,
+};
 use crate::model::{Component, Fingerprint, Location, Profile};
 use crate::registry::compare_language;
-use crate::registry::request::{CheckRequest, SelectedPairs};
+use crate::registry::request::{CheckRequest, SelectedComparisons};
 
 /// The schemas of a topic, oldest first. The key and the value of a `KEY_VALUE` schema can be in
 /// different languages, so each has its own engines.
@@ -68,13 +70,13 @@ impl TopicHistory {
     }
 
     /// Runs all of the registry's comparisons, without stopping at the first failure.
-    pub fn compare(&self, request: &CheckRequest) -> SelectedPairs {
+    pub fn compare(&self, request: &CheckRequest) -> SelectedComparisons {
         let RegistryPlan { steps, reused } = self.plan(request);
-        let pairs = steps
+        let results = steps
             .into_iter()
             .map(|step| self.run(request, step))
             .collect();
-        SelectedPairs { pairs, reused }
+        SelectedComparisons { results, reused }
     }
 
     /// Returns notes about changes that the broker overlooks, or that it will reject later.
@@ -82,20 +84,25 @@ impl TopicHistory {
         notes::about_topic(&self.schemas.iter().map(Option::as_ref).collect::<Vec<_>>())
     }
 
-    /// Returns the fingerprint of a pair's existing schema, if it is stored in the registry.
-    pub fn fingerprint(&self, pair: &Pair) -> Option<Fingerprint> {
-        self.stored(pair.existing?, pair.component)?.fingerprint()
+    /// Returns the fingerprint of a result's existing schema, if it is stored in the registry.
+    pub fn fingerprint(&self, result: &ComparisonResult) -> Option<Fingerprint> {
+        self.stored(result.existing?, result.component)?
+            .fingerprint()
     }
 
     /// Returns the broker's log line for a violation, or `None` if the broker accepts it.
-    pub fn broker_line(&self, pair: &Pair, violation: &AnyViolation) -> Option<String> {
-        violation.broker_rejection.as_ref()?;
+    pub fn broker_line(
+        &self,
+        result: &ComparisonResult,
+        violation: &AnyViolation,
+    ) -> Option<String> {
+        violation.pulsar_rejection.as_ref()?;
         let context = LineContext {
-            strategy: pair.strategy,
-            existing_version: pair
+            strategy: result.strategy,
+            existing_version: result
                 .existing
                 .and_then(|index| self.options().versions[index].number),
-            existing_fingerprint: self.fingerprint(pair),
+            existing_fingerprint: self.fingerprint(result),
         };
         line::for_violation(violation, context)
     }
@@ -128,7 +135,7 @@ impl TopicHistory {
         proposal.plan()
     }
 
-    pub(super) fn run(&self, request: &CheckRequest, step: PlannedStep) -> Pair {
+    pub(super) fn run(&self, request: &CheckRequest, step: PlannedStep) -> ComparisonResult {
         let PlannedStep {
             existing,
             component,
@@ -141,12 +148,12 @@ impl TopicHistory {
 
         match (action, existing) {
             (Action::Compare(strategy), Some(existing)) => {
-                let job = PairRequest {
+                let comparison = ComparisonRequest {
                     component,
                     strategy,
-                    ..request.job(levels, existing)
+                    ..request.comparison(levels, existing)
                 };
-                let avro = job
+                let avro = comparison
                     .indices
                     .map(|index| self.stored(index, component).and_then(avro_schema));
                 let language = if avro.both().is_some() {
@@ -157,24 +164,24 @@ impl TopicHistory {
                 compare_language(
                     self.engines(component),
                     language,
-                    &job,
+                    &comparison,
                     request.broker.checker,
                 )
             }
-            (Action::Compare(strategy) | Action::Skip(strategy), _) => Pair {
+            (Action::Compare(strategy) | Action::Skip(strategy), _) => ComparisonResult {
                 existing,
                 proposed,
                 component,
                 strategy: Some(strategy),
                 is_identical: true,
-                ..Pair::default()
+                ..ComparisonResult::default()
             },
             (Action::Reject(rejection), _) => {
                 let culprit = existing.map(|index| &*versions[index]);
                 let violation = rejection.violation(culprit, &versions[proposed], levels.profile);
-                Pair {
+                ComparisonResult {
                     component,
-                    ..Pair::file_level(existing, proposed, violation)
+                    ..ComparisonResult::file_level(existing, proposed, violation)
                 }
             }
         }

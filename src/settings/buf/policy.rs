@@ -18,7 +18,7 @@ use crate::lang::protobuf::rules::{
     field_behavior_changed, http_route_changed, validation_tightened,
 };
 use crate::model::rules::{name_reused, number_reused};
-use crate::model::{ChangeClass, Level, Levels, Profile, Rule};
+use crate::model::{ChangeClass, Level, Profile, Rule, RuleClass};
 use crate::wording;
 
 /// The category that buf uses if `use` is empty.
@@ -140,7 +140,7 @@ impl Policy {
             let must_fail = match state_of(rules) {
                 RuleState::Named => true,
                 // A category that protects data should not enable findings about generated code.
-                RuleState::InCategory => !matches!(rule.levels, Levels::Api | Levels::Removal),
+                RuleState::InCategory => !matches!(rule.class, RuleClass::Api | RuleClass::Removal),
                 RuleState::Excepted | RuleState::Unused => false,
             };
             if must_fail && self.level(rule) != Level::Error {
@@ -285,7 +285,7 @@ impl Policy {
     }
 
     fn level(&self, rule: &Rule) -> Level {
-        let in_profile = rule.levels.in_profile(self.profile);
+        let in_profile = rule.class.in_profile(self.profile);
         self.levels.get(rule).copied().unwrap_or(in_profile)
     }
 }
@@ -396,7 +396,7 @@ fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
 
 /// Whether `rule` protects values or calls, rather than just names or generated code.
 fn hurts_data(rule: &Rule) -> bool {
-    rule.levels.in_profile(Profile::Wire) == Level::Error
+    rule.class.in_profile(Profile::Wire) == Level::Error
 }
 
 /// Returns the profile for the strictest category in `use`.

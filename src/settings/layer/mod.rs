@@ -11,8 +11,8 @@ use toml::Spanned;
 
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AllowEntry, ChangeClass, Checker, Choice, ElementKind, Level, Levels, Operation, Profile, Rule,
-    Strategy,
+    AllowEntry, ChangeClass, Checker, Choice, ElementKind, Level, Operation, Profile, Rule,
+    RuleClass, Strategy,
 };
 use crate::source::Source;
 
@@ -35,7 +35,7 @@ pub struct Settings {
     pub strategy: Option<Strategy>,
     /// Level overrides for individual rules.
     #[serde(deserialize_with = "rule_levels")]
-    #[cfg_attr(test, schemars(with = "schema::Levels"))]
+    #[cfg_attr(test, schemars(with = "schema::RulesTable"))]
     pub rules: Vec<(&'static Rule, Level)>,
     /// Packages and paths to exclude. A pattern containing `/` is a path, with .gitignore-style globs. `@unstable` matches alpha and beta versions.
     pub exclude: Option<Vec<String>>,
@@ -204,7 +204,7 @@ fn rule_levels<'de, D: Deserializer<'de>>(
         if *rule == settings_changed::RULE {
             continue;
         }
-        if rule.levels == Levels::Undecided && level != Level::Error {
+        if rule.class == RuleClass::Undecided && level != Level::Error {
             return Err(de::Error::custom(format!(
                 "{} cannot be lowered, because it reports an incomplete comparison; \
                  accept its findings with `protoward accept --reason TEXT`, or with `[[allow]]`",

@@ -13,7 +13,7 @@ use crate::rules;
 use crate::tests::snapshot::snapshot;
 
 /// The `[rules]` table.
-pub struct Levels;
+pub struct RulesTable;
 
 /// Implements `JsonSchema` with an inline schema for each type.
 macro_rules! schemas {
@@ -41,7 +41,7 @@ schemas! {
     Checker => names::<Checker>(),
     NonBlank => json_schema!({"type": "string", "pattern": "\\S"}),
     RuleName => json_schema!({"enum": rules::all().map(|it| it.id).collect::<Vec<_>>()}),
-    Levels => levels(),
+    RulesTable => levels(),
 }
 
 /// The canonical spelling of each value. The parser also ignores case and accepts `-` for `_`.
@@ -53,7 +53,7 @@ fn names<T: model::Choice>() -> Schema {
 
 fn levels() -> Schema {
     let key = |rule: &model::Rule| {
-        let is_undecided = rule.levels == model::Levels::Undecided;
+        let is_undecided = rule.class == model::RuleClass::Undecided;
         let mut levels = if is_undecided {
             json!({"enum": ["error"]})
         } else {

@@ -92,7 +92,7 @@ impl Reader<'_> {
                 tree: &self.tree,
                 path,
                 bytes,
-                beside: self.chosen.map_or(&[], |chosen| &chosen.beside),
+                move_candidates: self.chosen.map_or(&[], |chosen| &chosen.move_candidates),
             };
             Content::Schemas(language.load_file(loader, file)?.into())
         } else if input_type == InputType::Native {

@@ -51,11 +51,11 @@ pub(super) fn load(
     if base.is_some() {
         directory.read_since(base)?;
     }
-    let unowned = loaded
-        .unowned
+    let outside_jobs = loaded
+        .outside_jobs
         .iter()
-        .filter(|history| !history.violations.is_empty());
-    for history in loaded.histories.iter().chain(unowned) {
+        .filter(|history| !history.remarks.violations.is_empty());
+    for history in loaded.histories.iter().chain(outside_jobs) {
         directory.read_for(history)?;
     }
     loaded.accept_files = mem::take(&mut directory.applying);
@@ -104,7 +104,7 @@ impl<'a> AcceptDirectory<'a> {
         for input in existing {
             self.read_since(input.commit.as_ref())?;
         }
-        self.read_since(history.base.as_ref())
+        self.read_since(history.provenance.base.as_ref())
     }
 
     /// Reads and caches the accept files added since `commit`, or all files if it is `None`.

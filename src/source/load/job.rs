@@ -45,19 +45,6 @@ impl<'a> JobLoader<'a> {
     }
 
     pub(super) fn load(&self, job: &Job) -> History {
-        let mut history = self.load_versions(job);
-        if let Some(last) = history.versions.last() {
-            for changes in &job.outer_changes {
-                match self.uncompared_links(changes, last) {
-                    Ok(found) => history.violations.extend(found),
-                    Err(error) => history.diagnostics.push(error),
-                }
-            }
-        }
-        history
-    }
-
-    fn load_versions(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);
@@ -90,16 +77,17 @@ impl<'a> JobLoader<'a> {
                 )
             };
 
-        history.diagnostics.extend(selection.new.incomplete);
+        history.remarks.diagnostics.extend(selection.new.incomplete);
         history
+            .remarks
             .log
             .push(format!("proposed: {}", proposed.version.origin));
         if let Err(error) = self.report_uncovered(job, planned, &proposed, &mut history) {
-            history.diagnostics.push(error);
+            history.remarks.diagnostics.push(error);
         }
         history.versions.push(proposed);
         if let Baseline::New(evidence) = history.baseline() {
-            history.log.push(format!("no baseline: {evidence}"));
+            history.remarks.log.push(format!("no baseline: {evidence}"));
         }
         history
     }
@@ -110,7 +98,7 @@ impl<'a> JobLoader<'a> {
         let mut selection = self.affected_files(job).ok().flatten().unwrap_or_default();
         for side in [&mut selection.old, &mut selection.new] {
             side.scope = job.scope;
-            side.beside.clone_from(&job.beside);
+            side.move_candidates.clone_from(&job.move_candidates);
         }
         selection.old.omitted.clone_from(&job.omitted.old);
         selection.new.omitted.clone_from(&job.omitted.new);
@@ -146,14 +134,8 @@ impl<'a> JobLoader<'a> {
         proposed: Option<&LoadedVersion>,
     ) -> History {
         let mut history = History {
-            evidence_of_new: job.evidence_of_new,
-            diagnostics: job.diagnostics.clone(),
-            hint: job.hint.clone(),
-            title: job.title.clone(),
-            violations: job.violations.clone(),
-            base: job.base.clone(),
-            compared_with: job.compared_with.clone(),
-            log: job.log.clone(),
+            provenance: job.provenance.clone(),
+            remarks: job.remarks.clone(),
             ..History::default()
         };
         let query = RegistryQuery {
@@ -167,12 +149,12 @@ impl<'a> JobLoader<'a> {
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
                 match self.uncompared_links(changes, last) {
-                    Ok(found) => history.violations.extend(
+                    Ok(found) => history.remarks.violations.extend(
                         found
                             .into_iter()
                             .map(|violation| violation.against(Some(Arc::clone(&last.version)))),
                     ),
-                    Err(error) => history.diagnostics.push(error),
+                    Err(error) => history.remarks.diagnostics.push(error),
                 }
             }
             append(&mut history, read, planned.role);
@@ -181,10 +163,11 @@ impl<'a> JobLoader<'a> {
         // The version numbers inside registry responses can contradict their order.
         match (out_of_order(&history.versions), &job.ordered_by) {
             (Some(message), Some(directory)) if self.context.inputs.against.len() == 1 => history
+                .remarks
                 .diagnostics
                 .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
             (Some(message), _) if !self.context.inputs.against.is_empty() => {
-                history.diagnostics.note(message);
+                history.remarks.diagnostics.note(message);
             }
             _ => {}
         }
@@ -194,6 +177,7 @@ impl<'a> JobLoader<'a> {
             .filter(|loaded| loaded.content.is_ok())
         {
             history
+                .remarks
                 .log
                 .push(format!("existing: {}", loaded.version.name()));
         }
@@ -271,7 +255,7 @@ impl<'a> JobLoader<'a> {
     }
 
     /// Reports the submodules and symlinks among `changes` whose schemas cannot be compared.
-    fn uncompared_links(
+    pub(super) fn uncompared_links(
         &self,
         changes: &ChangeScope,
         loaded: &LoadedVersion,
@@ -293,13 +277,14 @@ impl<'a> JobLoader<'a> {
             && !proposed.names_root()
         {
             history
+                .remarks
                 .violations
                 .extend(self.uncompared_links(changes, proposed)?);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files
         {
-            history.violations.extend(json_files::skipped(
+            history.remarks.violations.extend(json_files::skipped(
                 self.context,
                 self.options.profile,
                 &directories,
@@ -396,11 +381,11 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             .map_or(&only.version.origin, |location| &location.file);
         let mut violation = file_skipped::had_errors(file.path(), error);
         if role == VersionRole::LatestCommit {
-            history.evidence_of_new = Some(NewSchema::Skipped);
+            history.provenance.why_new = Some(NewSchema::Skipped);
         } else {
             violation = violation.against(Some(Arc::clone(&only.version)));
         }
-        history.violations.push(violation);
+        history.remarks.violations.push(violation);
         return;
     }
     history.append(read);

@@ -8,14 +8,14 @@ use itertools::Itertools;
 use super::accept_files;
 use super::job::JobLoader;
 use super::loaded::Loaded;
-use crate::history::{History, LoadedVersion};
+use crate::history::{History, LoadedVersion, Remarks};
 use crate::lang::Mode;
 use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::Plan;
 
-/// Loads the subject at `index`. The first one also gets the violations that belong to no job.
+/// Loads the subject at `index`.
 pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> Loaded {
     let subject = &plan.subjects[index];
     let inputs = &subject.inputs;
@@ -26,9 +26,6 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         .chain(&inputs.against)
         .filter_map(Source::path);
     let mut loaded = Loaded {
-        unowned: (index == 0 && mode == Mode::Check)
-            .then(|| unowned(plan))
-            .flatten(),
         exclusions: Arc::clone(&subject.exclusions),
         diagnostics: subject.diagnostics.clone().deduplicated(),
         files: arguments.map(Path::to_owned).collect(),
@@ -38,7 +35,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     let job_loader = JobLoader::new(&context, options);
     for job in &subject.jobs {
         let mut history = job_loader.load(job);
-        loaded.log.append(&mut history.log);
+        loaded.log.append(&mut history.remarks.log);
         loaded
             .files
             .extend(history.versions.iter().flat_map(LoadedVersion::paths));
@@ -50,6 +47,9 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
             Ok(history) => loaded.histories.push(history),
             Err(errors) => loaded.diagnostics.extend(errors),
         }
+    }
+    if mode == Mode::Check {
+        loaded.outside_jobs = outside_jobs(plan, index, &job_loader);
     }
     // Jobs can share their existing versions.
     loaded.log = loaded.log.into_iter().unique().collect();
@@ -65,18 +65,33 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     loaded
 }
 
-fn unowned(plan: &Plan) -> Option<History> {
-    let history = History {
-        violations: plan.violations(),
-        diagnostics: plan.branch.diagnostics.clone(),
-        base: plan
-            .branch
-            .base
-            .clone()
-            .or_else(|| plan.subjects[0].base.clone()),
-        ..LoadedVersion::empty(Path::new(".").into()).into()
-    };
-    (!history.violations.is_empty() || !history.diagnostics.is_empty()).then_some(history)
+/// Collects what a subject reports besides its jobs. The first one also reports on the whole branch.
+fn outside_jobs(plan: &Plan, index: usize, loader: &JobLoader<'_>) -> Option<History> {
+    let subject = &plan.subjects[index];
+    let no_schemas = LoadedVersion::empty(Path::new(".").into());
+
+    let mut remarks = Remarks::default();
+    if index == 0 {
+        remarks.violations = plan.violations();
+        remarks.diagnostics = plan.branch.diagnostics.clone();
+    }
+    remarks
+        .violations
+        .extend(subject.violations.iter().cloned());
+    for changes in &subject.outer_changes {
+        match loader.uncompared_links(changes, &no_schemas) {
+            Ok(found) => remarks.violations.extend(found),
+            Err(error) => remarks.diagnostics.push(error),
+        }
+    }
+    if remarks.violations.is_empty() && remarks.diagnostics.is_empty() {
+        return None;
+    }
+
+    let mut history = History::from(no_schemas);
+    history.remarks = remarks;
+    history.provenance.base = plan.branch.base.clone().or_else(|| subject.base.clone());
+    Some(history)
 }
 
 /// Fails unless `history` has the versions of exactly one schema.
@@ -84,7 +99,7 @@ fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<Input
     if history.versions.is_empty() {
         // A topic without a schema is not an error. The audit reports it as empty.
         let [only @ Source::Registry(_)] = &inputs.against[..] else {
-            return Err(why_no_versions(inputs, &history.diagnostics));
+            return Err(why_no_versions(inputs, &history.remarks.diagnostics));
         };
         history.versions.push(LoadedVersion::empty(only.origin()));
     }

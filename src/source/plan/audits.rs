@@ -16,25 +16,30 @@ use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use crate::history::Provenance;
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Result, Strategy};
+use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result, Strategy};
 use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
 
-pub(super) fn audit_jobs(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Vec<Job>> {
+pub(super) fn audit_jobs(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    diagnostics: &mut Diagnostics,
+) -> Result<Vec<Job>> {
     let roots = options.roots;
     let sources = &context.inputs.against;
 
     if let Some(directory) = globbed_directory(context, sources)? {
-        let jobs = of_directory(context, &directory, roots)?;
+        let jobs = of_directory(context, &directory, roots, diagnostics)?;
         if !jobs.is_empty() {
             return Ok(jobs);
         }
     }
     if let [only] = &sources[..] {
         let jobs = match context.locate_versions(only)? {
-            Some(directory) => of_directory(context, &directory, roots)?,
+            Some(directory) => of_directory(context, &directory, roots, diagnostics)?,
             None => Vec::from_iter(of_tracked_file(context, only)?),
         };
         if !jobs.is_empty() {
@@ -81,6 +86,7 @@ fn of_directory(
     context: &LoadContext<'_>,
     directory: &TreePath,
     roots: &[String],
+    diagnostics: &mut Diagnostics,
 ) -> Result<Vec<Job>> {
     let series = Series::below(context, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
@@ -89,19 +95,21 @@ fn of_directory(
 
     let histories = covered_histories(context, directory, series, roots)?;
     let plan = |history: &Series| Job {
-        title: (histories.len() > 1 || history.directory != *directory).then(|| history.title()),
+        provenance: Provenance {
+            title: (histories.len() > 1 || history.directory != *directory)
+                .then(|| history.title()),
+            ..Provenance::default()
+        },
         versions: history.entries.iter().map(plan_entry).collect(),
         ordered_by: Some(history.directory.origin()),
         ..Job::default()
     };
-    let mut jobs = histories.iter().map(plan).collect_vec();
-    if let Some(last) = jobs.last_mut() {
+    if !histories.is_empty() {
         let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
         notes.extend(note_on_other_files(directory, &histories)?);
-        last.diagnostics
-            .extend(notes.into_iter().map(Diagnostic::Note));
+        diagnostics.extend(notes.into_iter().map(Diagnostic::Note));
     }
-    Ok(jobs)
+    Ok(histories.iter().map(plan).collect())
 }
 
 fn ensure_one_version(
@@ -154,7 +162,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     };
 
     let mut job = Job::default();
-    job.diagnostics.extend(incomplete);
+    job.remarks.diagnostics.extend(incomplete);
     let source = Source::Git {
         revision: Revision::Commit("HEAD".to_owned()),
         path: None,
@@ -236,7 +244,10 @@ fn of_added_versions(
                 .and_then(|path| continued.remove(path));
             let index = known.unwrap_or_else(|| {
                 jobs.push(Job {
-                    title: Some(added.history.title()),
+                    provenance: Provenance {
+                        title: Some(added.history.title()),
+                        ..Provenance::default()
+                    },
                     versions: added.history.entries[first..added.index]
                         .iter()
                         .map(plan_entry)

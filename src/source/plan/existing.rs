@@ -32,7 +32,7 @@ impl BaselinePlanner<'_> {
             Against::Named(sources) => *sources,
         };
         if sources.is_empty() {
-            self.job.evidence_of_new = Some(NewSchema::NoCommit);
+            self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
         // A glob can also match the proposed version, and later ones.
         let sorted = in_version_order(sources);
@@ -42,7 +42,7 @@ impl BaselinePlanner<'_> {
                 .next()
         });
         for source in earlier.unwrap_or(sources) {
-            self.job.base = None;
+            self.job.provenance.base = None;
             if let Err(error) = self.add_source(source) {
                 self.job
                     .versions
@@ -53,7 +53,7 @@ impl BaselinePlanner<'_> {
     }
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
-        self.job.compared_with = Some(base.description.clone());
+        self.job.provenance.compared_with = Some(base.description.clone());
         // Notes suggest this argument, but it is never resolved.
         let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
         let source = Source::Git {
@@ -119,8 +119,11 @@ impl BaselinePlanner<'_> {
             note,
             incomplete,
         } = NamedCommits::find(&tracked.repository, revision, &tracked.path, checked)?;
-        self.job.diagnostics.extend(note.map(Diagnostic::Note));
-        self.job.diagnostics.extend(incomplete);
+        self.job
+            .remarks
+            .diagnostics
+            .extend(note.map(Diagnostic::Note));
+        self.job.remarks.diagnostics.extend(incomplete);
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()
@@ -193,7 +196,7 @@ impl BaselinePlanner<'_> {
             && proposed.commit_id()?.as_deref() == Some(id)
             && !proposed.diff_since(latest)?.changes_schemas()
         {
-            self.job.diagnostics.note(format!(
+            self.job.remarks.diagnostics.note(format!(
                 "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
                  commit or release, or omit `--against` in CI"
             ));
@@ -204,7 +207,7 @@ impl BaselinePlanner<'_> {
             Revision::MergeBase(_, other)
                 if other.is_empty() && self.context.inputs.against.len() == 1 =>
             {
-                self.job.compared_with =
+                self.job.provenance.compared_with =
                     Some(GitBaseline::fork_point(repository.abbreviate(id)?, name));
             }
             Revision::Commit(branch)
@@ -215,7 +218,7 @@ impl BaselinePlanner<'_> {
                     )? =>
             {
                 let argument = shell_quote(&format!("{branch}...{}", checked.unwrap_or_default()));
-                self.job.hint = Some(format!(
+                self.job.remarks.hint = Some(format!(
                     "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
                 ));
             }

@@ -1,15 +1,12 @@
 //! The versions of one comparison, before any of them is read.
 
 use std::collections::BTreeSet;
-use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::history::{NewSchema, no_sources};
+use crate::history::{Provenance, Remarks, no_sources};
 use crate::lang::{Language, SearchScope, is_schema};
-use crate::model::{
-    Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, OldNew, Origin, Result, Version,
-};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
@@ -21,37 +18,22 @@ use crate::wording;
 pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
-    /// The name of the history, if the arguments stand for several.
-    pub title: Option<String>,
     /// The last version before the branch edited it. The problems that it already had are not reported.
     pub before_edit: Option<PlannedVersion>,
-    pub violations: Vec<FileViolation>,
     /// The files of the existing and the last version that are accounted for as versions of a history,
     /// relative to the directory.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     /// The files whose contents may differ, if the job compares two directories other than a path and its past.
     pub directory_diff: Option<TreeDiff>,
-    /// If the checked path is a symlink into a submodule, the changes of the repository that has the symlink.
-    pub outer_changes: Vec<ChangeScope>,
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
-    pub beside: Vec<PathBuf>,
+    pub move_candidates: Vec<PathBuf>,
     /// The paths that moved here in part. They need jobs of their own for their other changes.
     pub former_paths: BTreeSet<PathBuf>,
     /// The history directory whose names must agree with the version numbers inside its files.
     pub ordered_by: Option<Origin>,
-
-    /// The reason why there are no existing versions, if known.
-    pub evidence_of_new: Option<NewSchema>,
-    /// The latest commit in which the checked path was looked up.
-    pub base: Option<Snapshot>,
-    /// The baseline, unless the user named its commit.
-    pub compared_with: Option<GitBaseline>,
-    pub diagnostics: Diagnostics,
-    /// A note that only matters if the check fails.
-    pub hint: Option<String>,
-    /// Lines for `--verbose`.
-    pub log: Vec<String>,
+    pub provenance: Provenance,
+    pub remarks: Remarks,
 }
 
 /// One version of a job. A registry or a saved response stands for all of its versions.
@@ -143,11 +125,6 @@ pub enum SkipReason {
 }
 
 impl Job {
-    /// Logs why a candidate version was skipped.
-    pub fn skip(&mut self, what: impl Display, why: &str) {
-        self.log.push(format!("skipped: {what}: {why}"));
-    }
-
     pub fn proposed(&self) -> Option<&PlannedVersion> {
         self.versions
             .last()
@@ -165,14 +142,14 @@ impl Job {
         }
     }
 
-    /// Plans a version of the checked path. With files [beside](Self::beside) it, even a path without
+    /// Plans a version of the checked path. With move candidates, even a path without
     /// schemas has types to match.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
         let version = PlannedVersion::named_by(source, place);
         // A single Avro file is one schema, in which types cannot be matched separately.
         let is_proto_file = matches!(version.source, VersionSource::File(_))
             && Language::Protobuf.owns(&place.path);
-        if self.beside.is_empty() || is_proto_file {
+        if self.move_candidates.is_empty() || is_proto_file {
             return version;
         }
         PlannedVersion::new(place.origin(), VersionSource::Directory(place.clone()))

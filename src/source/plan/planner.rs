@@ -21,7 +21,7 @@ use super::git::followed::FollowedPath;
 use super::git::symlinks;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::lang::SearchScope;
-use crate::model::{Diagnostics, ErrorKind, Exclusions, Result};
+use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
@@ -34,6 +34,10 @@ pub struct SubjectPlan {
     pub exclusions: Arc<Exclusions>,
     /// Can be empty without an error when a hook runs in a repository without schemas.
     pub jobs: Vec<Job>,
+    /// The violations that belong to no job, such as an edit to an old version of a history.
+    pub violations: Vec<FileViolation>,
+    /// For each checked path that is a symlink into a submodule, the changes of the repository that has it.
+    pub outer_changes: Vec<ChangeScope>,
     pub diagnostics: Diagnostics,
     /// The latest commit that any proposed schema is compared with.
     pub base: Option<Snapshot>,
@@ -69,7 +73,7 @@ impl SubjectPlan {
     /// Plans the audit of [`Inputs::against`], where `git:REF` means the whole repository.
     pub fn for_audit(inputs: Inputs, options: LoadOptions<'_>) -> Self {
         Self::with(inputs, |context, plan| {
-            plan.jobs = audit_jobs(context, options)?;
+            plan.jobs = audit_jobs(context, options, &mut plan.diagnostics)?;
             Ok(())
         })
     }
@@ -112,9 +116,7 @@ impl Planner<'_> {
                     self.add_jobs(source, against)?;
                 }
                 let outer_changes = self.changes_around_symlink(source, operands)?;
-                if let Some(last) = self.plan.jobs.last_mut() {
-                    last.outer_changes.extend(outer_changes);
-                }
+                self.plan.outer_changes.extend(outer_changes);
                 return Ok(());
             }
             Err(error) => error,
@@ -173,11 +175,13 @@ impl Planner<'_> {
 
     /// Checks the histories in a directory that git has no earlier state of. Returns whether there are any.
     fn add_all_histories(&mut self, source: &Source) -> Result<bool> {
-        let jobs = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+        let HistoryJobs { jobs, notes, .. } =
+            HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
         if jobs.is_empty() {
             return Ok(false);
         }
         self.plan.jobs.extend(jobs);
+        self.add_notes(notes);
         self.skip(source, SkipReason::NoEarlierVersion);
         Ok(true)
     }
@@ -188,7 +192,7 @@ impl Planner<'_> {
             symlinks::ensure_targets_exist(self.context, scope)?;
         }
         let whole = self.job(source, against, followed.as_ref())?;
-        self.plan.base.clone_from(&whole.base);
+        self.plan.base.clone_from(&whole.provenance.base);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
         if is_unknown_to_git(&whole, changes.as_ref()) && self.add_all_histories(source)? {
@@ -203,6 +207,8 @@ impl Planner<'_> {
         };
         let needs_whole = !histories.cover(&whole);
         self.plan.jobs.extend(histories.jobs);
+        self.plan.violations.extend(histories.violations);
+        self.add_notes(histories.notes);
 
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         if let Some(separate) = histories.separate {
@@ -211,9 +217,6 @@ impl Planner<'_> {
         } else if needs_whole {
             let omitted = histories.omitted;
             self.push(source, Job { omitted, ..whole }, followed.as_ref())?;
-        }
-        if let Some(last) = self.plan.jobs.last_mut() {
-            last.violations.extend(histories.violations);
         }
 
         for path in parts {
@@ -259,7 +262,7 @@ impl Planner<'_> {
             && options.extent == Extent::Files
         {
             job.scope = SearchScope::Repository;
-            job.beside = followed.files_beside(context)?;
+            job.move_candidates = followed.move_candidates(context)?;
         }
         BaselinePlanner {
             context,
@@ -330,6 +333,11 @@ impl Planner<'_> {
         }
         self.plan.jobs.push(job);
         Ok(())
+    }
+
+    fn add_notes(&mut self, notes: Vec<String>) {
+        let notes = notes.into_iter().map(Diagnostic::Note);
+        self.plan.diagnostics.extend(notes);
     }
 
     fn skip(&mut self, source: &Source, reason: SkipReason) {

@@ -55,20 +55,20 @@ pub struct PlannedFile<'p> {
 impl Plan {
     /// Returns each changed schema file once. Reads files to tell whether they really changed.
     pub fn files(&self) -> Vec<PlannedFile<'_>> {
-        let coverage = Coverage::new(self);
-        coverage.describe(self.candidates())
+        let claims = Claims::new(self);
+        claims.describe(self.candidates())
     }
 
     /// Returns the violations that belong to no job: edited settings, and files that nothing checks.
     pub fn violations(&self) -> Vec<FileViolation> {
-        let coverage = Coverage::new(self);
+        let claims = Claims::new(self);
         let unchecked = self.candidates().filter(|file| {
-            coverage.jobs_for(file).next().is_none()
-                && coverage.skip_reason(file) != Some(SkipReason::NotSelected)
+            claims.jobs_for(file).next().is_none()
+                && claims.skip_reason(file) != Some(SkipReason::NotSelected)
         });
 
         let mut violations = self.branch.violations.clone();
-        for PlannedFile { origin, status, .. } in coverage.describe(unchecked) {
+        for PlannedFile { origin, status, .. } in claims.describe(unchecked) {
             match status {
                 Some(FileStatus::Skipped(SkipReason::NoSubject)) => {
                     violations.push(file_skipped::has_no_subject(&origin));
@@ -92,20 +92,20 @@ impl Plan {
 
     /// Lists the schemas that may have changed: those of each subject since its own baseline, and
     /// then the branch's other ones.
-    fn candidates(&self) -> impl Iterator<Item = Candidate<'_>> {
+    fn candidates(&self) -> impl Iterator<Item = ChangedSchema<'_>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let selected: HashSet<PathBuf> = scopes
             .clone()
             .map(|scope| scope.diff.roots.new.join(&scope.checked).location())
             .collect();
 
-        let inside =
-            scopes.flat_map(|ChangeScope { diff, checked }| Candidate::list(diff, Some(checked)));
+        let inside = scopes
+            .flat_map(|ChangeScope { diff, checked }| ChangedSchema::list(diff, Some(checked)));
         let outside = self
             .branch
             .diff
             .iter()
-            .flat_map(|diff| Candidate::list(diff, None));
+            .flat_map(|diff| ChangedSchema::list(diff, None));
         inside.chain(outside.filter(move |file| {
             !file
                 .location
@@ -116,7 +116,7 @@ impl Plan {
 }
 
 /// A schema file that may have changed.
-struct Candidate<'p> {
+struct ChangedSchema<'p> {
     diff: &'p TreeDiff,
     path: &'p Path,
     change: FileChange,
@@ -126,7 +126,7 @@ struct Candidate<'p> {
     namespace: OnceCell<Option<String>>,
 }
 
-impl<'p> Candidate<'p> {
+impl<'p> ChangedSchema<'p> {
     fn list(diff: &'p TreeDiff, checked: Option<&'p Path>) -> impl Iterator<Item = Self> {
         let root = diff.roots.new.location();
         let schemas = diff
@@ -184,29 +184,29 @@ struct Claim<'p> {
 }
 
 /// The jobs and skipped paths of a plan, by location.
-struct Coverage<'p> {
+struct Claims<'p> {
     plan: &'p Plan,
     claims: HashMap<PathBuf, Vec<Claim<'p>>>,
     skipped: HashMap<&'p Path, SkipReason>,
 }
 
-impl<'p> Coverage<'p> {
+impl<'p> Claims<'p> {
     fn new(plan: &'p Plan) -> Self {
         let skipped = plan.subjects.iter().flat_map(|subject| &subject.skipped);
         let skipped = skipped
             .map(|(path, reason)| (path.as_path(), *reason))
             .collect();
-        let mut coverage = Self {
+        let mut claims = Self {
             plan,
             claims: HashMap::default(),
             skipped,
         };
         for subject in &plan.subjects {
             for job in &subject.jobs {
-                coverage.add(subject, job);
+                claims.add(subject, job);
             }
         }
-        coverage
+        claims
     }
 
     fn add(&mut self, subject: &'p SubjectPlan, job: &'p Job) {
@@ -237,10 +237,13 @@ impl<'p> Coverage<'p> {
         }
     }
 
-    fn describe(&self, candidates: impl Iterator<Item = Candidate<'p>>) -> Vec<PlannedFile<'p>> {
+    fn describe(
+        &self,
+        candidates: impl Iterator<Item = ChangedSchema<'p>>,
+    ) -> Vec<PlannedFile<'p>> {
         let changed = candidates
             .filter(|file| file.change != FileChange::Edited || file.diff.differs(file.path));
-        let describe = |file: Candidate<'_>| PlannedFile {
+        let describe = |file: ChangedSchema<'_>| PlannedFile {
             origin: Origin::from(&*relative_to_here(&file.location)),
             change: file.change,
             status: self.status(&file),
@@ -251,7 +254,7 @@ impl<'p> Coverage<'p> {
             .collect()
     }
 
-    fn status(&self, file: &Candidate<'_>) -> Option<FileStatus<'p>> {
+    fn status(&self, file: &ChangedSchema<'_>) -> Option<FileStatus<'p>> {
         if let Some(claim) = self
             .jobs_for(file)
             .find(|claim| !file.is_excluded_by(claim.subject))
@@ -270,7 +273,7 @@ impl<'p> Coverage<'p> {
     }
 
     /// Returns the jobs that would notice the change to `file`, the most specific first.
-    fn jobs_for(&self, file: &Candidate<'_>) -> impl Iterator<Item = Claim<'p>> {
+    fn jobs_for(&self, file: &ChangedSchema<'_>) -> impl Iterator<Item = Claim<'p>> {
         file.location.ancestors().flat_map(move |place| {
             let claims = self.claims.get(place).into_iter().flatten().copied();
             claims.filter(move |Claim { job, only, .. }| {
@@ -284,7 +287,7 @@ impl<'p> Coverage<'p> {
         })
     }
 
-    fn skip_reason(&self, file: &Candidate<'_>) -> Option<SkipReason> {
+    fn skip_reason(&self, file: &ChangedSchema<'_>) -> Option<SkipReason> {
         if let Some(reason) = file
             .location
             .ancestors()

@@ -45,7 +45,7 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
 
 /// Converts a violation that the broker rejects to the reference format.
 pub(crate) fn finding(violation: &ProtobufViolation) -> Finding {
-    let facts = violation.broker_rejection.as_deref().expect("a rejection");
+    let facts = violation.pulsar_rejection.as_deref().expect("a rejection");
     let rest = match facts {
         BrokerFacts {
             writer: Some(writer),

@@ -244,12 +244,12 @@ struct CheckedBranch<'r> {
 }
 
 /// A commit in the checked branch that can be its base.
-struct Candidate {
+struct PossibleBase {
     id: String,
-    kind: CandidateKind,
+    kind: BaseKind,
 }
 
-enum CandidateKind {
+enum BaseKind {
     /// The merge base with this branch.
     ForkPoint(BranchTip),
     /// The release with this tag.
@@ -279,9 +279,9 @@ impl CheckedBranch<'_> {
             self.other_candidates(&id, has_changes)?
         };
 
-        let mut newest = vec![Candidate {
+        let mut newest = vec![PossibleBase {
             id,
-            kind: CandidateKind::ForkPoint(tip),
+            kind: BaseKind::ForkPoint(tip),
         }];
         for candidate in others {
             newest = self.keep_newest(newest, candidate)?;
@@ -297,13 +297,13 @@ impl CheckedBranch<'_> {
         &self,
         fork_point: &str,
         has_changes: ChangeTest<'_>,
-    ) -> Result<Vec<Candidate>> {
+    ) -> Result<Vec<PossibleBase>> {
         let mut candidates = Vec::new();
         for tip in Branches::default_tips(self.repository, &self.build)? {
             if let Some(id) = self.fork_point(&tip)? {
-                candidates.push(Candidate {
+                candidates.push(PossibleBase {
                     id,
-                    kind: CandidateKind::ForkPoint(tip),
+                    kind: BaseKind::ForkPoint(tip),
                 });
             }
         }
@@ -317,16 +317,16 @@ impl CheckedBranch<'_> {
         &self,
         fork_point: &str,
         has_changes: ChangeTest<'_>,
-    ) -> Result<Option<Candidate>> {
+    ) -> Result<Option<PossibleBase>> {
         for release in self.repository.releases_between(fork_point, &self.head)? {
             // Comparing a release with itself would always pass.
             let is_earlier = release.id != self.head
                 || (self.revision == CheckedRevision::WorkTree
                     && has_changes(&self.repository.snapshot("HEAD")?)?);
             if is_earlier {
-                return Ok(Some(Candidate {
+                return Ok(Some(PossibleBase {
                     id: release.id,
-                    kind: CandidateKind::Release(release.tag),
+                    kind: BaseKind::Release(release.tag),
                 }));
             }
         }
@@ -350,7 +350,11 @@ impl CheckedBranch<'_> {
     }
 
     /// Adds `candidate`, and drops each candidate that another one contains.
-    fn keep_newest(&self, known: Vec<Candidate>, candidate: Candidate) -> Result<Vec<Candidate>> {
+    fn keep_newest(
+        &self,
+        known: Vec<PossibleBase>,
+        candidate: PossibleBase,
+    ) -> Result<Vec<PossibleBase>> {
         for other in &known {
             if self.repository.is_ancestor(&candidate.id, &other.id)? {
                 return Ok(known);
@@ -369,12 +373,12 @@ impl CheckedBranch<'_> {
 
     fn base_for(
         &self,
-        Candidate { id, kind }: Candidate,
+        PossibleBase { id, kind }: PossibleBase,
         target_branch: Option<&str>,
     ) -> Result<BaseCommit> {
         let tip = match kind {
-            CandidateKind::ForkPoint(tip) => tip,
-            CandidateKind::Release(tag) => {
+            BaseKind::ForkPoint(tip) => tip,
+            BaseKind::Release(tag) => {
                 let snapshot = self.repository.snapshot_of_id(&tag, &id)?;
                 return Ok(BaseCommit::new(
                     snapshot,

@@ -1,51 +1,23 @@
 //! Reads build metadata from CI systems.
 //!
-//! Each system uses its own environment variables. This module only extracts branch, tag and commit
+//! `ci_variables` lists their environment variables. This module only extracts branch, tag and commit
 //! names, without checking that they exist in the clone.
 
 use std::fs;
 
 use serde_json::Value;
 
+use crate::vfs::ci_variables::CiFact;
 use crate::vfs::environment::Environment;
-
-/// Variables holding a pull request's target branch.
-const TARGET_VARIABLES: [&str; 7] = [
-    "GITHUB_BASE_REF",
-    "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
-    "CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME",
-    "CHANGE_TARGET",
-    "SYSTEM_PULLREQUEST_TARGETBRANCH",
-    "BITBUCKET_PR_DESTINATION_BRANCH",
-    "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
-];
-
-/// Variables holding the repository's default branch.
-const DEFAULT_BRANCH_VARIABLES: [&str; 2] =
-    ["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DEFAULT_BRANCH"];
-
-/// Variables holding the commit before a push, or the last successfully built commit.
-const COMMIT_BEFORE_VARIABLES: [&str; 2] =
-    ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
-
-/// Variables holding the tag being built, each paired with the prefix to strip.
-const TAG_VARIABLES: [(&str, &str); 6] = [
-    ("GITHUB_REF", "refs/tags/"),
-    ("CI_COMMIT_TAG", ""),
-    ("BUILD_SOURCEBRANCH", "refs/tags/"),
-    ("BITBUCKET_TAG", ""),
-    ("BUILDKITE_TAG", ""),
-    ("CIRCLE_TAG", ""),
-];
 
 /// Returns the tag being built, if any.
 pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
-    for (variable, prefix) in TAG_VARIABLES {
-        if let Some(value) = environment.get(variable)
-            && let Some(tag) = value.strip_prefix(prefix)
-        {
-            return Some(tag);
-        }
+    let mut tags = environment
+        .ci_values(CiFact::Ref)
+        .filter_map(|name| name.strip_prefix("refs/tags/"))
+        .chain(environment.ci_values(CiFact::Tag));
+    if let Some(tag) = tags.next() {
+        return Some(tag);
     }
 
     // Jenkins sets both variables to the tag. `TAG_NAME` alone is unreliable because other scripts
@@ -106,19 +78,19 @@ impl<'e> CiContext<'e> {
 
     fn target_branch(&self) -> Option<&str> {
         let branch = self
-            .first_variable(&TARGET_VARIABLES)
+            .variable(CiFact::TargetBranch)
             .or_else(|| self.event_field("/pull_request/base/ref"))
             .or_else(|| self.event_field("/merge_group/base_ref"))?;
         Some(branch.trim_start_matches("refs/heads/"))
     }
 
     fn default_branch(&self) -> Option<&str> {
-        self.first_variable(&DEFAULT_BRANCH_VARIABLES)
+        self.variable(CiFact::DefaultBranch)
             .or_else(|| self.event_field("/repository/default_branch"))
     }
 
     fn pushed_branch(&self) -> Option<&str> {
-        if let Some(branch) = self.environment.get("CI_COMMIT_BRANCH") {
+        if let Some(branch) = self.variable(CiFact::PushedBranch) {
             return Some(branch);
         }
 
@@ -132,7 +104,7 @@ impl<'e> CiContext<'e> {
     fn commit_before(&self) -> Option<&str> {
         let commit = match self.event_field("/before") {
             Some(commit) if self.is_github_event("push") => commit,
-            _ => self.first_variable(&COMMIT_BEFORE_VARIABLES)?,
+            _ => self.variable(CiFact::CommitBefore)?,
         };
 
         // For a new branch, the id is all zeros.
@@ -149,9 +121,8 @@ impl<'e> CiContext<'e> {
         self.environment.get("GITHUB_SHA")
     }
 
-    /// Returns the value of the first variable in `names` that is set.
-    fn first_variable(&self, names: &[&str]) -> Option<&str> {
-        names.iter().find_map(|name| self.environment.get(name))
+    fn variable(&self, fact: CiFact) -> Option<&str> {
+        self.environment.ci_values(fact).next()
     }
 
     /// Looks up a string in the GitHub event payload by JSON pointer.

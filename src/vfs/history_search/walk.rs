@@ -84,7 +84,7 @@ impl Archive {
         declarations: impl IntoIterator<Item = Followed<T::Declaration>>,
     ) -> Result<()> {
         let base = Arc::clone(&self.base);
-        let mut walk = Walk {
+        let mut walk = CommitWalk {
             archive: self,
             trace,
             pending: Vec::new(),
@@ -105,13 +105,13 @@ struct LogQuery<D> {
     files: BTreeMap<Arc<str>, Vec<Followed<D>>>,
 }
 
-struct Walk<'a, T: Trace> {
+struct CommitWalk<'a, T: Trace> {
     archive: &'a mut Archive,
     trace: &'a mut T,
     pending: Vec<LogQuery<T::Declaration>>,
 }
 
-impl<T: Trace> Walk<'_, T> {
+impl<T: Trace> CommitWalk<'_, T> {
     /// Follows a declaration from commit `start`. Those that moved together share a query.
     fn queue(&mut self, start: &str, followed: Followed<T::Declaration>) {
         let path = Arc::clone(&followed.path);

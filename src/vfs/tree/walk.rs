@@ -36,7 +36,7 @@ struct PendingDirectory {
 }
 
 /// What stays the same during a walk.
-struct Walk<'a> {
+struct DirectoryWalk<'a> {
     tree: &'a FileTree,
     filter: FileFilter,
     /// The real paths of the directories that a symlink may lead into.
@@ -50,7 +50,7 @@ struct Walk<'a> {
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     let project = tree.root_around(start).unwrap_or_else(|| ".".into());
     let bounds = [tree.real_path(start)?, tree.real_path(&project)?];
-    let walk = Walk {
+    let walk = DirectoryWalk {
         tree,
         filter,
         bounds: bounds.into_iter().flatten().collect(),
@@ -109,7 +109,7 @@ struct DirectoryContents {
     symlink_count: usize,
 }
 
-impl Walk<'_> {
+impl DirectoryWalk<'_> {
     fn list(&self, directory: &PendingDirectory) -> Result<DirectoryContents> {
         let Self { tree, filter, .. } = self;
         let mut contents = DirectoryContents::default();

@@ -11,13 +11,12 @@ mod filesystem;
 mod runner_commands;
 
 use std::fs;
-use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::process::{Command, Stdio};
 
 use crate::support::scratch::{Output, Scratch};
 
-/// Time limit per run, allowing for a busy machine.
-const TIME_LIMIT: Duration = Duration::from_secs(60);
+/// CPU time limit per run, in seconds. Unlike a deadline, it does not depend on the machine's load.
+const CPU_LIMIT: u32 = 60;
 
 /// The highest valid exit code (undecided).
 const MAX_EXIT_CODE: i32 = 3;
@@ -36,25 +35,34 @@ impl Scratch {
         fs::write(path, bytes).expect("a file");
     }
 
+    /// Prepares a run that Unix ends at the [`CPU_LIMIT`].
+    fn limited_command(&self) -> Command {
+        let program = env!("CARGO_BIN_EXE_protoward");
+        if cfg!(windows) {
+            return self.command(program, ".");
+        }
+        let script = format!("ulimit -t {CPU_LIMIT} && exec \"$0\" \"$@\"");
+        let mut command = self.command("sh", ".");
+        command.args(["-c", &script, program]);
+        command
+    }
+
     /// Runs the program and asserts that it finishes in time, exits normally and prints UTF-8.
     #[track_caller]
     fn run_safely(&self, args: &[&str]) -> Output {
-        let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), ".");
+        let mut command = self.limited_command();
         command.args(args).stdin(Stdio::null());
-
-        let start = Instant::now();
         let output = command.output().expect("it runs");
-        let elapsed = start.elapsed();
 
         let stdout = String::from_utf8(output.stdout).expect("text");
         let stderr = String::from_utf8(output.stderr).expect("text");
         let text = stdout + &stderr;
         let exit = output.status.code();
 
-        assert!(elapsed < TIME_LIMIT, "{args:?} took {elapsed:?}");
         assert!(
             exit.is_some_and(|code| code <= MAX_EXIT_CODE),
-            "{args:?}: {exit:?} {text}"
+            "{args:?} crashed or ran out of CPU time: {} {text}",
+            output.status
         );
         assert!(!text.contains("panicked"), "{text}");
         Output { exit, text }

@@ -18,6 +18,22 @@ fn modules_use_only_the_ones_above_them() {
     assert!(violations.is_empty(), "{}", violations.join("\n"));
 }
 
+/// With the test above, this keeps the core independent of the code around it.
+#[test]
+fn the_compiler_and_the_checker_come_before_their_users() {
+    let tree = ModuleTree::parse(&source_files());
+    let forbidden: [(&str, &[&str]); 2] = [
+        ("compiler", &["vfs", "lang", "registry", "check"]),
+        ("pip246", &["registry", "source", "check"]),
+    ];
+    for (module, targets) in forbidden {
+        for &target in targets {
+            let objection = wrong_order(&tree, &[module.to_owned()], &[target.to_owned()]);
+            assert!(objection.is_some(), "`{module}` could import `{target}`");
+        }
+    }
+}
+
 #[test]
 fn a_later_module_is_found_however_it_is_named() {
     for code in [

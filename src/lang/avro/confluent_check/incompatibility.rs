@@ -6,8 +6,8 @@ use crate::wording::{shorten, shorten_value};
 
 /// A reason why a reader is incompatible with a writer.
 #[derive(Debug)]
-pub struct Incompatibility {
-    pub kind: IncompatibilityKind,
+pub struct AvroMismatch {
+    pub kind: AvroMismatchKind,
     /// The full name of the declaration, preferring its name in the new version.
     pub element: String,
     pub change: Change,
@@ -18,7 +18,7 @@ pub struct Incompatibility {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum IncompatibilityKind {
+pub enum AvroMismatchKind {
     /// The types are of different kinds, and the writer's type cannot be promoted.
     Type,
     /// No member of the reader's union matches the writer's type.
@@ -35,20 +35,20 @@ pub enum IncompatibilityKind {
     AmbiguousAlias,
 }
 
-impl Incompatibility {
+impl AvroMismatch {
     /// Returns Avro's name for this incompatibility, or `None` for an ambiguous alias, which aborts
     /// Avro's check.
     pub fn name(&self) -> Option<&'static str> {
         Some(match self.kind {
-            IncompatibilityKind::AmbiguousAlias => return None,
+            AvroMismatchKind::AmbiguousAlias => return None,
             // Avro does not report why a union member failed to match.
             _ if self.is_in_union => "MISSING_UNION_BRANCH",
-            IncompatibilityKind::UnionMember => "MISSING_UNION_BRANCH",
-            IncompatibilityKind::Type => "TYPE_MISMATCH",
-            IncompatibilityKind::Name => "NAME_MISMATCH",
-            IncompatibilityKind::Size => "FIXED_SIZE_MISMATCH",
-            IncompatibilityKind::MissingDefault => "READER_FIELD_MISSING_DEFAULT_VALUE",
-            IncompatibilityKind::MissingSymbol => "MISSING_ENUM_SYMBOLS",
+            AvroMismatchKind::UnionMember => "MISSING_UNION_BRANCH",
+            AvroMismatchKind::Type => "TYPE_MISMATCH",
+            AvroMismatchKind::Name => "NAME_MISMATCH",
+            AvroMismatchKind::Size => "FIXED_SIZE_MISMATCH",
+            AvroMismatchKind::MissingDefault => "READER_FIELD_MISSING_DEFAULT_VALUE",
+            AvroMismatchKind::MissingSymbol => "MISSING_ENUM_SYMBOLS",
         })
     }
 }

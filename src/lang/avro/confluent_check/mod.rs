@@ -9,7 +9,7 @@
 mod incompatibility;
 mod walk;
 
-pub use incompatibility::{Incompatibility, IncompatibilityKind};
+pub use incompatibility::{AvroMismatch, AvroMismatchKind};
 
 use super::compiler::schema::AvroSchema;
 use super::stack::on_large_stack;
@@ -20,6 +20,6 @@ use crate::model::{Direction, OldNew};
 pub fn incompatibilities(
     versions: OldNew<&AvroSchema>,
     direction: Direction,
-) -> Option<Vec<Incompatibility>> {
+) -> Option<Vec<AvroMismatch>> {
     on_large_stack(|| walk::incompatibilities(versions, direction))?
 }

@@ -9,9 +9,7 @@ use std::cell::OnceCell;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::incompatibility::{
-    Incompatibility, IncompatibilityKind, IncompatiblePart, IncompatiblePlace,
-};
+use super::incompatibility::{AvroMismatch, AvroMismatchKind, IncompatiblePart, IncompatiblePlace};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
@@ -28,7 +26,7 @@ const MAX_INCOMPATIBILITIES: usize = 10_000;
 pub(super) fn incompatibilities(
     versions: OldNew<&AvroSchema>,
     direction: Direction,
-) -> Option<Vec<Incompatibility>> {
+) -> Option<Vec<AvroMismatch>> {
     let schemas = WriterReader::from_versions(versions, direction);
     let mut walk = CompatibilityWalk {
         schemas,
@@ -47,7 +45,7 @@ pub(super) fn incompatibilities(
     Some(walk.trace_to_causes(flaws))
 }
 
-/// A potential [`Incompatibility`]. Holds only IDs, because most flaws are discarded.
+/// A potential [`AvroMismatch`]. Holds only IDs, because most flaws are discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Flaw {
     cause: FlawCause,
@@ -57,13 +55,13 @@ struct Flaw {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum FlawCause {
-    Here(IncompatibilityKind, IncompatiblePlace),
+    Here(AvroMismatchKind, IncompatiblePlace),
     /// These named types have flaws of their own.
     Inside(WriterReader<TypeId>),
 }
 
 impl IncompatiblePlace {
-    fn flaw(self, kind: IncompatibilityKind) -> Flaw {
+    fn flaw(self, kind: AvroMismatchKind) -> Flaw {
         Flaw {
             cause: FlawCause::Here(kind, self),
             is_in_union: false,
@@ -125,7 +123,7 @@ impl CompatibilityWalk<'_> {
             | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
                 self.compare(WriterReader { writer, reader }, place)
             }
-            _ if !have_matching_kinds(types) => Some(vec![place.flaw(IncompatibilityKind::Type)]),
+            _ if !have_matching_kinds(types) => Some(vec![place.flaw(AvroMismatchKind::Type)]),
             (AvroKind::Primitive(_), _) => Some(Vec::new()),
             _ => self.compare_named_types(ids),
         }
@@ -178,10 +176,10 @@ impl CompatibilityWalk<'_> {
             let types = WriterReader { writer, reader };
             if renamed.contains(&types.versions(self.direction)) {
                 let part = IncompatiblePart::Name;
-                return IncompatiblePlace { types, part }.flaw(IncompatibilityKind::Name);
+                return IncompatiblePlace { types, part }.flaw(AvroMismatchKind::Name);
             }
         }
-        place.flaw(IncompatibilityKind::UnionMember)
+        place.flaw(AvroMismatchKind::UnionMember)
     }
 
     /// Compares two records, enums or fixed types, visiting each pair only once.
@@ -211,14 +209,14 @@ impl CompatibilityWalk<'_> {
 
         let mut flaws = Vec::new();
         if !have_matching_names(types) {
-            flaws.push(flaw(IncompatibilityKind::Name, IncompatiblePart::Name));
+            flaws.push(flaw(AvroMismatchKind::Name, IncompatiblePart::Name));
         }
         if kinds.writer.fixed_size() != kinds.reader.fixed_size() {
-            flaws.push(flaw(IncompatibilityKind::Size, IncompatiblePart::Size));
+            flaws.push(flaw(AvroMismatchKind::Size, IncompatiblePart::Size));
         }
         for index in unreadable_symbols(kinds) {
             let symbol = IncompatiblePart::Symbol(index);
-            flaws.push(flaw(IncompatibilityKind::MissingSymbol, symbol));
+            flaws.push(flaw(AvroMismatchKind::MissingSymbol, symbol));
         }
         flaws.extend(self.compare_fields(ids)?);
         Some(flaws)
@@ -245,7 +243,7 @@ impl CompatibilityWalk<'_> {
 
             match matches[..] {
                 [] if field.default.is_some() => {}
-                [] => flaws.push(place.flaw(IncompatibilityKind::MissingDefault)),
+                [] => flaws.push(place.flaw(AvroMismatchKind::MissingDefault)),
                 [only] => {
                     let field_types = WriterReader {
                         writer: fields.writer[only].type_id,
@@ -253,7 +251,7 @@ impl CompatibilityWalk<'_> {
                     };
                     flaws.extend(self.compare(field_types, place)?);
                 }
-                _ => flaws.push(place.flaw(IncompatibilityKind::AmbiguousAlias)),
+                _ => flaws.push(place.flaw(AvroMismatchKind::AmbiguousAlias)),
             }
         }
         Some(flaws)
@@ -261,7 +259,7 @@ impl CompatibilityWalk<'_> {
 
     /// Follows the top-level flaws through named types and describes each root cause. Stops at
     /// [`MAX_INCOMPATIBILITIES`].
-    fn trace_to_causes(&self, top_level: Vec<Flaw>) -> Vec<Incompatibility> {
+    fn trace_to_causes(&self, top_level: Vec<Flaw>) -> Vec<AvroMismatch> {
         let direction = self.direction;
         let versions = self.schemas.versions(direction);
 
@@ -276,7 +274,7 @@ impl CompatibilityWalk<'_> {
                 continue;
             }
             match flaw.cause {
-                FlawCause::Here(kind, place) => found.push(Incompatibility {
+                FlawCause::Here(kind, place) => found.push(AvroMismatch {
                     kind,
                     element: place.element(versions, direction),
                     change: place.change(versions, direction),

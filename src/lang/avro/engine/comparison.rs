@@ -13,7 +13,7 @@ use crate::model::{Direction, OldNew, Violation};
 
 /// Options for a comparison.
 #[derive(Clone, Copy, Debug)]
-pub struct AvroRequest<'a> {
+pub struct AvroOptions<'a> {
     /// The directions in which the versions must be compatible.
     pub directions: &'a [Direction],
     pub encoding: AvroEncoding,
@@ -28,9 +28,9 @@ pub struct AvroRequest<'a> {
 /// 4. `COMPARISON_LIMIT_EXCEEDED`, for each stage that hit a limit.
 pub fn compare(
     schemas: OldNew<&AvroSchema>,
-    request: &AvroRequest<'_>,
+    options: &AvroOptions<'_>,
 ) -> Vec<Violation<AvroNode>> {
-    let violations = on_large_stack(|| find_violations(schemas, request));
+    let violations = on_large_stack(|| find_violations(schemas, options));
     violations.unwrap_or_else(|| vec![violation::limit_exceeded(schemas.new, None)])
 }
 
@@ -38,22 +38,22 @@ pub fn compare(
 /// readers, then handles the remaining changes.
 fn find_violations(
     schemas: OldNew<&AvroSchema>,
-    request: &AvroRequest<'_>,
+    options: &AvroOptions<'_>,
 ) -> Vec<Violation<AvroNode>> {
     let mut budget = AvroBudget::default();
     let matching = AvroMatching::new(schemas, &mut budget);
     let diff = AvroDiff::new(&matching, &mut budget);
 
     let mut collector = AvroCollector::new(schemas, &diff);
-    let mut readings = AvroReadingViolations::new(&matching, request.encoding);
-    for &direction in request.directions.iter().rev() {
+    let mut readings = AvroReadingViolations::new(&matching, options.encoding);
+    for &direction in options.directions.iter().rev() {
         readings.add(direction, &mut collector);
     }
 
     // The advice for a break depends on whether the other direction works.
     if !readings.is_empty() {
         for direction in Direction::BOTH {
-            if !request.directions.contains(&direction) {
+            if !options.directions.contains(&direction) {
                 // This direction was not requested, so its violations must not mark changes as
                 // handled. A throwaway collector leaves those changes for `handle_rest`.
                 readings.add(direction, &mut AvroCollector::new(schemas, &diff));

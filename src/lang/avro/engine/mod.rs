@@ -10,14 +10,14 @@ pub use plan::AvroPlan;
 use plan::IndexedSet;
 
 use super::compare::changed_types::paired_files;
-use super::engine::comparison::{AvroRequest, compare};
+use super::engine::comparison::{AvroOptions, compare};
 use super::load::AvroSet;
 use super::rules::violation::AvroNode;
 use crate::lang::copies::CopyComparer;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
 use crate::lang::node::AnyViolation;
-use crate::lang::request::PairRequest;
-use crate::lang::result::{Pair, Rollout};
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::{ComparisonResult, Rollout};
 use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
@@ -109,33 +109,40 @@ impl AvroEngine {
     }
 
     /// Compares two versions, using `checker` to mark the changes that a broker rejects.
-    pub fn compare_with(&self, job: &PairRequest<'_>, checker: RejectionChecker) -> Pair {
-        let plan = self.plan(Some(job.indices.old), job.indices.new);
+    pub fn compare_with(
+        &self,
+        request: &ComparisonRequest<'_>,
+        checker: RejectionChecker,
+    ) -> ComparisonResult {
+        let plan = self.plan(Some(request.indices.old), request.indices.new);
 
-        let comparer = Comparer { job, checker };
+        let comparer = Comparer { request, checker };
         let mut violations = Vec::new();
         for violation in &plan.violations {
-            if violation.levels.is_about_reading() || job.is_wanted(violation.rule) {
+            if violation.class.is_about_reading() || request.is_wanted(violation.rule) {
                 violations.push(violation.clone().into());
             }
         }
 
-        let reused = history_search::find_reused_names(self, job, &plan);
+        let reused = history_search::find_reused_names(self, request, &plan);
         violations.extend(reused.violations);
 
-        let mut pair = job.pair(violations);
-        pair.diagnostics.extend(reused.diagnostics);
-        pair.rollout.has_removals = plan.violations.iter().any(Violation::is_removal);
-        pair.is_incomplete = !plan.is_complete();
-        pair.is_identical =
-            plan.pairs.is_empty() && plan.violations.is_empty() && !pair.is_incomplete;
+        let mut result = request.result(violations);
+        result.diagnostics.extend(reused.diagnostics);
+        result.rollout.has_removals = plan.violations.iter().any(Violation::is_removal);
+        result.is_incomplete = !plan.is_complete();
+        result.is_identical =
+            plan.pairs.is_empty() && plan.violations.is_empty() && !result.is_incomplete;
 
         let results = plan
             .pairs
             .iter()
             .map(|schemas| comparer.compare_pair(schemas));
-        let certain = results.chain([pair]).reduce(Pair::join).unwrap_or_default();
-        comparer.settle(&plan.ambiguities, job, certain)
+        let certain = results
+            .chain([result])
+            .reduce(ComparisonResult::join)
+            .unwrap_or_default();
+        comparer.settle(&plan.ambiguities, request, certain)
     }
 
     /// Collects the errors from planning the comparisons with all `existing` versions.
@@ -182,8 +189,8 @@ impl AvroEngine {
 }
 
 impl Engine for AvroEngine {
-    fn compare(&self, job: &PairRequest<'_>) -> Pair {
-        self.compare_with(job, |_| None)
+    fn compare(&self, request: &ComparisonRequest<'_>) -> ComparisonResult {
+        self.compare_with(request, |_| None)
     }
 
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
@@ -200,8 +207,10 @@ impl Engine for AvroEngine {
                 .violations
                 .iter()
                 .filter(|violation| *violation.rule == schema_reconstruction_failed::RULE);
-            validation.pairs.extend(
-                invalid.map(|violation| Pair::file_level(None, proposed, violation.clone())),
+            validation.results.extend(
+                invalid.map(|violation| {
+                    ComparisonResult::file_level(None, proposed, violation.clone())
+                }),
             );
         }
         if self.options.mode == Mode::Check {
@@ -256,13 +265,13 @@ impl Engine for AvroEngine {
 }
 
 struct Comparer<'a> {
-    job: &'a PairRequest<'a>,
+    request: &'a ComparisonRequest<'a>,
     checker: RejectionChecker,
 }
 
 impl Comparer<'_> {
-    fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> Pair {
-        let found = compare_schemas(self.job, schemas);
+    fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
+        let found = compare_schemas(self.request, schemas);
         let rollout = Rollout {
             has_removals: found.iter().any(Violation::is_removal),
             adds_defaulted_values: found
@@ -270,19 +279,19 @@ impl Comparer<'_> {
                 .any(|violation| violation.node.is_added_symbol()),
             ..Rollout::default()
         };
-        let mut pair = self
-            .job
-            .pair(attach_wanted(self.job, schemas, found, self.checker));
-        pair.rollout = rollout;
-        pair.skips_changes |= schemas.describes_other_format();
-        pair
+        let mut result =
+            self.request
+                .result(attach_wanted(self.request, schemas, found, self.checker));
+        result.rollout = rollout;
+        result.skips_changes |= schemas.describes_other_format();
+        result
     }
 }
 
 impl CopyComparer for Comparer<'_> {
     type Definition = TopLevelSchema;
 
-    fn compare(&self, copies: OldNew<&TopLevelSchema>) -> Pair {
+    fn compare(&self, copies: OldNew<&TopLevelSchema>) -> ComparisonResult {
         let old = copies.old.clone().unresolved_like(Some(copies.new));
         let new = copies.new.clone().unresolved_like(Some(&old));
         self.compare_pair(&Arc::new(SchemaPair {
@@ -315,20 +324,20 @@ impl CopyComparer for Comparer<'_> {
     }
 }
 
-fn compare_schemas(job: &PairRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
+fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
     let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
         return Vec::new();
     };
-    let request = AvroRequest {
-        directions: job.directions(),
+    let options = AvroOptions {
+        directions: request.directions(),
         encoding: old.encoding,
     };
-    compare(schemas, &request)
+    compare(schemas, &options)
 }
 
 /// Drops violations that the job did not request and attaches the rest to their schemas.
 fn attach_wanted(
-    job: &PairRequest<'_>,
+    request: &ComparisonRequest<'_>,
     pair: &Arc<SchemaPair>,
     found: Vec<Violation<AvroNode>>,
     checker: RejectionChecker,
@@ -340,12 +349,12 @@ fn attach_wanted(
     for mut violation in found {
         // Only report guessed renames against the latest version. Older versions differ too much
         // for the guess to be reliable.
-        let is_plausible = job.is_latest() || !violation.node.is_guess();
-        if violation.levels.is_about_reading()
-            || (is_avro_data && is_plausible && job.is_wanted(violation.rule))
+        let is_plausible = request.is_latest() || !violation.node.is_guess();
+        if violation.class.is_about_reading()
+            || (is_avro_data && is_plausible && request.is_wanted(violation.rule))
         {
             if is_avro_data {
-                violation.broker_rejection = checker(&violation);
+                violation.pulsar_rejection = checker(&violation);
             }
             violations.push(pair.attach_with_examples(violation, examples.clone()));
         }

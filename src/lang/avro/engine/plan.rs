@@ -66,7 +66,7 @@ impl AvroPlan {
         versions: OldNew<IndexedSet<'_>>,
         previous: Option<&AvroSet>,
     ) -> Self {
-        let mut planner = Planner {
+        let mut planner = AvroPlanner {
             options,
             versions,
             previous,
@@ -94,7 +94,7 @@ struct ErrorKey {
     is_test_only: bool,
 }
 
-struct Planner<'a> {
+struct AvroPlanner<'a> {
     options: &'a EngineOptions,
     versions: OldNew<IndexedSet<'a>>,
     previous: Option<&'a AvroSet>,
@@ -106,7 +106,7 @@ struct Planner<'a> {
     plan: AvroPlan,
 }
 
-impl Planner<'_> {
+impl AvroPlanner<'_> {
     fn run(&mut self) -> Result<()> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);

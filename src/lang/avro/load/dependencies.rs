@@ -9,7 +9,7 @@ use crate::lang::schemas::Dependency;
 use crate::model::{is_test_or_third_party, with_slashes};
 
 /// An import statement, or a reference to a type in another file.
-struct Reference<'a> {
+struct FileReference<'a> {
     /// See [`Dependency::path`].
     path: Option<&'a str>,
     /// The indexed file that the reference resolves to.
@@ -35,7 +35,7 @@ pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Depe
             if !seen.insert(file) {
                 continue;
             }
-            for Reference { path, target } in references(index, file) {
+            for FileReference { path, target } in references(index, file) {
                 pending.extend(target);
                 dependencies.push(Dependency {
                     path,
@@ -48,7 +48,7 @@ pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Depe
     dependencies
 }
 
-fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<Reference<'a>> {
+fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<FileReference<'a>> {
     let outline = index.outline(file);
     let mut references = Vec::new();
     if index.is_collection(file) {
@@ -57,7 +57,7 @@ fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<Reference<'a>> {
                 .path
                 .trim_start_matches("./")
                 .trim_start_matches("../");
-            references.push(Reference {
+            references.push(FileReference {
                 path: Some(path),
                 target: target.file(),
             });
@@ -65,7 +65,7 @@ fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<Reference<'a>> {
     } else {
         for name in &outline.names.missing {
             let target = index.nearest(name, file);
-            references.push(Reference {
+            references.push(FileReference {
                 path: target.and_then(Path::to_str),
                 target,
             });

@@ -48,8 +48,8 @@ pub struct AvroFiles {
     pub checked: PathBuf,
     /// Files that are not part of this version, relative to `checked`.
     pub omitted: BTreeSet<PathBuf>,
-    /// See [`LoadSelection::beside`](crate::lang::LoadSelection::beside).
-    pub beside: Vec<PathBuf>,
+    /// See [`LoadSelection::move_candidates`](crate::lang::LoadSelection::move_candidates).
+    pub move_candidates: Vec<PathBuf>,
     /// Where to look for other versions of the checked types. `None` for a collection, whose index
     /// contains only the file and its imports.
     pub scope: Option<SearchScope>,
@@ -145,7 +145,7 @@ impl AvroFiles {
             version: Arc::clone(version),
             checked,
             omitted: BTreeSet::new(),
-            beside: Vec::new(),
+            move_candidates: Vec::new(),
             scope,
             documents: Mutex::default(),
             extracted_size: AtomicUsize::new(0),
@@ -172,7 +172,7 @@ impl AvroFiles {
     pub fn is_left_behind(&self, file: &Path) -> bool {
         let target = self.index().files[file].symlink_target.as_ref();
         target.is_some_and(|target| target.starts_with(&self.checked))
-            && self.beside.iter().any(|moved| moved == file)
+            && self.move_candidates.iter().any(|moved| moved == file)
     }
 
     pub fn omits(&self, file: &Path) -> bool {

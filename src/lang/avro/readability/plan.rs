@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use foldhash::HashMap;
 
 use super::aliases;
-use super::read::{AvroResolver, Branch, indices_by_name};
+use super::read::{AvroResolver, ReadBranch, indices_by_name};
 use super::trigger::{FieldPair, TypeIds};
 use crate::lang::avro::compiler::schema::AvroSchema;
 use crate::model::WriterReader;
@@ -17,7 +17,7 @@ use crate::model::WriterReader;
 /// Maps the writer's types and fields to the reader's. The default plan reads nothing.
 #[derive(Debug, Default)]
 pub(in crate::lang::avro) struct ReadPlan {
-    branches: HashMap<TypeIds, Vec<Branch>>,
+    branches: HashMap<TypeIds, Vec<ReadBranch>>,
     records: HashMap<TypeIds, RecordPlan>,
 }
 
@@ -65,7 +65,7 @@ impl ReadPlan {
 
     /// Returns each type that a written value can have, paired with the type that reads it.
     /// `declared` holds the types of a field, an array or map item, or the root.
-    pub fn branches(&self, declared: TypeIds) -> &[Branch] {
+    pub fn branches(&self, declared: TypeIds) -> &[ReadBranch] {
         self.branches.get(&declared).map_or(&[], Vec::as_slice)
     }
 

@@ -37,13 +37,13 @@ pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Res
 
 /// A type that a written value can have, and the type that reads it. Neither is a union.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::lang::avro) struct Branch {
+pub(in crate::lang::avro) struct ReadBranch {
     pub writer: TypeId,
     /// `None` if the value cannot be read.
     pub reader: Option<TypeId>,
 }
 
-impl Branch {
+impl ReadBranch {
     pub fn ids(self) -> Option<WriterReader<TypeId>> {
         Some(WriterReader {
             writer: self.writer,
@@ -93,7 +93,7 @@ impl<'a> AvroResolver<'a> {
 
     /// Returns a branch for the writer's type, or one per member if it is a union. Returns `None`
     /// if a limit is exceeded.
-    pub(super) fn branches(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<Branch>> {
+    pub(super) fn branches(&mut self, ids: WriterReader<TypeId>) -> Option<Vec<ReadBranch>> {
         let types = self.schemas.types(ids);
         let members = types.reader.kind.members();
         let is_positional = self.matches_by_position(ids);
@@ -109,7 +109,7 @@ impl<'a> AvroResolver<'a> {
             };
             let reader =
                 reader.filter(|&reader| self.can_start_reading(WriterReader { writer, reader }));
-            branches.push(Branch { writer, reader });
+            branches.push(ReadBranch { writer, reader });
         }
         (!self.resolution.is_incomplete).then_some(branches)
     }

@@ -13,8 +13,8 @@ use crate::lang::protobuf::compare::diff::{Diff, Earlier};
 use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
 use crate::lang::protobuf::load::files::FileSet;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
-use crate::lang::request::PairRequest;
-use crate::lang::result::Pair;
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::ComparisonResult;
 use crate::model::rules::added;
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
@@ -26,27 +26,31 @@ pub type DiffChecker = fn(&Diff<'_>, RuleOptions<'_>) -> RuleResults;
 
 impl ProtobufEngine {
     /// Compares two versions with a specific checker.
-    pub fn compare_with(self: &Arc<Self>, job: &PairRequest<'_>, checker: DiffChecker) -> Pair {
-        let identical = Pair {
+    pub fn compare_with(
+        self: &Arc<Self>,
+        request: &ComparisonRequest<'_>,
+        checker: DiffChecker,
+    ) -> ComparisonResult {
+        let identical = ComparisonResult {
             is_identical: true,
-            ..job.empty_pair()
+            ..request.empty_result()
         };
-        if let Some(roots) = self.root_messages(job.indices) {
-            return self.compare_matched(job, &Matching::of_roots(roots.as_ref()), checker);
+        if let Some(roots) = self.root_messages(request.indices) {
+            return self.compare_matched(request, &Matching::of_roots(roots.as_ref()), checker);
         }
-        let Some(files) = self.files_of_both(job.indices) else {
+        let Some(files) = self.files_of_both(request.indices) else {
             return identical;
         };
 
-        let mut pair = if files.old.pool() == files.new.pool() {
+        let mut result = if files.old.pool() == files.new.pool() {
             identical
         } else {
             let matching = Matching::of_files(files, &self.packages);
-            let certain = self.compare_matched(job, &matching, checker);
-            self.compare_copies(job, matching.ambiguities, checker, certain)
+            let certain = self.compare_matched(request, &matching, checker);
+            self.compare_copies(request, matching.ambiguities, checker, certain)
         };
-        pair.is_incomplete |= has_changed_broken_file(files);
-        pair
+        result.is_incomplete |= has_changed_broken_file(files);
+        result
     }
 
     /// Attaches a violation to a pair of versions, without a fix.
@@ -77,83 +81,86 @@ impl ProtobufEngine {
 
     fn compare_matched(
         self: &Arc<Self>,
-        job: &PairRequest<'_>,
+        request: &ComparisonRequest<'_>,
         matching: &Matching<'_>,
         checker: DiffChecker,
-    ) -> Pair {
+    ) -> ComparisonResult {
         let diff = Diff::new(matching);
         let mut diagnostics = Diagnostics::default();
-        let earlier_in_git = self.search_git(job, &diff, &mut diagnostics);
+        let earlier_in_git = self.search_git(request, &diff, &mut diagnostics);
 
         let counts_additions =
-            self.options.is_brief && job.levels.highest_level(&added::RULE) == Level::Info;
-        let request = RuleOptions {
-            directions: job.directions(),
-            is_wanted: &|rule| !(counts_additions && *rule == added::RULE) && job.is_wanted(rule),
+            self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
+        let options = RuleOptions {
+            directions: request.directions(),
+            is_wanted: &|rule| {
+                !(counts_additions && *rule == added::RULE) && request.is_wanted(rule)
+            },
             earlier: &|types| {
                 let mut earlier = earlier_in_git.to_vec();
-                earlier.extend(self.earlier_versions_of(types, job.indices.old));
+                earlier.extend(self.earlier_versions_of(types, request.indices.old));
                 earlier
             },
         };
-        let compared = checker(&diff, request);
+        let compared = checker(&diff, options);
 
-        let mut pair = self.attach_all(job, diff.pools, compared.violations, diagnostics);
-        pair.work = compared.work;
-        pair.rollout = compared.rollout;
+        let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
+        result.work = compared.work;
+        result.rollout = compared.rollout;
 
-        if counts_additions && job.is_latest() {
-            pair.unlisted = compared.unlisted_additions;
+        if counts_additions && request.is_latest() {
+            result.unlisted = compared.unlisted_additions;
         }
         if compared.skips_options {
-            pair.skips_changes = true;
-            pair.diagnostics.note(SKIPPED_OPTIONS);
+            result.skips_changes = true;
+            result.diagnostics.note(SKIPPED_OPTIONS);
         }
         if let Some(error) = compared
             .incomplete
-            .and_then(|incomplete| self.matching_error(job.indices, incomplete))
+            .and_then(|incomplete| self.matching_error(request.indices, incomplete))
         {
-            pair.fail(error);
+            result.fail(error);
         }
-        pair
+        result
     }
 
     /// Builds the result of a job from its violations, and offers a fix for each removed member.
     fn attach_all(
         self: &Arc<Self>,
-        job: &PairRequest<'_>,
+        request: &ComparisonRequest<'_>,
         pools: OldNew<&Pool>,
         violations: Vec<ProtobufViolation>,
         mut diagnostics: Diagnostics,
-    ) -> Pair {
+    ) -> ComparisonResult {
         let mut forks = ForkPoints::new(&self.options);
-        let mut pair = job.pair(violations.into_iter().map(|violation| {
+        let mut result = request.result(violations.into_iter().map(|violation| {
             let removed = self
-                .removed_by_branch(&mut forks, job, pools, &violation.node)
+                .removed_by_branch(&mut forks, request, pools, &violation.node)
                 .unwrap_or_else(|error| {
                     diagnostics.push(error);
                     None
                 });
-            self.attach_with_fix(job.indices, violation, removed)
+            self.attach_with_fix(request.indices, violation, removed)
         }));
-        pair.diagnostics = diagnostics;
-        pair
+        result.diagnostics = diagnostics;
+        result
     }
 
     /// Searches other commits for versions of the changed types. This only runs in check mode,
     /// starting from the latest existing version.
     fn search_git(
         &self,
-        job: &PairRequest<'_>,
+        request: &ComparisonRequest<'_>,
         diff: &Diff<'_>,
         diagnostics: &mut Diagnostics,
     ) -> &[Earlier] {
-        let is_needed = self.options.mode == Mode::Check && job.is_latest() && job.is_about_edits;
-        let Some(old) = self.sources(job.indices.old).filter(|_| is_needed) else {
+        let is_needed =
+            self.options.mode == Mode::Check && request.is_latest() && request.is_about_edits;
+        let Some(old) = self.sources(request.indices.old).filter(|_| is_needed) else {
             return &[];
         };
 
-        match search_history(&self.options, job.indices, old, diff) {
+        match search_history(&self.options, request.indices, old, diff) {
             Ok(found) => {
                 diagnostics.extend(found.incomplete);
                 self.earlier_in_git.get_or_init(|| found.earlier)
@@ -169,7 +176,7 @@ impl ProtobufEngine {
     fn removed_by_branch(
         &self,
         forks: &mut ForkPoints<'_>,
-        job: &PairRequest<'_>,
+        request: &ComparisonRequest<'_>,
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
@@ -180,17 +187,17 @@ impl ProtobufEngine {
             return Ok(None);
         };
 
-        let declarations =
-            job.indices
-                .zip(pools)
-                .zip(ids)
-                .map(|((index, pool), id)| VersionedDeclaration {
-                    files: self.sources(index),
-                    pool,
-                    id,
-                });
+        let declarations = request
+            .indices
+            .zip(pools)
+            .zip(ids)
+            .map(|((index, pool), id)| VersionedDeclaration {
+                files: self.sources(index),
+                pool,
+                id,
+            });
         forks
-            .removed_by_branch(job.indices, declarations, &node.fix)
+            .removed_by_branch(request.indices, declarations, &node.fix)
             .map(Some)
     }
 

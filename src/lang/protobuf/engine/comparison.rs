@@ -31,9 +31,9 @@ pub struct RuleResults {
 
 impl RuleResults {
     /// Checks a diff using the semantics of the Protobuf specification.
-    pub fn new(diff: &Diff<'_>, request: RuleOptions<'_>) -> Self {
-        let mut violations = Collector::new(request);
-        for violation in readability::violations(diff, &request, Renames::Recognized) {
+    pub fn new(diff: &Diff<'_>, options: RuleOptions<'_>) -> Self {
+        let mut violations = Collector::new(options);
+        for violation in readability::violations(diff, &options, Renames::Recognized) {
             violations.add(violation);
         }
         Self::with_reading_violations(diff, violations)
@@ -42,8 +42,8 @@ impl RuleResults {
     /// Runs the remaining rules on `diff`. `violations` must already contain the results of the
     /// reading rules.
     pub fn with_reading_violations(diff: &Diff<'_>, mut violations: Collector<'_>) -> Self {
-        let request = violations.request();
-        let audience = Audience::new(diff.matching, &request);
+        let options = violations.options();
+        let audience = Audience::new(diff.matching, &options);
         rules::handle_edits(diff, &|old| audience.reads_as_json(old), &mut violations);
 
         // The copies of a type share their additions, as they share findings.
@@ -54,7 +54,7 @@ impl RuleResults {
         let matching = diff.matching;
         Self {
             unlisted_additions: additions.count(),
-            rollout: rollout::from_diff(diff, &audience, request.directions),
+            rollout: rollout::from_diff(diff, &audience, options.directions),
             skips_options: has_uncompared_options(matching.pools),
             incomplete: matching.incomplete(),
             work: Vec::new(),

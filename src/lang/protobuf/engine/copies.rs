@@ -8,8 +8,8 @@ use crate::compiler::schema::ElementId;
 use crate::lang::copies::{Ambiguity, CopyComparer};
 use crate::lang::protobuf::rules::violation::RuleOptions;
 use crate::lang::protobuf::{Diff, FileSet, Matching};
-use crate::lang::request::PairRequest;
-use crate::lang::result::Pair;
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::ComparisonResult;
 use crate::model::OldNew;
 use crate::model::rules::copy_conflict::CopySite;
 
@@ -17,11 +17,11 @@ impl ProtobufEngine {
     /// Adds the findings about `ambiguities` to the comparison of everything else.
     pub(super) fn compare_copies(
         self: &Arc<Self>,
-        request: &PairRequest<'_>,
+        request: &ComparisonRequest<'_>,
         ambiguities: Vec<Ambiguity<ElementId>>,
         checker: DiffChecker,
-        certain: Pair,
-    ) -> Pair {
+        certain: ComparisonResult,
+    ) -> ComparisonResult {
         let in_version = |&version: &usize, id| {
             Some(Declaration {
                 version,
@@ -50,14 +50,14 @@ struct Declaration<'a> {
 
 struct Comparer<'a> {
     engine: &'a Arc<ProtobufEngine>,
-    request: &'a PairRequest<'a>,
+    request: &'a ComparisonRequest<'a>,
     checker: DiffChecker,
 }
 
 impl<'a> CopyComparer for Comparer<'a> {
     type Definition = Declaration<'a>;
 
-    fn compare(&self, copies: OldNew<&Declaration<'a>>) -> Pair {
+    fn compare(&self, copies: OldNew<&Declaration<'a>>) -> ComparisonResult {
         let matching =
             Matching::of_copies(copies.map(|copy| copy.files), copies.map(|copy| copy.id));
         let options = RuleOptions {
@@ -72,9 +72,9 @@ impl<'a> CopyComparer for Comparer<'a> {
             .violations
             .into_iter()
             .map(|violation| self.engine.attach(versions, violation));
-        Pair {
+        ComparisonResult {
             rollout: results.rollout,
-            ..self.request.pair(violations)
+            ..self.request.result(violations)
         }
     }
 

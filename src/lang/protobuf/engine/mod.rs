@@ -25,8 +25,8 @@ use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
 use crate::compiler::schema::{ElementId, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
-use crate::lang::request::PairRequest;
-use crate::lang::result::Pair;
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::ComparisonResult;
 use crate::lang::schemas::Schemas;
 use crate::model::{Location, OldNew, SchemaSize, SourceFile};
 use crate::parallel::lock;
@@ -229,8 +229,8 @@ impl ProtobufEngine {
 }
 
 impl Engine for Arc<ProtobufEngine> {
-    fn compare(&self, job: &PairRequest<'_>) -> Pair {
-        self.compare_with(job, RuleResults::new)
+    fn compare(&self, request: &ComparisonRequest<'_>) -> ComparisonResult {
+        self.compare_with(request, RuleResults::new)
     }
 
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {

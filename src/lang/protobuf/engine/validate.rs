@@ -9,7 +9,7 @@ use super::{ProtobufEngine, missing_types};
 use crate::compiler::FileHeader;
 use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
-use crate::lang::result::Pair;
+use crate::lang::result::ComparisonResult;
 use crate::model::{OldNew, is_test_or_third_party};
 
 pub(super) fn validate(
@@ -18,7 +18,7 @@ pub(super) fn validate(
     proposed: usize,
 ) -> Validation {
     let mut validation = Validation {
-        pairs: unresolved_types(engine, existing.clone(), proposed),
+        results: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
     // A version with a root message needs no per-file validation, because any invalid source has
@@ -69,7 +69,11 @@ fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {
 }
 
 /// Reports types that are used by the proposed files but only declared in an existing version.
-fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: usize) -> Vec<Pair> {
+fn unresolved_types(
+    engine: &ProtobufEngine,
+    existing: Range<usize>,
+    proposed: usize,
+) -> Vec<ComparisonResult> {
     let Some(new) = engine.sources(proposed) else {
         return Vec::new();
     };
@@ -77,7 +81,7 @@ fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: u
         return Vec::new();
     }
 
-    let mut pairs = Vec::new();
+    let mut results = Vec::new();
     for index in existing {
         let stored = engine
             .root_message(index)
@@ -89,14 +93,14 @@ fn unresolved_types(engine: &ProtobufEngine, existing: Range<usize>, proposed: u
             missing_types::find(&engine.options.versions[index], OldNew { old, new })
         {
             let files = engine.affected_files(proposed, user).unwrap_or_default();
-            pairs.push(Pair::file_level(
+            results.push(ComparisonResult::file_level(
                 Some(index),
                 proposed,
                 violation.affecting(files),
             ));
         }
     }
-    pairs
+    results
 }
 
 /// Returns the names of broken sources that are in a test or third-party directory and are not

@@ -67,10 +67,10 @@ impl InputSources {
 /// Missing imports are not errors. Their types are compared by name only. Errors in individual
 /// files are stored in the result.
 ///
-/// The files `beside` the input are loaded like imports.
+/// The `move_candidates` are loaded like imports.
 pub fn load(
     sources: InputSources,
-    beside: Vec<NamedFile>,
+    move_candidates: Vec<NamedFile>,
     resolver: &ImportResolver<'_>,
     input: &Origin,
 ) -> Result<FileSet> {
@@ -89,7 +89,7 @@ pub fn load(
 
     let mut queue = loader.queue_sources(sources)?;
     let own_names: Vec<Arc<str>> = queue.iter().map(|file| Arc::clone(&file.name)).collect();
-    for NamedFile { name, place } in beside {
+    for NamedFile { name, place } in move_candidates {
         if !loader.loaded.names_by_place.contains_key(&place) {
             let text = resolver.source_text(&place)?;
             queue.push(

@@ -36,7 +36,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
         tree,
         path,
         bytes,
-        beside,
+        move_candidates,
     } = file;
     let resolver = ImportResolver::for_file(loader, tree, path)?;
 
@@ -54,13 +54,13 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
     };
 
     let texts = HashMap::from_iter([(name.clone(), text)]);
-    let beside = match path {
-        Some(path) => resolver.files_beside(path, beside)?,
+    let move_candidates = match path {
+        Some(path) => resolver.move_candidates(path, move_candidates)?,
         None => Vec::new(),
     };
     load_text(
         InputSources::Text { name, place, texts },
-        beside,
+        move_candidates,
         &resolver,
         &version.origin,
     )
@@ -69,11 +69,11 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
 /// Loads source text that is already in memory. Fails if errors prevent comparing it.
 pub fn load_text(
     text: InputSources,
-    beside: Vec<NamedFile>,
+    move_candidates: Vec<NamedFile>,
     resolver: &ImportResolver<'_>,
     origin: &Origin,
 ) -> Result<Arc<FileSet>, Vec<InputError>> {
-    let files = loader::load(text, beside, resolver, origin)?;
+    let files = loader::load(text, move_candidates, resolver, origin)?;
     match files.fatal_errors() {
         Some(errors) => Err(errors),
         None => Ok(Arc::new(
@@ -102,11 +102,11 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
             files,
             selection,
         },
-        resolver.files_beside(
+        resolver.move_candidates(
             directory.path,
             directory
                 .selection
-                .map_or(&[], |selection| &selection.beside),
+                .map_or(&[], |selection| &selection.move_candidates),
         )?,
         &resolver,
         &directory.version.origin,

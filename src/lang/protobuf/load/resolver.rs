@@ -230,7 +230,7 @@ impl<'a> ImportResolver<'a> {
 
     /// Locates the Protobuf `files` of the repository that exist in this version and are outside of
     /// `input`. They are named by their paths from there.
-    pub fn files_beside(&self, input: &Path, files: &[PathBuf]) -> Result<Vec<NamedFile>> {
+    pub fn move_candidates(&self, input: &Path, files: &[PathBuf]) -> Result<Vec<NamedFile>> {
         let input = self.place_of(input)?;
         let input = Path::new(&*input.path);
         let mut found = Vec::new();

@@ -12,7 +12,7 @@ use crate::lang::protobuf::annotations::http;
 use crate::lang::protobuf::compare::matching::Matching;
 use crate::lang::protobuf::rules::violation::{ProtobufViolation, Reading, RuleOptions};
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
-use crate::model::{Impact, Levels, OldNew, Property};
+use crate::model::{Impact, OldNew, Property, RuleClass};
 
 /// Determines who is affected by a violation. Everything is computed lazily.
 pub struct Audience<'a> {
@@ -29,12 +29,12 @@ struct RoutedTypes {
     /// The types reachable from a response or from a request field.
     whole: HashSet<Target>,
     /// Maps each request type to the numbers of the fields whose names never appear in an HTTP
-    /// request.
+    /// options.
     requests: HashMap<MessageId, Vec<i32>>,
 }
 
 impl<'a> Audience<'a> {
-    pub fn new(matching: &'a Matching<'a>, request: &RuleOptions<'_>) -> Self {
+    pub fn new(matching: &'a Matching<'a>, options: &RuleOptions<'_>) -> Self {
         let json_rules = [
             &json_name_changed::RULE,
             &json_enum_value_renamed::RULE,
@@ -42,7 +42,7 @@ impl<'a> Audience<'a> {
         ];
         Self {
             matching,
-            protects_json: json_rules.into_iter().any(request.is_wanted),
+            protects_json: json_rules.into_iter().any(options.is_wanted),
             in_responses: OnceCell::new(),
             routed: OnceCell::new(),
         }
@@ -82,18 +82,18 @@ impl<'a> Audience<'a> {
     ) -> ProtobufViolation {
         ProtobufViolation {
             is_in_response: self.is_in_response(&violation),
-            levels: self.levels(&violation),
+            class: self.class(&violation),
             impact: self.impact(&violation, reading),
             ..violation
         }
     }
 
     /// Returns a violation's levels, raised if it affects JSON used by HTTP clients.
-    fn levels(&self, violation: &ProtobufViolation) -> Levels {
-        if violation.levels == Levels::Json && self.is_in_route(violation) {
-            return Levels::Route;
+    fn class(&self, violation: &ProtobufViolation) -> RuleClass {
+        if violation.class == RuleClass::Json && self.is_in_route(violation) {
+            return RuleClass::Route;
         }
-        violation.levels
+        violation.class
     }
 
     /// Returns a violation's impact. A change that is harmless in binary can still break JSON.

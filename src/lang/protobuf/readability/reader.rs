@@ -33,14 +33,14 @@ const WORK_PER_STEP: usize = 100;
 /// Returns the violations of the reading rules in both directions, requested directions first.
 pub fn violations(
     diff: &Diff<'_>,
-    request: &RuleOptions<'_>,
+    options: &RuleOptions<'_>,
     renames: Renames,
 ) -> Vec<ProtobufViolation> {
-    let audience = Audience::new(diff.matching, request);
+    let audience = Audience::new(diff.matching, options);
     let messages = messages_to_read(diff).collect_vec();
 
     let mut violations = Vec::new();
-    for direction in request.asked_directions_first() {
+    for direction in options.asked_directions_first() {
         let mut reader = DiffReader::new(diff, direction, renames);
         reader.read(diff, &messages);
 

@@ -9,7 +9,7 @@ use crate::lang::protobuf::compare::diff::{NodePair, Replacement};
 use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::lang::protobuf::rules::not_compared;
 use crate::lang::protobuf::rules::violation::{Context, FieldPair, ProtobufViolation, Reading};
-use crate::model::{Change, Description, Impact, Levels, OldNew, Property, Rule};
+use crate::model::{Change, Description, Impact, OldNew, Property, Rule, RuleClass};
 use crate::wording::simple_name;
 
 /// The field or method whose type was replaced.
@@ -64,8 +64,8 @@ impl TypeUser {
 
         // `self.impact` describes a completed comparison of the binary format, so JSON and
         // undecided violations keep their own impact.
-        let impact = match inner.rule().levels {
-            Levels::Undecided | Levels::Json => inner.worst.impact,
+        let impact = match inner.rule().class {
+            RuleClass::Undecided | RuleClass::Json => inner.worst.impact,
             _ => Some(self.impact),
         };
 

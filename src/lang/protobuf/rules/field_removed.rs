@@ -3,7 +3,7 @@
 //! This rule is shared by all languages. See `model/rules/FIELD_REMOVED.md`.
 
 use super::prelude::*;
-use crate::model::Levels;
+use crate::model::RuleClass;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
@@ -37,7 +37,7 @@ pub(super) fn removal(
         return diff.violation(rule, edit, change, describe);
     }
     Violation {
-        levels: Levels::Risk,
+        class: RuleClass::Risk,
         ..diff.violation(rule, edit, change, describe_in_json)
     }
 }

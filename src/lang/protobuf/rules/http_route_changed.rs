@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::prelude::*;
 use crate::lang::protobuf::annotations::http::{self, BrokenRoutes};
 use crate::lang::protobuf::annotations::options::OptionMeaning;
-use crate::model::Levels;
+use crate::model::RuleClass;
 use crate::wording;
 
 pub static RULE: Rule = rule!(
@@ -72,7 +72,7 @@ fn body_violation(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
             "check that your gateway accepts requests with an empty body",
         )
     });
-    violation.levels = Levels::Warning;
+    violation.class = RuleClass::Warning;
     violation
 }
 

@@ -143,7 +143,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     message_removed::check(diff, violations);
     not_reserved::check(diff, violations);
     if violations.wants(&number_reused::RULE) || violations.wants(&name_reused::RULE) {
-        let used_members = UsedMembers::new(diff, violations.request().earlier);
+        let used_members = UsedMembers::new(diff, violations.options().earlier);
         number_reused::check(diff, &used_members, violations);
         name_reused::check(diff, &used_members, violations);
     }

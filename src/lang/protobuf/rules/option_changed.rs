@@ -10,7 +10,7 @@ use crate::lang::protobuf::annotations::options::client_library::{
     ClientLibraries, Effect, Promise,
 };
 use crate::lang::protobuf::annotations::options::{ENUM_VALUE_JSON, OptionMeaning};
-use crate::model::Levels;
+use crate::model::RuleClass;
 use crate::model::rules::option_changed::HELP;
 pub use crate::model::rules::option_changed::RULE;
 use crate::wording;
@@ -66,7 +66,7 @@ fn check_client_libraries(diff: &Diff<'_>, violations: &mut Collector<'_>) {
                     let mut violation = diff.violation(&RULE, edit, change, move |context| {
                         describe_promises(context, &promises)
                     });
-                    violation.levels = Levels::Risk;
+                    violation.class = RuleClass::Risk;
                     violations.add(violation);
                 }
             }

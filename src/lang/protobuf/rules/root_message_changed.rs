@@ -4,7 +4,7 @@
 
 use super::prelude::*;
 use super::{message_removed, package_renamed};
-use crate::model::Levels;
+use crate::model::RuleClass;
 
 pub static RULE: Rule = rule!(
     ROOT_MESSAGE_CHANGED,
@@ -65,7 +65,7 @@ pub fn of_outermost(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
     let mut violation = Violation::about(rule, pools, node, vec![change], move |_| {
         description.clone()
     });
-    violation.levels = Levels::Break;
+    violation.class = RuleClass::Break;
     violation.named(element)
 }
 

@@ -3,7 +3,7 @@
 //! See `UTF8_VALIDATION_ADDED.md` for the user documentation.
 
 use super::prelude::*;
-use crate::model::Levels;
+use crate::model::RuleClass;
 
 pub static RULE: Rule = rule!(
     UTF8_VALIDATION_ADDED,
@@ -24,7 +24,7 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         reading.fields_violation(&RULE, pair, &[Property::Utf8Validation], describe);
     // Java validates all strings in maps, so the broker sees no change (contract, section 6).
     if reading.pools.reader[pair.owners.reader].map_entry {
-        violation.levels = Levels::Loss;
+        violation.class = RuleClass::Loss;
     }
     Some(violation)
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use serde_json::Value;
 
 use crate::model::{
-    Direction, ExampleText, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader,
+    Direction, ExampleText, Finding, Impact, Occurrence, Profile, RuleClass, Status, WriterReader,
 };
 use crate::output::parts::words::{self, Detail};
 
@@ -13,7 +13,7 @@ use crate::output::parts::words::{self, Detail};
 /// pass it.
 pub fn is_policy(finding: &Finding) -> bool {
     let is_error = finding.fails() && finding.status == Status::Open;
-    is_error && finding.rule.levels == Levels::Break && finding.affects_no_value()
+    is_error && finding.rule.class == RuleClass::Break && finding.affects_no_value()
 }
 
 /// Describes a finding's impact on values, usually with one line per affected direction.

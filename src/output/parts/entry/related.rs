@@ -61,7 +61,7 @@ pub fn group_by_edit<'a>(entries: &[Entry<'a>]) -> Vec<EditGroup<'a>> {
 fn is_about_reading(entry: &Entry<'_>) -> bool {
     entry
         .finding()
-        .is_some_and(|finding| finding.rule.levels.is_about_reading())
+        .is_some_and(|finding| finding.rule.class.is_about_reading())
 }
 
 /// Returns the keys under which other findings can join this entry's group.

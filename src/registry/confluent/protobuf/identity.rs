@@ -77,14 +77,14 @@ pub fn are_same(files: OldNew<&FileSet>) -> bool {
 }
 
 #[derive(PartialEq)]
-struct FieldOrder<'p> {
+struct DeclaredOrder<'p> {
     message: &'p str,
     /// The numbers of the fields outside oneofs, in declaration order.
     numbers: Vec<i32>,
 }
 
 /// Returns a file's messages and their fields in declaration order.
-fn declaration_order(pool: &Pool, file: FileId) -> Vec<FieldOrder<'_>> {
+fn declaration_order(pool: &Pool, file: FileId) -> Vec<DeclaredOrder<'_>> {
     let mut order = Vec::new();
     for message in pool.messages_of(file).map(|id| &pool[id]) {
         if message.map_entry {
@@ -92,7 +92,7 @@ fn declaration_order(pool: &Pool, file: FileId) -> Vec<FieldOrder<'_>> {
         }
         let mut fields: Vec<_> = plain_fields(message).collect();
         fields.sort_by_key(|field| field.index);
-        order.push(FieldOrder {
+        order.push(DeclaredOrder {
             message: &message.name,
             numbers: fields.iter().map(|field| field.number).collect(),
         });

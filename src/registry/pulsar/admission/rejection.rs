@@ -59,7 +59,7 @@ impl SchemaRejection {
             violation.dedup_key = DedupKey::Root;
         }
         if profile == Profile::Pulsar {
-            violation.broker_rejection = Some(Box::new(self.facts(existing)));
+            violation.pulsar_rejection = Some(Box::new(self.facts(existing)));
         }
         violation
     }

@@ -3,12 +3,11 @@
 
 use std::sync::Arc;
 
-use super::envelope::{self, Envelope};
+use super::envelope;
 use super::unreadable::Unreadable;
 use crate::compiler::descriptor::decode::decode_set;
-use crate::compiler::schema::{MessageId, Pool, Schema};
+use crate::compiler::schema::Schema;
 use crate::compiler::{Declarations, link};
-use crate::wording;
 
 /// Reconstructs a schema from native data: parses the JSON envelope, decodes and links its
 /// descriptors, and looks up the root message.
@@ -29,29 +28,12 @@ pub(super) fn reconstruct(data: &[u8]) -> Result<Schema, Unreadable> {
     let unsupported = files.iter().find_map(Declarations::first_unsupported);
 
     let (pool, _) = link(files, Some(&envelope.root_file));
-    match (find_root(&pool, &envelope), unsupported) {
+    match (
+        pool.find_root(&envelope.root_file, &envelope.root_message),
+        unsupported,
+    ) {
         (Ok(root), _) => Ok(Schema::new(Arc::new(pool), root)),
         (Err(why), Some(construct)) => Err(Unreadable::with_unsupported_construct(why, construct)),
         (Err(why), None) => Err(Unreadable::invalid(why)),
     }
-}
-
-/// Finds the envelope's root message.
-///
-/// Fails if the root file is missing, could not be linked or does not declare the message.
-fn find_root(pool: &Pool, envelope: &Envelope) -> Result<MessageId, String> {
-    let file_name = &envelope.root_file;
-    let Some(file) = pool.file_named(file_name) else {
-        let file_name = wording::cut(file_name);
-        return Err(format!("the set has no root file `{file_name}`"));
-    };
-    if let Some(error) = &pool[file].error {
-        return Err(error.to_string());
-    }
-
-    let Some(root) = pool.find_root_in(file, &envelope.root_message) else {
-        let message_name = wording::cut(&envelope.root_message);
-        return Err(format!("`{file_name}` has no message `{message_name}`"));
-    };
-    Ok(root)
 }

@@ -27,7 +27,8 @@ impl BaselineDirectory<'_> {
         } = *self;
         let children = directory.tree.list(&directory.path)?;
         if children.iter().all(is_hidden_or_document) {
-            job.diagnostics
+            job.remarks
+                .diagnostics
                 .note(format!("`{}` contains no versions yet", directory.origin()));
             return Ok(true);
         }
@@ -73,7 +74,8 @@ impl BaselineDirectory<'_> {
                 std::slice::from_ref(history),
             )?);
         }
-        job.diagnostics
+        job.remarks
+            .diagnostics
             .extend(notes.into_iter().map(Diagnostic::Note));
         Ok(true)
     }

@@ -11,7 +11,7 @@ use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
-use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result, Strategy};
+use crate::model::{ErrorKind, FileViolation, OldNew, Result, Strategy};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
@@ -35,6 +35,7 @@ pub struct HistoryPlanner<'a> {
 pub struct HistoryJobs {
     pub jobs: Vec<Job>,
     pub violations: Vec<FileViolation>,
+    pub notes: Vec<String>,
     /// The files that these jobs and violations account for, relative to the source.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     /// Set if the source cannot be compared as one schema.
@@ -108,18 +109,17 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     /// Checks the latest version of every history, for a directory that git has no earlier state of.
-    pub fn plan_all(mut self) -> Result<Vec<Job>> {
+    pub fn plan_all(mut self) -> Result<HistoryJobs> {
         let Some(directory) = self.directory.take() else {
-            return Ok(Vec::new());
+            return Ok(self.planned);
         };
         let series = Series::below(self.context, &directory, self.intent)?;
         let histories = covered_histories(self.context, &directory, series, self.options.roots)?;
         self.add_latest(&directory, &histories)?;
-        if let Some(last) = self.planned.jobs.last_mut() {
-            last.diagnostics
-                .extend(note_on_other_files(&directory, &histories)?.map(Diagnostic::Note));
-        }
-        Ok(self.planned.jobs)
+        self.planned
+            .notes
+            .extend(note_on_other_files(&directory, &histories)?);
+        Ok(self.planned)
     }
 
     /// Checks the changed versions, and the latest ones directly in a named directory.
@@ -170,10 +170,7 @@ impl<'a> HistoryPlanner<'a> {
                 .suggest(&["audit", &directory.origin().argument()]);
             notes.push(format!("older versions were not checked: run `{command}`"));
         }
-        if let Some(last) = self.planned.jobs.last_mut() {
-            last.diagnostics
-                .extend(notes.into_iter().map(Diagnostic::Note));
-        }
+        self.planned.notes.extend(notes);
         Ok(())
     }
 

@@ -31,7 +31,7 @@ impl CommitPlanner<'_> {
     /// Adds a version for each commit, oldest first. Skips commits where the path does not exist.
     pub fn add(mut self, snapshots: &[Snapshot]) -> Result<()> {
         let Some(latest) = snapshots.last() else {
-            self.job.evidence_of_new = Some(NewSchema::NoCommit);
+            self.job.provenance.why_new = Some(NewSchema::NoCommit);
             return Ok(());
         };
         let paths = if self.is_followed() {
@@ -44,9 +44,10 @@ impl CommitPlanner<'_> {
         let mut without_path = Vec::new();
         for (snapshot, path) in snapshots.iter().zip(&paths) {
             // Even if the path is missing, its types may have been declared elsewhere.
-            if snapshot.contains(path) == Ok(false) && self.job.beside.is_empty() {
+            if snapshot.contains(path) == Ok(false) && self.job.move_candidates.is_empty() {
                 self.job
-                    .skip(snapshot.origin(path).argument(), "does not exist there");
+                    .remarks
+                    .skipped(snapshot.origin(path).argument(), "does not exist there");
                 without_path.push(snapshot);
                 continue;
             }
@@ -65,7 +66,7 @@ impl CommitPlanner<'_> {
             }
         }
 
-        self.job.base = self.is_checked_path.then(|| latest.clone());
+        self.job.provenance.base = self.is_checked_path.then(|| latest.clone());
         match without_path.last() {
             Some(last) if self.job.versions.len() == earlier_versions => {
                 self.report_new_path(last)?;
@@ -73,7 +74,7 @@ impl CommitPlanner<'_> {
             Some(_) => {
                 let names = wording::list(without_path.iter().map(|snapshot| &snapshot.name));
                 let path = with_slashes(&self.tracked.path);
-                self.job.diagnostics.note(format!(
+                self.job.remarks.diagnostics.note(format!(
                     "not compared with {names}, where `{path}` does not exist"
                 ));
             }
@@ -88,7 +89,7 @@ impl CommitPlanner<'_> {
         let new = &*self.tracked.path;
         let mut paths = old_paths(self.tracked, snapshots)?;
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
-            if old == new || self.job.beside.is_empty() {
+            if old == new || self.job.move_candidates.is_empty() {
                 continue;
             }
             let diff = self.tracked.diff_since(snapshot)?;
@@ -126,7 +127,7 @@ impl CommitPlanner<'_> {
         let origin = place.origin();
         if path != self.tracked.path {
             let new_path = with_slashes(&self.tracked.path);
-            self.job.diagnostics.note(format!(
+            self.job.remarks.diagnostics.note(format!(
                 "`{new_path}` was moved: comparing with `{}`",
                 self.argument_for(snapshot, path)
             ));
@@ -142,10 +143,12 @@ impl CommitPlanner<'_> {
             }) {
                 version.source = VersionSource::Emptied(place);
             } else if self.is_followed() {
-                self.job.evidence_of_new = Some(NewSchema::NotInGit);
-                self.job.skip(origin.argument(), "has no schemas");
+                self.job.provenance.why_new = Some(NewSchema::NotInGit);
+                self.job
+                    .remarks
+                    .skipped(origin.argument(), "has no schemas");
                 if role == VersionRole::LatestCommit {
-                    self.job.diagnostics.note(format!(
+                    self.job.remarks.diagnostics.note(format!(
                         "all schemas are new: there are none in `{}`",
                         self.source
                     ));
@@ -169,6 +172,7 @@ impl CommitPlanner<'_> {
     fn argument_for(&self, snapshot: &Snapshot, path: &Path) -> String {
         let base = self
             .job
+            .provenance
             .compared_with
             .as_ref()
             .and_then(|base| base.commit.as_ref());
@@ -211,8 +215,8 @@ impl CommitPlanner<'_> {
         if !self.is_followed() {
             return Err(latest.missing(&self.tracked.path));
         }
-        self.job.evidence_of_new = Some(NewSchema::NotInGit);
-        self.job.diagnostics.note(format!(
+        self.job.provenance.why_new = Some(NewSchema::NotInGit);
+        self.job.remarks.diagnostics.note(format!(
             "`{}` is new: it does not exist in {}; if it was moved, pass its old path: \
              `--against {}:OLD-PATH`",
             with_slashes(&self.tracked.path),

@@ -67,7 +67,7 @@ impl FollowedPath {
     }
 
     /// Returns the changed files outside this path that its types may have moved to or from.
-    pub fn files_beside(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
+    pub fn move_candidates(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
         // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.
         let path = &self.new.path;

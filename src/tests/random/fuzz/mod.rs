@@ -8,6 +8,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use base64::Engine as _;
+use cpu_time::ProcessTime;
 use mutate::mutate_text;
 use records::mutate_records;
 
@@ -27,7 +28,7 @@ enum Shape {
     Envelope,
 }
 
-/// Time limit per input. Unoptimized tests are slow on a busy machine.
+/// CPU time limit per input, for an unoptimized build.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// Size limit for repeatedly mutated inputs.
@@ -42,14 +43,12 @@ fn fuzz(name: &str, shape: Shape, count: usize) {
     let file = crate::tests::temporary_directory().join(format!("fuzz-{name}"));
     let run = |input: &[u8]| {
         fs::write(&file, input).expect("a file");
-        let start = Instant::now();
+        let (start, cpu_start) = (Instant::now(), ProcessTime::now());
         crate::tests::fuzz(name, input);
-        assert!(
-            start.elapsed() < TIME_LIMIT,
-            "{} takes {:?}",
-            file.display(),
-            start.elapsed()
-        );
+        // A target can use other threads, so only the process has its CPU time. That includes the tests
+        // that run in parallel, which the elapsed time does not.
+        let time = cpu_start.elapsed().min(start.elapsed());
+        assert!(time < TIME_LIMIT, "{} takes {time:?}", file.display());
     };
     let mut inputs = seeds(name);
     for seed in &inputs {

@@ -45,7 +45,7 @@ enum Outcome {
 }
 
 /// The schemas of a writer and a reader, and the reader's file.
-struct Pair<'s> {
+struct ComparisonResult<'s> {
     writer: &'s Side,
     reader: &'s Side,
     file: &'s FileDescriptor<'static>,
@@ -53,7 +53,7 @@ struct Pair<'s> {
     is_safe: bool,
 }
 
-impl Pair<'_> {
+impl ComparisonResult<'_> {
     /// Sends random messages from the writer to the reader until one loses a value.
     fn send(&self, messages: usize, random: &mut Random, tested: &mut Tested) -> Outcome {
         let Some(reading) = Reader::new(self.reader, self.file) else {
@@ -96,7 +96,10 @@ impl Pair<'_> {
 }
 
 /// Compares an old and a new version in both directions, and calls `check` with the findings.
-fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, Vec<Finding>)) {
+fn pairs(
+    files: &[FileDescriptor<'static>; 2],
+    mut check: impl FnMut(&ComparisonResult<'_>, Vec<Finding>),
+) {
     let built = files
         .each_ref()
         .map(|file| both(std::slice::from_ref(file), "law.proto", ROOT));
@@ -112,7 +115,7 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
         }
         let reading = can_read(&writer.0, &reader.0);
         let is_safe = worst_impact(&writer.0, &reader.0) == Some(Impact::None);
-        let pair = Pair {
+        let pair = ComparisonResult {
             writer: &writer.1,
             reader: &reader.1,
             file,

@@ -63,18 +63,18 @@ pub(super) fn unpaired_fields(
 /// Evidence that a removed field was renamed to an added field. All variants except `Spelling` also
 /// require the fields to have similar types.
 #[derive(Clone, Copy)]
-enum Evidence {
+enum RenameHint {
     /// The names differ only in case and underscores.
     Spelling,
     /// One name starts or ends with the other.
     ExtendedName,
     Position,
-    /// See [`Candidate::resembles`].
+    /// See [`UnmatchedField::resembles`].
     Resemblance,
 }
 
 /// An unpaired field, prepared for comparison.
-struct Candidate<'a> {
+struct UnmatchedField<'a> {
     field: &'a AvroField,
     /// See [`UnpairedField::previous_pair`].
     previous_pair: Option<usize>,
@@ -85,13 +85,13 @@ struct Candidate<'a> {
     named_types: Vec<&'a AvroType>,
 }
 
-impl Candidate<'_> {
+impl UnmatchedField<'_> {
     /// Returns this field's lookup key for `evidence`. Only fields with the same key can be paired.
-    fn key(&self, evidence: Evidence) -> (&str, Option<usize>) {
+    fn key(&self, evidence: RenameHint) -> (&str, Option<usize>) {
         match evidence {
-            Evidence::Spelling => (&self.name, None),
-            Evidence::Position => (&self.type_family, self.previous_pair),
-            Evidence::ExtendedName | Evidence::Resemblance => (&self.type_family, None),
+            RenameHint::Spelling => (&self.name, None),
+            RenameHint::Position => (&self.type_family, self.previous_pair),
+            RenameHint::ExtendedName | RenameHint::Resemblance => (&self.type_family, None),
         }
     }
 
@@ -152,10 +152,10 @@ impl<'a> AvroRenameGuesser<'a> {
 
         let mut guesses = Vec::new();
         for evidence in [
-            Evidence::Spelling,
-            Evidence::ExtendedName,
-            Evidence::Position,
-            Evidence::Resemblance,
+            RenameHint::Spelling,
+            RenameHint::ExtendedName,
+            RenameHint::Position,
+            RenameHint::Resemblance,
         ] {
             for guess in self.pair_by(evidence, &left, budget) {
                 left.old.remove(&guess.old);
@@ -173,12 +173,12 @@ impl<'a> AvroRenameGuesser<'a> {
         fields: &'f [AvroField],
         unpaired: &[UnpairedField],
         budget: &mut AvroBudget,
-    ) -> BTreeMap<usize, Candidate<'f>> {
+    ) -> BTreeMap<usize, UnmatchedField<'f>> {
         let mut candidates = BTreeMap::new();
         for (position, unpaired) in unpaired.iter().enumerate() {
             let field = &fields[unpaired.index];
             let named_ids = schema.named_types_in(field.type_id);
-            let candidate = Candidate {
+            let candidate = UnmatchedField {
                 field,
                 previous_pair: unpaired.previous_pair,
                 name: field.name.replace('_', "").to_lowercase(),
@@ -193,8 +193,8 @@ impl<'a> AvroRenameGuesser<'a> {
 
     fn pair_by(
         &self,
-        evidence: Evidence,
-        candidates: &OldNew<BTreeMap<usize, Candidate<'_>>>,
+        evidence: RenameHint,
+        candidates: &OldNew<BTreeMap<usize, UnmatchedField<'_>>>,
         budget: &mut AvroBudget,
     ) -> Vec<OldNew<usize>> {
         let mut added_by_key: HashMap<_, VecDeque<_>> = HashMap::default();
@@ -212,13 +212,13 @@ impl<'a> AvroRenameGuesser<'a> {
             };
             let mut tried = queue.iter().take(MAX_CANDIDATES);
             let found = tried.position(|(_, added)| match evidence {
-                Evidence::Spelling => true,
-                Evidence::ExtendedName => {
+                RenameHint::Spelling => true,
+                RenameHint::ExtendedName => {
                     (removed.is_named_after(added) || added.is_named_after(removed))
                         && self.have_related_types(removed, added, budget)
                 }
-                Evidence::Position => self.have_related_types(removed, added, budget),
-                Evidence::Resemblance => {
+                RenameHint::Position => self.have_related_types(removed, added, budget),
+                RenameHint::Resemblance => {
                     removed.resembles(added) && self.have_related_types(removed, added, budget)
                 }
             });
@@ -232,8 +232,8 @@ impl<'a> AvroRenameGuesser<'a> {
     /// Whether two fields in the same type family could refer to versions of the same named types.
     fn have_related_types(
         &self,
-        removed: &Candidate<'_>,
-        added: &Candidate<'_>,
+        removed: &UnmatchedField<'_>,
+        added: &UnmatchedField<'_>,
         budget: &mut AvroBudget,
     ) -> bool {
         let mut types = removed.named_types.iter().zip(&added.named_types);

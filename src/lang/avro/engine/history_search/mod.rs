@@ -19,7 +19,7 @@ use crate::lang::avro::compiler::schema::AvroSchema;
 use crate::lang::avro::load::AvroSet;
 use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
-use crate::lang::request::PairRequest;
+use crate::lang::request::ComparisonRequest;
 use crate::model::Diagnostics;
 use crate::model::rules::name_reused;
 use crate::vfs::FileTree;
@@ -33,14 +33,14 @@ pub(super) struct SearchResult {
 /// Reports new fields that cannot read the values last written under the same name.
 pub(super) fn find_reused_names(
     engine: &AvroEngine,
-    job: &PairRequest<'_>,
+    request: &ComparisonRequest<'_>,
     plan: &AvroPlan,
 ) -> SearchResult {
     let options = &engine.options;
-    let archive =
-        FileTree::archive(options.trees_of(job.indices)).filter(|_| options.mode == Mode::Check);
-    let has_history = archive.is_some() || job.indices.old > 0;
-    if !has_history || !job.is_latest() || !job.is_wanted(&name_reused::RULE) {
+    let archive = FileTree::archive(options.trees_of(request.indices))
+        .filter(|_| options.mode == Mode::Check);
+    let has_history = archive.is_some() || request.indices.old > 0;
+    if !has_history || !request.is_latest() || !request.is_wanted(&name_reused::RULE) {
         return SearchResult::default();
     }
 
@@ -49,7 +49,7 @@ pub(super) fn find_reused_names(
     for pair in &plan.pairs {
         records.extend(search_listed_versions(
             engine,
-            job.indices.old,
+            request.indices.old,
             pair,
             &mut reused,
         ));

@@ -20,12 +20,12 @@ pub(super) const MAX_DEPTH: usize = 24;
 pub(super) struct Datum {
     /// The value's type. This is never a union, since a value always belongs to a specific member.
     pub type_id: TypeId,
-    pub content: Content,
+    pub content: DatumValue,
     /// Whether this value, or one nested in it, demonstrates the problem.
     pub is_relevant: bool,
 }
 
-pub(super) enum Content {
+pub(super) enum DatumValue {
     /// A primitive, symbol or fixed value. Bytes are stored as a string with one character per
     /// byte.
     Scalar(Value),
@@ -36,7 +36,7 @@ pub(super) enum Content {
 }
 
 impl Datum {
-    pub fn new(type_id: TypeId, content: Content) -> Self {
+    pub fn new(type_id: TypeId, content: DatumValue) -> Self {
         Self {
             type_id,
             content,

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::datum::{Content, Datum};
+use super::datum::{Datum, DatumValue};
 use crate::lang::avro::compiler::schema::{AvroSchema, TypeId};
 
 pub(super) fn encode(schema: &AvroSchema, datum: &Datum) -> Value {
@@ -19,13 +19,13 @@ fn encode_as(schema: &AvroSchema, declared: TypeId, datum: &Datum) -> Value {
         )
     };
     let value = match &datum.content {
-        Content::Scalar(value) => value.clone(),
-        Content::Array(items) => items.iter().map(encode_item).collect(),
-        Content::Map(entries) => entries
+        DatumValue::Scalar(value) => value.clone(),
+        DatumValue::Array(items) => items.iter().map(encode_item).collect(),
+        DatumValue::Map(entries) => entries
             .iter()
             .map(|(key, item)| (key, encode_item(item)))
             .collect(),
-        Content::Record(values) => {
+        DatumValue::Record(values) => {
             let fields = avro_type.kind.fields().iter().zip(values);
             fields
                 .map(|(field, value)| (&*field.name, encode_as(schema, field.type_id, value)))

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::datum::{Content, Datum, MAX_DEPTH, SizeBudget};
+use super::datum::{Datum, DatumValue, MAX_DEPTH, SizeBudget};
 use crate::lang::avro::compiler::json::JsonValue;
 use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 use crate::lang::avro::readability::{ReadPlan, Trigger, TypeIds};
@@ -44,19 +44,19 @@ impl ExampleReader<'_> {
         self.budget.spend_bytes(types.reader.label().len())?;
 
         let content = match &written.content {
-            Content::Scalar(value) => self.scalar(convert(kinds, value)?)?,
-            Content::Array(items) => {
+            DatumValue::Scalar(value) => self.scalar(convert(kinds, value)?)?,
+            DatumValue::Array(items) => {
                 let items = items.iter().map(|item| self.value(item_types?, item));
-                Content::Array(items.collect::<Option<_>>()?)
+                DatumValue::Array(items.collect::<Option<_>>()?)
             }
-            Content::Map(entries) => {
+            DatumValue::Map(entries) => {
                 let mut read = Vec::new();
                 for (key, item) in entries {
                     read.push((key.clone(), self.value(item_types?, item)?));
                 }
-                Content::Map(read)
+                DatumValue::Map(read)
             }
-            Content::Record(values) => self.record(ids, values)?,
+            DatumValue::Record(values) => self.record(ids, values)?,
         };
         Some(Datum {
             type_id: ids.reader,
@@ -65,7 +65,7 @@ impl ExampleReader<'_> {
         })
     }
 
-    fn record(&mut self, ids: TypeIds, written: &[Datum]) -> Option<Content> {
+    fn record(&mut self, ids: TypeIds, written: &[Datum]) -> Option<DatumValue> {
         let fields = self.schemas.types(ids).map(|record| record.kind.fields());
         let sources = &self.plan.record(ids)?.sources;
         let affected = self.trigger.field.filter(|field| field.records == ids);
@@ -86,7 +86,7 @@ impl ExampleReader<'_> {
             value.is_relevant |= affected.is_some_and(|field| field.indices.reader == Some(index));
             values.push(value);
         }
-        Some(Content::Record(values))
+        Some(DatumValue::Record(values))
     }
 
     /// Converts a default to the first matching alternative of the declared type.
@@ -115,13 +115,13 @@ impl ExampleReader<'_> {
         kind: &AvroKind,
         default: &JsonValue,
         depth: usize,
-    ) -> Option<Content> {
+    ) -> Option<DatumValue> {
         match (kind, default) {
             (AvroKind::Array(id), JsonValue::Array(items)) => {
                 let items = items
                     .iter()
                     .map(|item| self.default_value(*id, &item.value, depth));
-                Some(Content::Array(items.collect::<Option<_>>()?))
+                Some(DatumValue::Array(items.collect::<Option<_>>()?))
             }
             (AvroKind::Map(id), JsonValue::Object(members)) => {
                 let mut entries = Vec::new();
@@ -130,7 +130,7 @@ impl ExampleReader<'_> {
                     let value = self.default_value(*id, &member.node.value, depth)?;
                     entries.push((member.key.to_string(), value));
                 }
-                Some(Content::Map(entries))
+                Some(DatumValue::Map(entries))
             }
             (AvroKind::Record(fields), JsonValue::Object(_)) => {
                 let mut values = Vec::new();
@@ -139,16 +139,16 @@ impl ExampleReader<'_> {
                     let node = default.get(&field.name).or(field.default.as_ref())?;
                     values.push(self.default_value(field.type_id, &node.value, depth)?);
                 }
-                Some(Content::Record(values))
+                Some(DatumValue::Record(values))
             }
             _ => self.scalar(scalar_default(kind, default)?),
         }
     }
 
-    fn scalar(&mut self, value: Value) -> Option<Content> {
+    fn scalar(&mut self, value: Value) -> Option<DatumValue> {
         self.budget
             .spend_bytes(value.as_str().map_or(0, str::len))?;
-        Some(Content::Scalar(value))
+        Some(DatumValue::Scalar(value))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::datum::{Content, Datum, MAX_DEPTH, SizeBudget};
+use super::datum::{Datum, DatumValue, MAX_DEPTH, SizeBudget};
 use super::logical;
 use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 
@@ -53,7 +53,7 @@ impl<'a> Sampler<'a> {
             AvroKind::Primitive(Primitive::Bytes) => Value::from("\u{ff}"),
             _ => return None,
         };
-        Some(Datum::new(id, Content::Scalar(value)))
+        Some(Datum::new(id, DatumValue::Scalar(value)))
     }
 
     pub fn symbol(&mut self, id: TypeId, index: usize) -> Option<Datum> {
@@ -61,14 +61,14 @@ impl<'a> Sampler<'a> {
         let symbol = &**avro_type.kind.symbols().get(index)?;
         self.budget
             .spend_bytes(avro_type.label().len() + symbol.len())?;
-        Some(Datum::new(id, Content::Scalar(symbol.into())))
+        Some(Datum::new(id, DatumValue::Scalar(symbol.into())))
     }
 
     /// Returns an array or a map with one item.
     pub fn container(&self, id: TypeId, item: Datum) -> Datum {
         let content = match self.schema.types[id].kind {
-            AvroKind::Map(_) => Content::Map(vec![("key".to_owned(), item.relevant())]),
-            _ => Content::Array(vec![item.relevant()]),
+            AvroKind::Map(_) => DatumValue::Map(vec![("key".to_owned(), item.relevant())]),
+            _ => DatumValue::Array(vec![item.relevant()]),
         };
         Datum::new(id, content)
     }
@@ -86,7 +86,7 @@ impl<'a> Sampler<'a> {
                 None => self.minimal(field.type_id)?,
             });
         }
-        Some(Datum::new(id, Content::Record(values)))
+        Some(Datum::new(id, DatumValue::Record(values)))
     }
 
     fn minimal(&mut self, id: TypeId) -> Option<Datum> {
@@ -99,15 +99,15 @@ impl<'a> Sampler<'a> {
                 "a".repeat(*size as usize).into()
             }
             AvroKind::Enum { .. } => return self.symbol(id, 0),
-            AvroKind::Array(_) => return Some(Datum::new(id, Content::Array(Vec::new()))),
-            AvroKind::Map(_) => return Some(Datum::new(id, Content::Map(Vec::new()))),
+            AvroKind::Array(_) => return Some(Datum::new(id, DatumValue::Array(Vec::new()))),
+            AvroKind::Map(_) => return Some(Datum::new(id, DatumValue::Map(Vec::new()))),
             AvroKind::Union(members) => return self.minimal_member(members),
             AvroKind::Record(_) => return self.minimal_record(id),
             AvroKind::Reference(_) => return None,
         };
         Some(Datum::new(
             id,
-            Content::Scalar(logical::sample(avro_type).unwrap_or(value)),
+            DatumValue::Scalar(logical::sample(avro_type).unwrap_or(value)),
         ))
     }
 

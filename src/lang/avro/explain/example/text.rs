@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use serde_json::Value;
 
-use super::datum::{Content, Datum};
+use super::datum::{Datum, DatumValue};
 use super::logical;
 use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, TypeId};
 use crate::wording::shorten;
@@ -25,18 +25,18 @@ fn display(schema: &AvroSchema, declared: TypeId, datum: &Datum) -> String {
         )
     };
     let text = match &datum.content {
-        Content::Scalar(value) => {
+        DatumValue::Scalar(value) => {
             logical::display(avro_type, value).unwrap_or_else(|| value.to_string())
         }
-        Content::Array(items) => format!("[{}]", items.iter().map(display_item).join(", ")),
-        Content::Map(entries) => {
+        DatumValue::Array(items) => format!("[{}]", items.iter().map(display_item).join(", ")),
+        DatumValue::Map(entries) => {
             let mut entries = entries
                 .iter()
                 .map(|(key, item)| member(key, &display_item(item)));
             format!("{{{}}}", entries.join(", "))
         }
-        Content::Record(values) if !datum.is_relevant && !values.is_empty() => "{…}".to_owned(),
-        Content::Record(values) => record(schema, avro_type.kind.fields(), values),
+        DatumValue::Record(values) if !datum.is_relevant && !values.is_empty() => "{…}".to_owned(),
+        DatumValue::Record(values) => record(schema, avro_type.kind.fields(), values),
     };
 
     // Name the union member only if the value would otherwise be ambiguous.

@@ -43,7 +43,7 @@ pub(super) fn write(
 }
 
 /// The path from a declared type to a type nested inside it.
-struct Route {
+struct TypePath {
     target: TypeId,
     /// The arrays and maps around the target, innermost first.
     containers: Vec<TypeId>,
@@ -88,10 +88,10 @@ impl ExampleWriter<'_> {
 
     /// Finds the `target` types, or an unreadable type if there is no target. Does not descend into
     /// records, so recursion is bounded by the nesting depth of the source.
-    fn route(&self, declared: TypeIds, target: Option<TypeIds>) -> Option<Route> {
+    fn route(&self, declared: TypeIds, target: Option<TypeIds>) -> Option<TypePath> {
         for branch in self.plan.branches(declared) {
             if branch.ids() == target {
-                return Some(Route {
+                return Some(TypePath {
                     target: branch.writer,
                     containers: Vec::new(),
                 });
@@ -113,7 +113,7 @@ impl ExampleWriter<'_> {
         None
     }
 
-    fn wrap(&mut self, mut value: Datum, route: &Route) -> Option<Datum> {
+    fn wrap(&mut self, mut value: Datum, route: &TypePath) -> Option<Datum> {
         self.depth += 1 + route.containers.len();
         if self.depth > MAX_DEPTH {
             return None;

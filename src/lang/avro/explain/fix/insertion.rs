@@ -2,23 +2,23 @@
 
 use crate::lang::avro::compiler::json;
 
-pub(super) struct Insertion {
+pub(super) struct JsonInsertion {
     pub offset: usize,
     pub text: String,
 }
 
 /// Inserts the default after the field name that starts at `name_offset`.
-pub(super) fn in_idl(source: &[u8], name_offset: usize) -> Option<Insertion> {
+pub(super) fn in_idl(source: &[u8], name_offset: usize) -> Option<JsonInsertion> {
     let mut rest = source.get(name_offset..)?.iter();
     let length = rest.position(|byte| byte.is_ascii_whitespace() || b",;)/".contains(byte))?;
-    Some(Insertion {
+    Some(JsonInsertion {
         offset: name_offset + length,
         text: " = null".to_owned(),
     })
 }
 
 /// Appends the default to the object whose `name` value starts at `name_offset`.
-pub(super) fn in_json(source: &str, name_offset: usize) -> Option<Insertion> {
+pub(super) fn in_json(source: &str, name_offset: usize) -> Option<JsonInsertion> {
     let (before, rest) = source.split_at_checked(name_offset)?;
     let length = json::end_of_last_member(rest).ok()?;
 
@@ -37,7 +37,7 @@ pub(super) fn in_json(source: &str, name_offset: usize) -> Option<Insertion> {
         _ if colon == ":" => "",
         _ => " ",
     };
-    Some(Insertion {
+    Some(JsonInsertion {
         offset: name_offset + length,
         text: format!(",{space}\"default\"{colon}null"),
     })

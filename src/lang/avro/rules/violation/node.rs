@@ -112,7 +112,7 @@ impl AvroNode {
     }
 
     /// Returns the underlying read problem, if any.
-    pub fn problem(&self) -> Option<&Problem> {
+    pub(in crate::lang::avro) fn problem(&self) -> Option<&Problem> {
         match &self.words {
             AvroWords::OfRule(AvroCause::Reading(problem)) => Some(problem),
             _ => None,

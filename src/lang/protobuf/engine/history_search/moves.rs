@@ -111,7 +111,7 @@ fn read_changed_files(
     Ok(Some(texts.map(link_texts)))
 }
 
-struct ChosenFiles {
+struct FilesToRead {
     files: Vec<ChangedFile>,
     /// Whether any files were dropped because of [`MAX_FILES`].
     is_truncated: bool,
@@ -119,7 +119,7 @@ struct ChosenFiles {
 
 /// Selects the changed sources to read. If there are too many, prefers paths similar to the last
 /// known files of the missing types.
-fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> ChosenFiles {
+fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> FilesToRead {
     let known = KnownFiles::new(missing);
 
     // Added files have a separate limit, so that the neighbors of a moved file cannot crowd out its
@@ -140,7 +140,7 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> ChosenFi
     let source_count = existing.len() + added.len();
     let mut files = known.most_alike(existing);
     files.extend(known.most_alike(added));
-    ChosenFiles {
+    FilesToRead {
         is_truncated: files.len() < source_count,
         files,
     }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use super::node::ProtobufViolation;
 use crate::compiler::schema::{ElementId, Target};
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
-use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
+use crate::model::{Change, Direction, OldNew, Property, Rule, RuleClass};
 
 /// The parameters of a comparison.
 #[derive(Clone, Copy)]
@@ -48,27 +48,28 @@ type Treatments = HashMap<(ElementId, Property), Treatment>;
 
 /// The violations of a comparison.
 pub struct Collector<'r> {
-    request: RuleOptions<'r>,
+    options: RuleOptions<'r>,
     wanted: Vec<ProtobufViolation>,
     treatments: OldNew<Treatments>,
 }
 
 impl<'r> Collector<'r> {
-    pub fn new(request: RuleOptions<'r>) -> Self {
+    pub fn new(options: RuleOptions<'r>) -> Self {
         Self {
-            request,
+            options,
             wanted: Vec::new(),
             treatments: OldNew::default(),
         }
     }
 
-    pub fn request(&self) -> RuleOptions<'r> {
-        self.request
+    pub fn options(&self) -> RuleOptions<'r> {
+        self.options
     }
 
     /// Whether `rule` is enabled. Rules only need to call this to skip expensive work.
     pub fn wants(&self, rule: &Rule) -> bool {
-        matches!(rule.levels, Levels::Break | Levels::Undecided) || (self.request.is_wanted)(rule)
+        matches!(rule.class, RuleClass::Break | RuleClass::Undecided)
+            || (self.options.is_wanted)(rule)
     }
 
     /// Adds a violation and marks its changes as handled.
@@ -84,10 +85,10 @@ impl<'r> Collector<'r> {
         violation: ProtobufViolation,
         explained: impl IntoIterator<Item = LocatedChange<'c>>,
     ) {
-        let is_wanted =
-            matches!(violation.levels, Levels::Route | Levels::Break) || self.wants(violation.rule);
+        let is_wanted = matches!(violation.class, RuleClass::Route | RuleClass::Break)
+            || self.wants(violation.rule);
         let counts =
-            violation.direction.is_none() || violation.counts_for_any(self.request.directions);
+            violation.direction.is_none() || violation.counts_for_any(self.options.directions);
         let treatment = if is_wanted && counts {
             Treatment::Reported
         } else if counts && !violation.is_about_json() {

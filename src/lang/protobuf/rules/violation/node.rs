@@ -6,7 +6,8 @@ use crate::compiler::schema::{Pool, Reserved};
 use crate::lang::protobuf::compare::diff::{Diff, Edit, NodePair};
 use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::model::{
-    Change, DedupKey, Description, Direction, ElementKind, Impact, Levels, OldNew, Rule, Violation,
+    Change, DedupKey, Description, Direction, ElementKind, Impact, OldNew, Rule, RuleClass,
+    Violation,
 };
 
 /// A rule violation on a Protobuf declaration.
@@ -84,7 +85,7 @@ impl ProtobufViolation {
     }
 
     pub fn is_about_json(&self) -> bool {
-        self.rule.levels == Levels::Json
+        self.rule.class == RuleClass::Json
     }
 
     /// Describes this violation for use inside the description of another violation on the same
@@ -128,7 +129,7 @@ impl ProtobufNode {
             places,
             suggester,
         });
-        if violation.levels == Levels::Route {
+        if violation.class == RuleClass::Route {
             description.message += ", and clients of an HTTP route use JSON";
         }
         description

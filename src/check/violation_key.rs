@@ -2,12 +2,12 @@
 
 use super::context::CheckContext;
 use super::merge::GroupKey;
-use crate::lang::{AnyViolation, Language, Pair};
+use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::{Change, Component, DedupKey, Level};
 
 /// Key for deduplicating violations across versions.
 #[derive(PartialEq, Eq, Hash)]
-pub struct Signature {
+pub struct ViolationKey {
     language: Option<Language>,
     component: Option<Component>,
     dedup_key: DedupKey,
@@ -16,16 +16,20 @@ pub struct Signature {
     level: Level,
 }
 
-impl Signature {
-    pub fn new(context: &CheckContext<'_>, pair: &Pair, violation: &AnyViolation) -> Self {
-        let key = GroupKey::new(pair, violation);
+impl ViolationKey {
+    pub fn new(
+        context: &CheckContext<'_>,
+        result: &ComparisonResult,
+        violation: &AnyViolation,
+    ) -> Self {
+        let key = GroupKey::new(result, violation);
         Self {
             language: key.language,
             component: key.component,
             dedup_key: key.dedup_key.clone(),
             element: key.element.map(str::to_owned),
             first_change: violation.changes.first().cloned(),
-            level: pair.level(context.levels(), violation),
+            level: result.level(context.levels(), violation),
         }
     }
 }
