@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use prost_reflect::MessageDescriptor;
 
 use super::walk::walk;
 use crate::compiler::descriptor::FileDescriptor;
 use crate::compiler::descriptor::decode::decode_set;
-use crate::compiler::schema::Schema;
+use crate::compiler::schema::{Schema, strip_package};
 use crate::compiler::{Declarations, link};
 use crate::lang::protobuf::Matching;
 use crate::model::{BrokerFacts, Direction, OldNew, Rule};
@@ -95,27 +96,22 @@ pub struct RootMessage(Schema);
 pub struct InvalidSchema(String);
 
 impl RootMessage {
-    /// Loads the message with `full_name`, such as `shop.Order`, from an encoded `FileDescriptorSet`,
+    /// Loads the message called `name`, such as `shop.Order`, from an encoded `FileDescriptorSet`,
     /// as written by `protoc --include_imports -o`. Supports proto2, proto3 and Editions.
+    /// As in a stored schema, an unambiguous name can omit the package.
     ///
     /// # Errors
     ///
     /// Fails if the set is malformed or lacks the message, or if the message's file or one of its
     /// imports is missing or invalid.
-    pub fn decode(descriptor_set: &[u8], full_name: &str) -> Result<Self, InvalidSchema> {
+    pub fn decode(descriptor_set: &[u8], name: &str) -> Result<Self, InvalidSchema> {
         let files = decode_set(descriptor_set)
             .map_err(|error| InvalidSchema(format!("not a valid descriptor set: {error}")))?;
-        let Some(file) = files.iter().find(|file| encloses(file, full_name)) else {
-            return Err(InvalidSchema(format!(
-                "the set has no message `{full_name}`"
-            )));
-        };
+        let file = declaring_file(&files, name)?;
 
         let declarations = files.iter().map(Declarations::from_descriptor).collect();
         let (pool, _) = link(declarations, Some(&file.name));
-        let root = pool
-            .find_root(&file.name, full_name)
-            .map_err(InvalidSchema)?;
+        let root = pool.find_root(&file.name, name).map_err(InvalidSchema)?;
         Ok(Self(Schema::new(Arc::new(pool), root)))
     }
 }
@@ -128,12 +124,30 @@ impl TryFrom<&MessageDescriptor> for RootMessage {
     }
 }
 
-/// Whether `full_name` names one of the file's top-level messages, or something inside it.
-fn encloses(file: &FileDescriptor<'_>, full_name: &str) -> bool {
-    let mut parts = full_name.split('.');
-    let mut package = file.package.split_terminator('.');
-    package.all(|expected| parts.next() == Some(expected))
-        && parts
-            .next()
-            .is_some_and(|name| file.messages.iter().any(|message| message.name == name))
+/// Finds the file of a message by its full name, or else by its name within the package.
+fn declaring_file<'f, 'a>(
+    files: &'f [FileDescriptor<'a>],
+    name: &str,
+) -> Result<&'f FileDescriptor<'a>, InvalidSchema> {
+    let encloses = |file: &FileDescriptor<'_>, relative_name: &str| {
+        let outermost = relative_name.split('.').next().unwrap_or_default();
+        file.messages
+            .iter()
+            .any(|message| message.name == outermost)
+    };
+    for file in files {
+        if strip_package(name, &file.package).is_some_and(|relative| encloses(file, relative)) {
+            return Ok(file);
+        }
+    }
+
+    match files
+        .iter()
+        .filter(|file| encloses(file, name))
+        .at_most_one()
+    {
+        Ok(Some(file)) => Ok(file),
+        Ok(None) => Err(InvalidSchema(format!("the set has no message `{name}`"))),
+        Err(_) => Err(InvalidSchema(format!("several packages declare `{name}`"))),
+    }
 }

@@ -33,7 +33,7 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
             .file_stem()
             .and_then(|name| name.to_str())
             .expect("a name");
-        if !["mod", "rule"].contains(&name) {
+        if !["mod", "violation"].contains(&name) {
             let rule = Rule::named(name).unwrap_or_else(|why| panic!("{}: {why}", file.display()));
             let code = file.with_file_name(format!("{}.rs", rule.id.to_lowercase()));
             assert!(code.exists(), "{} is missing", code.display());

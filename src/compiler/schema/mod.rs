@@ -28,6 +28,7 @@ pub use ids::{EnumId, FileId, MessageId, ServiceId, Target};
 pub use names::{is_name, is_short_for, is_word};
 pub use pool::{Pool, Schema};
 pub use reserved::Reserved;
+pub use root::strip_package;
 
 pub use super::descriptor::defaults::DefaultValue;
 pub use super::descriptor::features::Unsupported;

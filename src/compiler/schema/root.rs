@@ -75,7 +75,7 @@ impl Pool {
 
 /// Strips the `package.` prefix from `name`, or returns `None` if it is absent. An empty package
 /// always matches.
-fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
+pub fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
     if package.is_empty() {
         return Some(name);
     }

@@ -191,7 +191,7 @@ impl Planner<'_> {
         if let Some(scope) = followed.as_ref().and_then(|path| path.changes.as_ref()) {
             symlinks::ensure_targets_exist(self.context, scope)?;
         }
-        let whole = self.job(source, against, followed.as_ref())?;
+        let mut whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.provenance.base);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
@@ -205,18 +205,21 @@ impl Planner<'_> {
             }
             _ => HistoryJobs::default(),
         };
-        let needs_whole = !histories.cover(&whole);
+        let needs_whole = histories.separate.is_none() && !histories.cover(&whole);
         self.plan.jobs.extend(histories.jobs);
-        self.plan.violations.extend(histories.violations);
         self.add_notes(histories.notes);
 
         let mut parts = Vec::from_iter(whole.former_paths.clone());
+        if needs_whole {
+            whole.omitted = histories.omitted;
+            whole.remarks.violations.extend(histories.violations);
+            self.push(source, whole, followed.as_ref())?;
+        } else {
+            self.plan.violations.extend(histories.violations);
+        }
         if let Some(separate) = histories.separate {
             parts.extend(separate.compared);
             self.plan.skipped.extend(separate.skipped);
-        } else if needs_whole {
-            let omitted = histories.omitted;
-            self.push(source, Job { omitted, ..whole }, followed.as_ref())?;
         }
 
         for path in parts {
