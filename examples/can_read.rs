@@ -18,6 +18,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     let Readability::Incompatible(problem) = can_read(&writer, &reader) else {
         return Err("expected an incompatibility".into());
     };
-    assert_eq!(problem.rule.id, "TYPE_CHANGED");
+    assert_eq!(problem.rule.id, "ONEOF_CONFLICT");
     Ok(())
 }

@@ -71,11 +71,7 @@ fn rejection_by_strategy(
             ..BrokerFacts::default()
         }));
     }
-    Some(ComparisonResult::file_level(
-        None,
-        request.proposed,
-        violation,
-    ))
+    Some(ComparisonResult::of_version(request.proposed, violation))
 }
 
 /// Summarizes a result for the report, once for each of its directions.

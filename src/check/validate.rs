@@ -152,18 +152,16 @@ pub fn uncompared(
         {
             if version != proposed {
                 // Failing on an invalid baseline would prevent the fix from being merged.
+                let skipped = file_skipped::had_errors(&name, &errors[0]);
                 results.push(ComparisonResult::file_level(
                     Some(version),
                     proposed,
-                    file_skipped::had_errors(&name, &errors[0]),
+                    skipped,
                 ));
             } else if is_test_only {
                 // Test files are often invalid on purpose, and vendored files cannot be fixed.
-                results.push(ComparisonResult::file_level(
-                    None,
-                    proposed,
-                    file_skipped::has_errors(&name, &errors[0]),
-                ));
+                let skipped = file_skipped::has_errors(&name, &errors[0]);
+                results.push(ComparisonResult::of_version(proposed, skipped));
             } else {
                 diagnostics.extend(errors);
             }

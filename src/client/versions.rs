@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY};
-use crate::history::{Content, History, LoadedVersion, NewSchema, Provenance, Remarks};
+use crate::history::{Content, History, LoadedVersion, NewSchema};
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
 use crate::model::rules::not_compared;
@@ -165,17 +165,11 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         ),
         None => "check the name, or accept this change if it has not been created yet".to_owned(),
     };
-    History {
-        remarks: Remarks {
-            violations: vec![not_compared::change(origin.to_string(), message, help)],
-            ..Remarks::default()
-        },
-        provenance: Provenance {
-            why_new: Some(NewSchema::NotRegistered),
-            ..Provenance::default()
-        },
-        ..History::default()
-    }
+    let violation = not_compared::change(origin.to_string(), message, help);
+    let mut history = History::default();
+    history.remarks.violations.push(violation);
+    history.provenance.why_new = Some(NewSchema::NotRegistered);
+    history
 }
 
 /// Builds a history from sorted responses with self-contained schemas.

@@ -118,14 +118,14 @@ impl History {
     pub fn baseline(&self) -> Baseline<'_> {
         match (self.versions.split_last(), self.provenance.why_new) {
             (Some((_, existing @ [_, ..])), _) => Baseline::Versions(existing),
-            (_, Some(evidence)) => Baseline::New(evidence),
+            (_, Some(why_new)) => Baseline::New(why_new),
             (_, None) => Baseline::Missing,
         }
     }
 
     /// Whether the last version is known to have no predecessor.
     pub fn is_new(&self) -> bool {
-        matches!(self.baseline(), Baseline::New(evidence) if evidence != NewSchema::Skipped)
+        matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
     }
 
     /// Whether the only version is an empty placeholder, as for a new topic.

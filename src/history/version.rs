@@ -60,7 +60,6 @@ impl LoadedVersion {
         Self {
             version,
             content,
-
             commit: None,
             tree: None,
         }

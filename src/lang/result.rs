@@ -83,6 +83,11 @@ impl ComparisonResult {
         }
     }
 
+    /// Creates a result for a violation that concerns no existing version.
+    pub fn of_version(proposed: usize, violation: FileViolation) -> Self {
+        Self::file_level(None, proposed, violation)
+    }
+
     /// Combines the results for the same two versions in two languages.
     #[must_use]
     pub fn join(mut self, other: Self) -> Self {

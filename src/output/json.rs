@@ -97,25 +97,21 @@ fn subject(listed: &ListedSubject<'_>) -> impl Serialize {
         proposed: subject.proposed.origin.argument(),
         version: subject.proposed.number,
         roots: subject.root.as_slice(),
-
         strategy: subject.strategy.to_string(),
         strategy_from_registry: subject.is_strategy_of_registry,
         profile: subject.profile.to_string(),
         operation: broker.operation.unwrap_or(Operation::Test).to_string(),
         checker: broker.checker.to_string(),
-
         verdict: result.verdict().name(),
         registry_accepts: subject.registry_accepts,
         #[serde(flatten)]
         check: check_keys(result.as_check()),
-
         files: size.files,
         changed: size.changed,
         excluded: size.excluded,
         unread: size.unread,
         messages: size.messages,
         services: size.services,
-
         comparisons: array(&subject.comparisons, comparison),
         notes: subject.diagnostics.notes().collect_vec(),
         input_errors: subject.diagnostics.errors().map(error).collect_vec(),

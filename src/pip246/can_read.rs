@@ -107,6 +107,7 @@ impl RootMessage {
     pub fn decode(descriptor_set: &[u8], name: &str) -> Result<Self, InvalidSchema> {
         let files = decode_set(descriptor_set)
             .map_err(|error| InvalidSchema(format!("not a valid descriptor set: {error}")))?;
+        let name = name.trim_start_matches('.');
         let file = declaring_file(&files, name)?;
 
         let declarations = files.iter().map(Declarations::from_descriptor).collect();
@@ -148,6 +149,6 @@ fn declaring_file<'f, 'a>(
     {
         Ok(Some(file)) => Ok(file),
         Ok(None) => Err(InvalidSchema(format!("the set has no message `{name}`"))),
-        Err(_) => Err(InvalidSchema(format!("several packages declare `{name}`"))),
+        Err(_) => Err(InvalidSchema(format!("`{name}` needs its package"))),
     }
 }

@@ -46,7 +46,6 @@ mod scan;
 mod walk;
 mod can_read;
 mod roots;
-mod outermost;
 mod files;
 
 pub use can_read::{Incompatibility, InvalidSchema, Readability, RootMessage, Undecided, can_read};

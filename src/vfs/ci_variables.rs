@@ -1,4 +1,4 @@
-//! The environment variables of all CI systems. `baseline/ci.rs` interprets them.
+//! The environment variables of all CI systems. `baseline/ci.rs` interprets them, and GitHub's events.
 
 use CiFact::{CommitBefore, DefaultBranch, IsCi, PushedBranch, Ref, Tag, TargetBranch};
 

@@ -85,9 +85,9 @@ impl MatrixRow {
         }
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
-            let all_pairs = results.iter().chain(&rejections);
+            let all_results = results.iter().chain(&rejections);
             self.incompatibilities
-                .insert(versions, incompatibilities(context, all_pairs, direction));
+                .insert(versions, incompatibilities(context, all_results, direction));
         }
     }
 
@@ -156,15 +156,10 @@ fn cell(
 /// checked, such as a submodule update.
 fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
     let version = context.version(index);
-    let violation = context
-        .history
-        .remarks
-        .violations
-        .iter()
-        .find(|violation| {
-            violation.class == RuleClass::Undecided
-                && violation.node.existing.as_ref() == Some(version)
-        })?;
+    let remarks = &context.history.remarks;
+    let violation = remarks.violations.iter().find(|violation| {
+        violation.class == RuleClass::Undecided && violation.node.existing.as_ref() == Some(version)
+    })?;
     Some(Cell {
         verdict: Verdict::Undecided,
         impact: None,
@@ -194,7 +189,7 @@ fn combined_cell(
     }
 }
 
-/// Returns the worst result among `results`. A key/value schema has one pair per component.
+/// Returns the worst cell among `results`. A key/value schema has one result per component.
 fn worst_cell(
     context: &CheckContext<'_>,
     results: &[ComparisonResult],

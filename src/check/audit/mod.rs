@@ -23,10 +23,10 @@ const MANY_VERSIONS: usize = 3;
 
 /// The comparisons of all versions.
 pub struct Audit {
-    /// For each version, the pairs selected by the strategy, with only the violations that the
+    /// For each version, the results selected by the strategy, with only the violations that the
     /// version introduced.
     pub rounds: Vec<Vec<ComparisonResult>>,
-    /// Summaries of the pairs in `rounds`, including violations introduced by earlier versions.
+    /// Summaries of the results in `rounds`, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// The compatibility matrix, or `None` if the history is too large.
     pub matrix: Option<Matrix>,

@@ -15,9 +15,9 @@ use crate::model::{Comparison, Direction, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
 pub struct AuditRow {
-    /// The pairs selected by the strategy, with only newly introduced violations.
+    /// The results selected by the strategy, with only newly introduced violations.
     pub results: Vec<ComparisonResult>,
-    /// Summaries of the compared pairs, including violations introduced by earlier versions.
+    /// Summaries of the compared results, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// `None` if the audit has no matrix.
     pub matrix_row: Option<MatrixRow>,
@@ -39,7 +39,7 @@ impl AuditRow {
                 old: existing,
                 new: proposed,
             };
-            let results = selected_pairs(context, indices);
+            let results = selected_results(context, indices);
             if let Some(matrix_row) = &mut row.matrix_row {
                 add_to_matrix(matrix_row, context, indices, &results);
             }
@@ -47,7 +47,7 @@ impl AuditRow {
             // Keep `known` unchanged across an unreadable version, so that its changes are not
             // reported again afterwards.
             let made_earlier = if context.are_readable(indices) {
-                mem::replace(&mut known, signatures(context, &results))
+                mem::replace(&mut known, keys(context, &results))
             } else {
                 HashSet::default()
             };
@@ -58,7 +58,7 @@ impl AuditRow {
         row
     }
 
-    /// Adds a pair, dropping the violations introduced by earlier versions.
+    /// Adds a result, dropping the violations introduced by earlier versions.
     fn add(
         &mut self,
         context: &CheckContext<'_>,
@@ -73,7 +73,7 @@ impl AuditRow {
         });
         violations.shrink_to_fit();
 
-        // There can be hundreds of thousands of pairs, and most contain nothing new.
+        // There can be hundreds of thousands of results, and most contain nothing new.
         if !violations.is_empty() || result.is_incomplete || result.is_latest() {
             self.results.push(ComparisonResult {
                 violations,
@@ -83,17 +83,17 @@ impl AuditRow {
     }
 }
 
-fn signatures(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
-    let mut signatures = HashSet::default();
+fn keys(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
+    let mut keys = HashSet::default();
     for result in results {
         for violation in &result.violations {
-            signatures.insert(ViolationKey::new(context, result, violation));
+            keys.insert(ViolationKey::new(context, result, violation));
         }
     }
-    signatures
+    keys
 }
 
-/// Adds two versions to the matrix, reusing the strategy's `selected` pairs if possible.
+/// Adds two versions to the matrix, reusing the strategy's `selected` results if possible.
 fn add_to_matrix(
     row: &mut MatrixRow,
     context: &CheckContext<'_>,
@@ -118,7 +118,7 @@ fn add_to_matrix(
 }
 
 /// Compares two versions if the strategy selects them.
-fn selected_pairs(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
+fn selected_results(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
     if !is_selected(context, indices) {
         return Vec::new();
     }

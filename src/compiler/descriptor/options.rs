@@ -1,6 +1,6 @@
 //! Compact storage for uninterpreted options.
 //!
-//! Options are numerous and rarely change, so they are stored as raw bytes and `protobuf::options`
+//! Options are numerous and rarely change, so they are stored as raw bytes and `annotations::options`
 //! decodes them only where two versions differ. Their definitions are often unavailable, so the
 //! options used by rules are recognized by name in source files and by number in descriptors.
 

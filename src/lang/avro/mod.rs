@@ -12,7 +12,7 @@
 //! | `rules` | one file and one page per rule |
 //! | `engine` | runs these steps for the pipeline |
 //!
-//! Start at `engine/comparison.rs`.
+//! Start at `engine/compare.rs`.
 //!
 //! The behavior was measured against Avro for Java, which Pulsar uses. In this module, "the
 //! contract" means `docs/contributing/avro-contract.md`, not the Protobuf contract.
@@ -27,15 +27,13 @@ mod explain;
 pub mod rules;
 mod engine;
 
-pub use compiler::error::ParseError;
-pub use compiler::parse::{
-    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol, AvroShape,
-    starts_like_idl,
+pub use compiler::{
+    AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol,
+    AvroSchema, AvroShape, InvalidPart, InvalidPartKind, ParseError, starts_like_idl,
 };
-pub use compiler::schema::{AvroSchema, InvalidPart, InvalidPartKind};
 pub use confluent_check::{AvroMismatch, AvroMismatchKind, incompatibilities};
 #[cfg(any(test, fuzzing))]
-pub use engine::comparison::{AvroOptions, compare};
+pub use engine::compare::{AvroOptions, compare};
 pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
 #[cfg(feature = "cli")]
 pub use explain::fix::objection;

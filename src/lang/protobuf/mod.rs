@@ -10,7 +10,7 @@
 //! | `readability` | applies PIP-246's rules to a diff, in every profile |
 //! | `engine` | runs these steps for the pipeline |
 //!
-//! Start at `engine/comparison.rs`.
+//! Start at `engine/compare.rs`.
 
 pub mod annotations;
 mod load;
@@ -25,7 +25,7 @@ pub use compare::diff::{
 };
 pub use compare::impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use compare::matching::{Coverage, Matching, former_root};
-pub use engine::comparison::RuleResults;
+pub use engine::rule_results::RuleResults;
 pub use engine::{ProtobufEngine, ProtobufVersion, RootedSchema};
 #[cfg(test)]
 pub use explain::example::{MatchBy, PooledMessage, ProtobufEvidence};

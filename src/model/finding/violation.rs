@@ -38,7 +38,7 @@ pub struct Violation<S> {
     pub is_in_response: bool,
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
-    /// The values that Pulsar's broker logs when it rejects the change. Only `pulsar` sets this.
+    /// The values that Pulsar's broker logs when it rejects the change.
     pub pulsar_rejection: Option<Box<BrokerFacts>>,
     /// Set if a Confluent-compatible registry rejects the change.
     pub confluent_rejection: Option<Box<ConfluentRejection>>,

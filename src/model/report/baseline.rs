@@ -24,7 +24,6 @@ impl GitBaseline {
         Self {
             commit: Some(commit),
             branch: Some(branch.to_owned()),
-
             reason: reason.to_owned(),
         }
     }
@@ -33,7 +32,6 @@ impl GitBaseline {
         Self {
             commit: Some(tag),
             branch: None,
-
             reason: reason.to_owned(),
         }
     }
@@ -42,7 +40,6 @@ impl GitBaseline {
         Self {
             commit: None,
             branch: None,
-
             reason: format!("because {reason}"),
         }
     }

@@ -40,7 +40,7 @@ pub(super) fn rejections(
     let is_explained = results.iter().any(|result| !result.violations.is_empty());
     if !is_explained || unplaced.iter().any(|reason| reason.name.is_some()) {
         let violation = rejection.violation_about_subject(&unplaced);
-        results.push(ComparisonResult::file_level(None, proposed, violation));
+        results.push(ComparisonResult::of_version(proposed, violation));
     }
     results
 }

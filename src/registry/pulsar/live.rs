@@ -30,11 +30,7 @@ impl Registry for LiveTopic {
             let violation =
                 SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
             return Evaluation {
-                rejections: vec![ComparisonResult::file_level(
-                    None,
-                    request.proposed,
-                    violation,
-                )],
+                rejections: vec![ComparisonResult::of_version(request.proposed, violation)],
                 ..RegistryVerdict::Rejected.into()
             };
         }

@@ -5,8 +5,8 @@
 //! behavior.
 //!
 //! A [`StoredSchema`] is one version of a topic's schema. A `SchemaProposal` submits a new version
-//! to the `registry`, producing a `RegistryPlan` of comparisons and rejections. Comparisons use the
-//! rules in `protobuf` and `avro`. `native_checker` and `avro_checker` determine which violations
+//! for `admission`, producing a `RegistryPlan` of comparisons and rejections. Comparisons use the
+//! rules in `protobuf` and `avro`. `pip246` and `avro_checker` determine which violations
 //! the broker rejects and in which order, and `line` formats its log output.
 
 mod stored;

@@ -29,19 +29,16 @@ pub(super) fn warnings(
         ..CheckRequest::new(strategy, Broker::default(), request.proposed)
     };
 
-    // Leave `strategy` unset, so that the report does not list these pairs among the broker's
+    // Leave `strategy` unset, so that the report does not list these results among the broker's
     // comparisons.
     let mut warnings = Vec::new();
     for result in topic.compare(&consumers).results {
+        let lowered = result.violations.into_iter().filter_map(to_warning);
         warnings.push(ComparisonResult {
             existing: result.existing,
             proposed: result.proposed,
             component: result.component,
-            violations: result
-                .violations
-                .into_iter()
-                .filter_map(to_warning)
-                .collect(),
+            violations: lowered.collect(),
             ..ComparisonResult::default()
         });
     }

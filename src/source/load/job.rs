@@ -86,8 +86,8 @@ impl<'a> JobLoader<'a> {
             history.remarks.diagnostics.push(error);
         }
         history.versions.push(proposed);
-        if let Baseline::New(evidence) = history.baseline() {
-            history.remarks.log.push(format!("no baseline: {evidence}"));
+        if let Baseline::New(why_new) = history.baseline() {
+            history.remarks.log.push(format!("no baseline: {why_new}"));
         }
         history
     }

@@ -35,30 +35,18 @@ impl Repository {
     }
 
     /// Like [`Self::snapshot`], but uses `name` in diagnostics.
-    pub(in crate::vfs) fn snapshot_named(
-        self: &Arc<Self>,
-        name: &str,
-        commit: &str,
-    ) -> Result<Snapshot> {
+    pub fn snapshot_named(self: &Arc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
         self.snapshot_of_id(name, &self.require_commit(commit, FetchDepth::OneCommit)?)
     }
 
     /// Like [`Self::snapshot_named`], for a commit that is already resolved.
-    pub(in crate::vfs) fn snapshot_of_id(
-        self: &Arc<Self>,
-        name: &str,
-        id: &str,
-    ) -> Result<Snapshot> {
+    pub fn snapshot_of_id(self: &Arc<Self>, name: &str, id: &str) -> Result<Snapshot> {
         Ok(Snapshot::of_commit(self, name, id, &self.tree_of(id)?))
     }
 
     /// Resolves a user-supplied revision to a commit ID. On failure, suggests fetching it to
     /// `depth`.
-    pub(in crate::vfs) fn require_commit(
-        &self,
-        revision: &str,
-        depth: FetchDepth,
-    ) -> Result<String> {
+    pub fn require_commit(&self, revision: &str, depth: FetchDepth) -> Result<String> {
         match self.commit_id(revision)? {
             Some(id) => Ok(id),
             None => Err(self.unknown_revision_error(revision, depth)?),
@@ -88,12 +76,12 @@ impl Repository {
     }
 
     /// Builds the error for a commit that cannot be found.
-    pub(in crate::vfs) fn revision_error(&self, message: impl Into<String>) -> InputError {
+    pub fn revision_error(&self, message: impl Into<String>) -> InputError {
         InputError::new(ErrorKind::NoRevision, &self.origin(), message)
     }
 
     /// Like [`Self::revision_error`], for a commit that a shallow clone may have cut off.
-    pub(in crate::vfs) fn missing_history_error(&self, message: String) -> Result<InputError> {
+    pub fn missing_history_error(&self, message: String) -> Result<InputError> {
         let remote = self.quoted_remote()?;
         let mut error = self.revision_error(message);
         if self.is_shallow()? {
@@ -182,7 +170,7 @@ impl Repository {
         ))
     }
 
-    pub(in crate::vfs) fn missing_tag_help(&self) -> Result<String> {
+    pub fn missing_tag_help(&self) -> Result<String> {
         let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
         if self.main_remote()?.is_none() {
             return Ok("list the tags with `git tag`".to_owned());
@@ -192,7 +180,7 @@ impl Repository {
 
     /// Returns a command that fetches `refs`, which must already be shell-quoted. `depth` only
     /// applies to shallow clones.
-    pub(in crate::vfs) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
+    pub fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
         let is_shallow = self.is_shallow()?;
         let remote = self.quoted_remote()?;
         if !is_shallow {
@@ -207,7 +195,7 @@ impl Repository {
     }
 
     /// Returns `origin` if it exists, or else the first remote.
-    pub(in crate::vfs) fn main_remote(&self) -> Result<Option<String>> {
+    pub fn main_remote(&self) -> Result<Option<String>> {
         let remotes = self.output(&["remote"])?;
         if remotes.lines().any(|remote| remote == "origin") {
             return Ok(Some("origin".to_owned()));

@@ -1,8 +1,11 @@
-//! Compiles Avro's JSON and IDL to a `schema`, as Avro for Java does. Start at `parse`.
-//!
-//! See the [specification](https://avro.apache.org/docs/1.12.0/specification/).
+//! Compiles [Avro's JSON and IDL](https://avro.apache.org/docs/1.12.0/specification/) to a `schema`, as
+//! Avro for Java does. Start at `parse`.
 
-pub mod error;
+mod error;
 pub mod json;
-pub mod schema;
-pub mod parse;
+mod schema;
+mod parse;
+
+pub use error::*;
+pub use parse::*;
+pub use schema::*;

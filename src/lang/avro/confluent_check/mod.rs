@@ -4,14 +4,14 @@
 //! read data. The check in this module follows the specification instead: it compares record names
 //! and enum symbols, accepts any compatible union member, and never inspects default values.
 //!
-//! `walk` finds incompatibilities, and `incompatibility` maps them to declarations.
+//! `walk` finds incompatibilities, and `mismatch` maps them to declarations.
 
-mod incompatibility;
+mod mismatch;
 mod walk;
 
-pub use incompatibility::{AvroMismatch, AvroMismatchKind};
+pub use mismatch::{AvroMismatch, AvroMismatchKind};
 
-use super::compiler::schema::AvroSchema;
+use super::compiler::AvroSchema;
 use super::stack::on_large_stack;
 use crate::model::{Direction, OldNew};
 

@@ -9,10 +9,10 @@ use std::cell::OnceCell;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::incompatibility::{AvroMismatch, AvroMismatchKind, IncompatiblePart, IncompatiblePlace};
+use super::mismatch::{AvroMismatch, AvroMismatchKind, IncompatiblePart, IncompatiblePlace};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 use crate::lang::avro::stack::MAX_DEPTH;
 use crate::model::{Direction, OldNew, WriterReader};
 

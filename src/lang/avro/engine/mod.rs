@@ -10,7 +10,7 @@ pub use plan::AvroPlan;
 use plan::IndexedSet;
 
 use super::compare::changed_types::paired_files;
-use super::engine::comparison::{AvroOptions, compare};
+use super::engine::compare::{AvroOptions, compare};
 use super::load::AvroSet;
 use super::rules::violation::AvroNode;
 use crate::lang::copies::CopyComparer;
@@ -26,7 +26,7 @@ use crate::model::{
 };
 use crate::parallel::lock;
 
-pub mod comparison;
+pub mod compare;
 mod node;
 mod plan;
 
@@ -208,9 +208,7 @@ impl Engine for AvroEngine {
                 .iter()
                 .filter(|violation| *violation.rule == schema_reconstruction_failed::RULE);
             validation.results.extend(
-                invalid.map(|violation| {
-                    ComparisonResult::file_level(None, proposed, violation.clone())
-                }),
+                invalid.map(|violation| ComparisonResult::of_version(proposed, violation.clone())),
             );
         }
         if self.options.mode == Mode::Check {
@@ -335,7 +333,7 @@ fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Vi
     compare(schemas, &options)
 }
 
-/// Drops violations that the job did not request and attaches the rest to their schemas.
+/// Drops violations that were not requested and attaches the rest to their schemas.
 fn attach_wanted(
     request: &ComparisonRequest<'_>,
     pair: &Arc<SchemaPair>,

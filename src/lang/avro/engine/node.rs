@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use crate::lang::Language;
-use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, AvroType, namespace_of};
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::explain::example::ExampleSource;
 use crate::lang::avro::explain::fix::MissingDefault;
 use crate::lang::avro::explain::users::TypeUsers;

@@ -15,7 +15,7 @@ use crate::lang::avro::compare::changed_types::{
     pair_collections, paired_files,
 };
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::schema::{AvroSchema, AvroType};
+use crate::lang::avro::compiler::{AvroSchema, AvroType};
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};

@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::document::AvroFile;
-use crate::lang::avro::compiler::parse::{AvroForm, AvroImport, AvroOutline};
+use crate::lang::avro::compiler::{AvroForm, AvroImport, AvroOutline};
 use crate::model::{Incomplete, InputError, OldNew, Origin, Result, is_for_tests};
 use crate::parallel;
 

@@ -10,7 +10,7 @@ use foldhash::HashMap;
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
-use crate::lang::avro::compiler::parse::AvroForm;
+use crate::lang::avro::compiler::AvroForm;
 use crate::lang::loader::Loader;
 use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, Origin, Result, with_slashes};

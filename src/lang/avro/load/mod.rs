@@ -23,7 +23,7 @@ pub use indexer::AvroCache;
 use indexer::{index_children, index_directory, index_files, index_repository};
 pub use set::{AvroFiles, AvroSet};
 
-use super::compiler::parse::{AvroForm, AvroNames, AvroOutline};
+use super::compiler::{AvroForm, AvroNames, AvroOutline};
 use super::load::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};

@@ -13,7 +13,7 @@ use super::dependencies::dependencies;
 use super::document::{AvroDocument, AvroRoot};
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
-use crate::lang::avro::compiler::schema::namespace_of;
+use crate::lang::avro::compiler::namespace_of;
 use crate::lang::loader::SearchScope;
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};

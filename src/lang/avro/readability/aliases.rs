@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, DefaultChecker, DefaultCriterion,
     TypeId,
 };

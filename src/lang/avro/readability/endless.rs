@@ -6,7 +6,7 @@
 
 use itertools::Itertools;
 
-use crate::lang::avro::compiler::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
 
 /// Flags each type that is or transitively contains an endless record.
 ///

@@ -11,7 +11,7 @@ use foldhash::HashMap;
 use super::aliases;
 use super::read::{AvroResolver, ReadBranch, indices_by_name};
 use super::trigger::{FieldPair, TypeIds};
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::model::WriterReader;
 
 /// Maps the writer's types and fields to the reader's. The default plan reads nothing.

@@ -2,7 +2,7 @@
 //! [`crate::lang::avro::rules`].
 
 use super::trigger::Trigger;
-use crate::lang::avro::compiler::schema::{AvroDeclaration, TypeId};
+use crate::lang::avro::compiler::{AvroDeclaration, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 
 /// A declaration whose values are not read back as written.

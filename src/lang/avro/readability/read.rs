@@ -11,7 +11,7 @@ use super::problem::ProblemKind;
 use super::resolution::{
     ENDLESS, Fault, LeafUse, RecordPair, RecordPairId, RecordUse, Resolution, UseSite,
 };
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, TypeId, TypeRelation,
 };
 use crate::lang::avro::stack::MAX_DEPTH;

@@ -6,7 +6,7 @@ use super::aliases::{self, AliasError};
 use super::problem::Problem;
 use super::resolution::{RecordPair, Resolution};
 use super::{read, rejected, silent};
-use crate::lang::avro::compiler::schema::{AvroDeclaration, AvroSchema};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroSchema};
 use crate::model::{Direction, OldNew, WriterReader};
 
 /// How the values of a schema are encoded.

@@ -9,7 +9,7 @@ use super::aliases::RejectedDeclaration;
 use super::problem::{ChangeKey, Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
 use super::trigger::{Trigger, TriggerValue};
-use crate::lang::avro::compiler::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::{shorten, shorten_value};
 

@@ -5,9 +5,7 @@
 use super::endless;
 use super::problem::ProblemKind;
 use super::trigger::{FieldPair, Trigger, TriggerValue};
-use crate::lang::avro::compiler::schema::{
-    AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId,
-};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Direction, WriterReader};
 
 /// An index into [`Resolution::pairs`].

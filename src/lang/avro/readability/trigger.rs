@@ -1,6 +1,6 @@
 //! Identifies the values that a problem affects, so that an example can be built later.
 
-use crate::lang::avro::compiler::schema::{AvroDeclaration, AvroSchema, TypeId};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroSchema, TypeId};
 use crate::model::WriterReader;
 
 /// A writer's type, and the type that reads it.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::comparison::RuleResults;
 use super::history_search::{ForkPoints, VersionedDeclaration, search_history};
 use super::node::EngineNode;
+use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved};
 use crate::lang::engine::Mode;
@@ -124,7 +124,7 @@ impl ProtobufEngine {
         result
     }
 
-    /// Builds the result of a job from its violations, and offers a fix for each removed member.
+    /// Builds the result of a comparison from its violations, and offers a fix for each removed member.
     fn attach_all(
         self: &Arc<Self>,
         request: &ComparisonRequest<'_>,

@@ -1,7 +1,7 @@
 //! Implements [`Engine`] for Protobuf.
 
 mod rollout;
-pub mod comparison;
+pub mod rule_results;
 mod history_search;
 mod lineage;
 mod missing_types;
@@ -18,7 +18,7 @@ use lineage::Lineage;
 
 use super::compare::diff::Earlier;
 use super::compare::matching::Matching;
-use super::engine::comparison::RuleResults;
+use super::engine::rule_results::RuleResults;
 use super::explain::fix::Fixer;
 use super::explain::users::Users;
 use super::load::files::{FileSet, PackageHistory};

@@ -63,7 +63,6 @@ impl Users {
             pool: Arc::clone(pool),
             messages_using: index_fields(pool),
             methods: index_methods(pool),
-
             visited: VisitedMessages::new(pool.messages.len()),
             steps_left: MAX_STEPS,
         }

@@ -29,7 +29,7 @@ struct RoutedTypes {
     /// The types reachable from a response or from a request field.
     whole: HashSet<Target>,
     /// Maps each request type to the numbers of the fields whose names never appear in an HTTP
-    /// options.
+    /// request.
     requests: HashMap<MessageId, Vec<i32>>,
 }
 

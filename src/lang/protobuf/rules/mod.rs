@@ -11,7 +11,6 @@
 //! and call it.
 
 pub(super) mod violation;
-
 /// Common imports for rules.
 mod prelude {
     pub use crate::compiler::schema::{

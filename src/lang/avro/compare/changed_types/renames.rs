@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
-use crate::lang::avro::compiler::parse::FieldKey;
+use crate::lang::avro::compiler::FieldKey;
 use crate::lang::copies::{Definition, FileRole, gains_version, is_archived};
 use crate::model::{OldNew, shared_parts};
 

@@ -5,8 +5,7 @@ use std::path::Path;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::lang::avro::compiler::parse::FieldKey;
-use crate::lang::avro::compiler::schema::namespace_of;
+use crate::lang::avro::compiler::{FieldKey, namespace_of};
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
 use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};

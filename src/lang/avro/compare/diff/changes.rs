@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::attributes::{AttributeChanges, AttributePlace, value_text};
 use crate::lang::avro::compare::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of,
 };
 use crate::model::{Change, OldNew, Property};

@@ -17,7 +17,7 @@ use foldhash::HashSet;
 use self::renames::{AvroRenameGuesser, UnpairedField};
 use super::budget::AvroBudget;
 use super::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::compiler::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroType, TypeId};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten;
 

@@ -12,9 +12,7 @@ use itertools::Itertools;
 
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::compiler::schema::{
-    AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId,
-};
+use crate::lang::avro::compiler::{AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId};
 use crate::model::OldNew;
 
 /// The maximum number of added fields to try per removed field and kind of evidence.

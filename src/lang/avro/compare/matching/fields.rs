@@ -3,7 +3,7 @@
 use foldhash::HashMap;
 
 use crate::lang::avro::compare::budget::AvroBudget;
-use crate::lang::avro::compiler::schema::AvroField;
+use crate::lang::avro::compiler::AvroField;
 use crate::model::OldNew;
 
 /// Returns the indices of corresponding fields, in their old order.

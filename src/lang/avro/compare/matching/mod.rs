@@ -18,7 +18,7 @@ use std::collections::hash_map::Entry;
 use foldhash::{HashMap, HashSet};
 
 use super::budget::AvroBudget;
-use crate::lang::avro::compiler::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 /// The corresponding types and fields of two schema versions.

@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::AvroMatching;
 use crate::lang::avro::compare::budget::AvroBudget;
-use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 impl AvroMatching<'_> {

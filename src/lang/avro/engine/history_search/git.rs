@@ -8,8 +8,9 @@ use std::sync::Arc;
 
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::compare::changed_types::keeps_most_fields;
-use crate::lang::avro::compiler::parse::{AvroForm, AvroOutline, AvroShape, AvroText, Linking};
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::{
+    AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
+};
 use crate::lang::avro::load::is_avro;
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{Archive, ArchivedText, ChangedFile, Followed, Presence, ReadPurpose, Trace};

@@ -15,7 +15,7 @@ use records::{EarlierSchema, ReusedNames, TrackedRecord};
 use super::node::SchemaPair;
 use super::plan::AvroPlan;
 use super::{AvroEngine, Versions};
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::load::AvroSet;
 use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;

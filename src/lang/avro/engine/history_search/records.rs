@@ -7,8 +7,7 @@ use itertools::Itertools;
 
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::parse::FieldKey;
-use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, FieldKey, TypeId};
 use crate::lang::avro::confluent_check::incompatibilities;
 use crate::lang::avro::engine::node::SchemaPair;
 use crate::lang::avro::rules::violation::AvroNode;

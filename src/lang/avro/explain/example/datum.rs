@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::lang::avro::compiler::schema::TypeId;
+use crate::lang::avro::compiler::TypeId;
 
 /// The maximum number of values in one example. Long names and strings count as several values.
 const MAX_VALUES: usize = 1_000;

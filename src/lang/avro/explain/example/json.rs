@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::datum::{Datum, DatumValue};
-use crate::lang::avro::compiler::schema::{AvroSchema, TypeId};
+use crate::lang::avro::compiler::{AvroSchema, TypeId};
 
 pub(super) fn encode(schema: &AvroSchema, datum: &Datum) -> Value {
     encode_as(schema, schema.root, datum)

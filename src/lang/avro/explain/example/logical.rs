@@ -4,7 +4,7 @@
 use chrono::DateTime;
 use serde_json::Value;
 
-use crate::lang::avro::compiler::schema::{AvroKind, AvroType, Primitive};
+use crate::lang::avro::compiler::{AvroKind, AvroType, Primitive};
 
 const SECONDS_PER_DAY: i64 = 86_400;
 

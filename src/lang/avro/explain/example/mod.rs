@@ -15,7 +15,7 @@ mod text;
 use std::sync::{Arc, OnceLock};
 
 use self::datum::SizeBudget;
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind, ReadPlan, Trigger};
 use crate::lang::avro::stack::on_large_stack;
 use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, WriterReader};

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::datum::{Datum, DatumValue, MAX_DEPTH, SizeBudget};
 use crate::lang::avro::compiler::json::JsonValue;
-use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, Primitive, TypeId};
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, Primitive, TypeId};
 use crate::lang::avro::readability::{ReadPlan, Trigger, TypeIds};
 use crate::model::WriterReader;
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use super::datum::{Datum, DatumValue, MAX_DEPTH, SizeBudget};
 use super::logical;
-use crate::lang::avro::compiler::schema::{AvroKind, AvroSchema, Primitive, TypeId};
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, Primitive, TypeId};
 
 /// The maximum number of union members to try.
 const MAX_MEMBERS: usize = 16;

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::datum::{Datum, DatumValue};
 use super::logical;
-use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, TypeId};
+use crate::lang::avro::compiler::{AvroField, AvroSchema, TypeId};
 use crate::wording::shorten;
 
 /// The number of fields to show when a problem affects a whole record.

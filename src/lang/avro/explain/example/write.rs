@@ -2,7 +2,7 @@
 
 use super::datum::{Datum, MAX_DEPTH, SizeBudget};
 use super::sample::Sampler;
-use crate::lang::avro::compiler::schema::{AvroSchema, TypeId};
+use crate::lang::avro::compiler::{AvroSchema, TypeId};
 use crate::lang::avro::readability::{FieldPair, ReadPlan, Trigger, TriggerValue, TypeIds};
 use crate::model::WriterReader;
 

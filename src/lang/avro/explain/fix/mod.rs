@@ -1,11 +1,9 @@
 //! Suggests a default for a new field. Only `null` is added automatically: any other value would
 //! invent data for old records, so the user has to choose it.
 
-mod insertion;
 mod zero;
 
-use crate::lang::avro::compiler::parse::AvroForm;
-use crate::lang::avro::compiler::schema::{AvroField, AvroSchema};
+use crate::lang::avro::compiler::{AvroField, AvroForm, AvroSchema, json};
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Direction, Fix, FixEffect};
@@ -62,10 +60,8 @@ impl<'a> MissingDefault<'a> {
         let file = self.document?.main();
         let original = file.editable_text()?;
         let insertion = match file.form {
-            AvroForm::Idl => insertion::in_idl(&original, self.field.offset)?,
-            AvroForm::Schema | AvroForm::Protocol => {
-                insertion::in_json(file.as_str()?, self.field.offset)?
-            }
+            AvroForm::Idl => in_idl(&original, self.field.offset)?,
+            AvroForm::Schema | AvroForm::Protocol => in_json(file.as_str()?, self.field.offset)?,
         };
 
         Some(Fix {
@@ -100,4 +96,52 @@ impl<'a> MissingDefault<'a> {
 pub fn objection(path: &std::path::Path, edited: &[u8]) -> Option<String> {
     let error = AvroForm::detect(path, edited).validate(edited).err()?;
     Some(error.message)
+}
+
+struct JsonInsertion {
+    pub offset: usize,
+    pub text: String,
+}
+
+/// Inserts the default after the field name that starts at `name_offset`.
+fn in_idl(source: &[u8], name_offset: usize) -> Option<JsonInsertion> {
+    let mut rest = source.get(name_offset..)?.iter();
+    let length = rest.position(|byte| byte.is_ascii_whitespace() || b",;)/".contains(byte))?;
+    Some(JsonInsertion {
+        offset: name_offset + length,
+        text: " = null".to_owned(),
+    })
+}
+
+/// Appends the default to the object whose `name` value starts at `name_offset`.
+fn in_json(source: &str, name_offset: usize) -> Option<JsonInsertion> {
+    let (before, rest) = source.split_at_checked(name_offset)?;
+    let length = json::end_of_last_member(rest).ok()?;
+
+    let through_key = before.trim_end_matches([' ', '\t', ':']);
+    let (before_key, colon) = match through_key.strip_suffix("\"name\"") {
+        Some(before_key) => (before_key, &before[through_key.len()..]),
+        None => ("", ": "),
+    };
+
+    // A comment after the last member has to stay on its line.
+    let ends_line = rest[length..]
+        .trim_start_matches([' ', '\t'])
+        .starts_with(['\r', '\n']);
+    let space = match trailing_line_break(before_key) {
+        Some(line_break) if ends_line => line_break,
+        _ if colon == ":" => "",
+        _ => " ",
+    };
+    Some(JsonInsertion {
+        offset: name_offset + length,
+        text: format!(",{space}\"default\"{colon}null"),
+    })
+}
+
+/// Returns the line break and indentation at the end of `text`.
+fn trailing_line_break(text: &str) -> Option<&str> {
+    let previous = text.trim_end_matches([' ', '\t']).strip_suffix('\n')?;
+    let previous = previous.strip_suffix('\r').unwrap_or(previous);
+    Some(&text[previous.len()..])
 }

@@ -1,6 +1,6 @@
 //! Picks a default to suggest in help text: zero, empty or the first symbol.
 
-use crate::lang::avro::compiler::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
+use crate::lang::avro::compiler::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
 
 /// The maximum length of a suggestion, in bytes.
 const MAX_LENGTH: usize = 120;

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use crate::lang::avro::compiler::parse::{AvroForm, AvroOutline, AvroText};
+use crate::lang::avro::compiler::{AvroForm, AvroOutline, AvroText};
 use crate::model::{Lines, Location, Origin};
 
 /// The bytes that end a JSON key or a simple value.

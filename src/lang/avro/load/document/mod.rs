@@ -14,9 +14,7 @@ use itertools::Itertools;
 
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
-use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::parse::{AvroForm, Linking};
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::{AvroForm, AvroSchema, Linking, ParseError};
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 

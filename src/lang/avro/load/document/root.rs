@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use itertools::Itertools;
 
 use super::AvroDocument;
-use crate::lang::avro::compiler::schema::AvroType;
+use crate::lang::avro::compiler::AvroType;
 use crate::model::{ErrorKind, InputError, Origin};
 use crate::wording::{self, simple_name};
 

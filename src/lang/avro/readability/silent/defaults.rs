@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use super::{PRESENT, name_or_empty};
-use crate::lang::avro::compiler::schema::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
+use crate::lang::avro::compiler::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::lang::avro::readability::problem::{Problem, ProblemKind};
 use crate::lang::avro::readability::resolution::{RecordPairId, Resolution, UseSite};
 use crate::lang::avro::readability::trigger::TriggerValue;

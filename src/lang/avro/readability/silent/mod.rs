@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::problem::Problem;
 use super::resolution::{LeafUse, Resolution};
-use crate::lang::avro::compiler::schema::AvroType;
+use crate::lang::avro::compiler::AvroType;
 use crate::model::{Direction, WriterReader};
 
 /// The maximum number of problems of each kind. Bounds memory when many small enums replace a large
@@ -45,7 +45,8 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
     // Enums, fixed types and primitives can lose or change values.
     let leaves = distinct_leaves(resolution);
     found.add(symbols::unknown_symbols(&leaves, resolution, direction));
-    found.add(values::changed_values(&leaves, resolution, direction));
+    let changed_value = |leaf: &&LeafUse| values::changed_value(leaf, resolution, direction);
+    found.add(leaves.iter().filter_map(changed_value));
 
     // An old reader falling back to the enum default for a new symbol is working as intended. It is
     // only a problem when a new reader does so for a removed symbol.
@@ -57,7 +58,8 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
     // unrelated record.
     let confused = unions::confused_pairs(resolution);
     found.add(names::misnamed_records(&confused, resolution, direction));
-    found.add(names::misnamed_leaves(&leaves, resolution, direction));
+    let renamed_type = |leaf: &&LeafUse| names::renamed_type(leaf.ids, resolution, direction);
+    found.add(leaves.iter().filter_map(renamed_type));
 
     found.add(defaults::unusable_defaults(
         &confused, resolution, direction,

@@ -8,9 +8,9 @@ use std::collections::HashSet;
 use itertools::Itertools;
 
 use super::{name_or_empty, type_offsets, unions};
-use crate::lang::avro::compiler::schema::{TypeId, namespace_of};
+use crate::lang::avro::compiler::{TypeId, namespace_of};
 use crate::lang::avro::readability::problem::{ChangeKey, Problem, ProblemKind};
-use crate::lang::avro::readability::resolution::{LeafUse, RecordPairId, RecordUse, Resolution};
+use crate::lang::avro::readability::resolution::{RecordPairId, RecordUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 use crate::wording::simple_name;
@@ -48,17 +48,6 @@ pub(super) fn misnamed_records(
     })
 }
 
-/// Returns a problem for each enum or fixed type that is read under a different namespace.
-pub(super) fn misnamed_leaves(
-    leaves: &[&LeafUse],
-    resolution: &Resolution<'_>,
-    direction: Direction,
-) -> impl Iterator<Item = Problem> {
-    leaves
-        .iter()
-        .filter_map(move |leaf| renamed_type(leaf.ids, resolution, direction))
-}
-
 /// Returns the type change key for each field or root that uses a record.
 fn type_changes_at(
     uses: &[&RecordUse],
@@ -80,7 +69,7 @@ fn has_other_name(pair: RecordPairId, resolution: &Resolution<'_>) -> bool {
 /// ignore type names.
 ///
 /// Readers match types by short name, so a namespace change is less severe.
-fn renamed_type(
+pub(super) fn renamed_type(
     ids: WriterReader<TypeId>,
     resolution: &Resolution<'_>,
     direction: Direction,

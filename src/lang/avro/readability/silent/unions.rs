@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use super::{name_or_empty, type_offsets};
-use crate::lang::avro::compiler::schema::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
 use crate::lang::avro::readability::problem::{Problem, ProblemKind};
 use crate::lang::avro::readability::resolution::{RecordPairId, RecordUse, Resolution};
 use crate::model::{Change, Direction, Property, WriterReader};

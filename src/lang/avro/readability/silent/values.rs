@@ -3,7 +3,7 @@
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
 //! microseconds. It also allows lossy promotions, such as `long` to `float`.
 
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive,
 };
 use crate::lang::avro::readability::problem::{ChangeKey, Problem, ProblemKind};
@@ -11,19 +11,8 @@ use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns a problem for each of the `leaves` whose values change when they are read.
-pub(super) fn changed_values(
-    leaves: &[&LeafUse],
-    resolution: &Resolution<'_>,
-    direction: Direction,
-) -> impl Iterator<Item = Problem> {
-    leaves
-        .iter()
-        .filter_map(move |leaf| changed_value(leaf, resolution, direction))
-}
-
 /// Returns a problem if the scale or unit differs, or if the promotion is lossy.
-fn changed_value(
+pub(super) fn changed_value(
     leaf: &LeafUse,
     resolution: &Resolution<'_>,
     direction: Direction,

@@ -10,7 +10,7 @@ use super::rename_help::RenameHelp;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{
     AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind, Trigger,
 };

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use super::node::{AvroCause, AvroNode};
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, AvroType};
+use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType};
 use crate::model::{Change, DedupKey, Impact, OldNew, Property, Violation};
 
 type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;

@@ -5,7 +5,7 @@
 
 use super::node::AvroCause;
 use crate::lang::avro::compare::diff::AvroEdit;
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
 };
 use crate::model::{Change, OldNew, Property};

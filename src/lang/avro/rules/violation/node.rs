@@ -1,9 +1,8 @@
 //! The data that an Avro violation stores so that it can be located and described later.
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
-use super::properties;
 use super::rename_help::RenameHelp;
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::lang::avro::rules::avro_values_affected;
 use crate::model::rules::{
@@ -11,6 +10,7 @@ use crate::model::rules::{
     generated_code_changed, option_changed,
 };
 use crate::model::{Change, Description, Direction, OldNew, Rule, Violation};
+use crate::wording;
 use crate::wording::shorten;
 
 /// The location and cause of an Avro violation.
@@ -78,9 +78,9 @@ impl AvroNode {
             }
             AvroCause::Added(noun) => added::describe(noun, element),
             AvroCause::SymbolAdded => added::describe("symbol", element),
-            AvroCause::FieldsReordered => describe_change(properties::describe_field_order),
-            AvroCause::FieldDefaultChanged => describe_change(properties::describe_field_default),
-            AvroCause::EnumDefaultChanged => describe_change(properties::describe_enum_default),
+            AvroCause::FieldsReordered => describe_change(describe_field_order),
+            AvroCause::FieldDefaultChanged => describe_change(describe_field_default),
+            AvroCause::EnumDefaultChanged => describe_change(describe_enum_default),
             AvroCause::FieldRemoved => field_removed::describe("field", element),
             AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
             AvroCause::TypeUnused(noun) => {
@@ -209,4 +209,31 @@ pub fn limit_exceeded(schema: &AvroSchema, direction: Option<Direction>) -> Viol
     let mut violation = AvroCause::LimitExceeded.violation(element, Vec::new(), OldNew::default());
     violation.direction = direction;
     violation
+}
+
+fn describe_field_order(element: &str, change: &Change) -> Description {
+    let message = format!(
+        "the fields of `{element}` were reordered, which changes its generated constructor"
+    );
+    let help = format!("restore the order: {}", wording::cut(change.texts().old));
+    Description::new(message, help)
+}
+
+fn describe_field_default(element: &str, change: &Change) -> Description {
+    describe_default(element, change, "data without the field")
+}
+
+fn describe_enum_default(element: &str, change: &Change) -> Description {
+    describe_default(element, change, "an unknown symbol")
+}
+
+/// Describes a changed default. `input` names the data for which readers use the default.
+fn describe_default(element: &str, change: &Change, input: &str) -> Description {
+    let effect = match &change.values.new {
+        Some(new) => format!("is now read as `{}`", wording::cut(new)),
+        None => "can no longer be read".to_owned(),
+    };
+    let help = format!("keep the default `{}`", wording::cut(change.texts().old));
+    let edit = Description::of_change(element, change, "").message;
+    Description::new(format!("{edit}, so {input} {effect}"), help)
 }

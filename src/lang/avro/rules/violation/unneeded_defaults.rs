@@ -6,7 +6,7 @@
 use foldhash::HashSet;
 
 use super::node::{AvroCause, AvroNode};
-use crate::lang::avro::compiler::schema::{
+use crate::lang::avro::compiler::{
     AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
 };
 use crate::lang::avro::readability::ChangeKey;

@@ -9,11 +9,11 @@ use super::OptionValue;
 use super::definitions::OptionDefinitions;
 use super::features::{self, InheritedFeatures, ONLY_FOR_COMPILERS, RESOLVED_BY_LINKER};
 use super::formats::is_portable;
-use super::implied::implied_value;
 use super::names::{CustomOptionNames, OptionPlace};
 use super::read::{name_of, read_option};
+use crate::compiler::descriptor::default_json_name;
 use crate::compiler::descriptor::options::{OptionTarget, WrittenOption, without_parentheses};
-use crate::compiler::schema::{ElementId, FileFormat, Pool};
+use crate::compiler::schema::{ElementId, File, FileFormat, Pool};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten_value;
 
@@ -297,4 +297,31 @@ fn show(option: &str, values: &[OptionValue]) -> Option<String> {
 /// Whether a string can be shown without quotes.
 fn is_legible(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+/// Returns the default value of a file option, if it is derived from the package name.
+fn implied_value(option: &str, file: &File) -> Option<String> {
+    match option {
+        "java_package" => Some(file.package.to_string()),
+        "csharp_namespace" => {
+            let parts: Vec<String> = file.package.split('.').map(upper_camel_case).collect();
+            Some(parts.join("."))
+        }
+        _ => None,
+    }
+}
+
+/// Turns `shop_v1beta` into `ShopV1Beta`, as `protoc` does.
+fn upper_camel_case(name: &str) -> String {
+    let mut converted = String::new();
+    let mut starts_word = true;
+    for letter in default_json_name(name) {
+        if starts_word {
+            converted.push(letter.to_ascii_uppercase());
+        } else {
+            converted.push(letter);
+        }
+        starts_word = letter.is_ascii_digit();
+    }
+    converted
 }

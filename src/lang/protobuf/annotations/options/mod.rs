@@ -12,7 +12,6 @@
 //! | `definitions` | option names, numbers and types |
 //! | `names` | name resolution for custom options |
 //! | `features` | features and their inheritance |
-//! | `implied` | defaults derived from the package name |
 //! | `formats` | limits on comparing a source file with a descriptor |
 //! | `identity` | whether two versions compile to the same bytes |
 
@@ -20,7 +19,6 @@ mod value;
 mod definitions;
 mod features;
 mod read;
-mod implied;
 mod names;
 mod formats;
 mod compare;

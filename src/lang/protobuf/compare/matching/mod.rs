@@ -19,7 +19,6 @@ mod places;
 mod members;
 mod pairs;
 mod uses;
-mod scopes;
 mod trees;
 mod roots;
 
@@ -31,7 +30,6 @@ use pairs::TypePairs;
 pub use places::Coverage;
 use places::Places;
 pub use roots::former_root;
-use scopes::omissible_scopes;
 use trees::CopiedExtensions;
 
 use crate::compiler::schema::{
@@ -212,4 +210,29 @@ impl<'p> Matching<'p> {
         let declarations = types.map(ElementId::from_target);
         self.coverage(declarations) == Coverage::Nothing && self.are_versions(types)
     }
+}
+
+/// The maximum number of package components considered. Real packages have far fewer.
+const MAX_PARTS: usize = 16;
+
+/// Returns every contiguous run of package components, with a trailing dot, for each file with a
+/// missing import. `shop.v1` yields `shop.`, `shop.v1.` and `v1.`.
+fn omissible_scopes(pools: OldNew<&Pool>) -> HashSet<String> {
+    let mut packages = HashSet::default();
+    for file in pools.old.files.iter().chain(&pools.new.files) {
+        if file.imports.iter().any(|import| import.is_missing) {
+            packages.insert(&*file.package);
+        }
+    }
+
+    let mut scopes = HashSet::default();
+    for package in packages {
+        let parts: Vec<&str> = package.split('.').take(MAX_PARTS).collect();
+        for start in 0..parts.len() {
+            for end in start..parts.len() {
+                scopes.insert(parts[start..=end].join(".") + ".");
+            }
+        }
+    }
+    scopes
 }

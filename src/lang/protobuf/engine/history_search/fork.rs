@@ -47,7 +47,6 @@ impl<'a> ForkPoints<'a> {
     pub fn new(options: &'a EngineOptions) -> Self {
         Self {
             options,
-
             by_version: HashMap::default(),
         }
     }

@@ -5,7 +5,7 @@ use foldhash::HashSet;
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::diff::AvroDiff;
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::schema::AvroSchema;
+use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{AvroEncoding, AvroReading};
 use crate::lang::avro::rules::violation::{self, AvroCollector, AvroNode};
 use crate::lang::avro::stack::on_large_stack;

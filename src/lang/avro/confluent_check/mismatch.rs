@@ -1,6 +1,6 @@
 //! Describes reader/writer incompatibilities in terms of source declarations.
 
-use crate::lang::avro::compiler::schema::{AvroField, AvroSchema, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::{shorten, shorten_value};
 
