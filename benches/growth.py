@@ -53,6 +53,12 @@ CURVES = {
         lambda history, _: ["audit", history, "--no-config", *FULL],
         pairs,
     ),
+    "commits": Curve(
+        "commits to 50 files, transitive `check` of one edit",
+        (100, 200, 400),
+        histories.schema_commits,
+        lambda repository: ["check", repository, "--no-config", *FULL],
+    ),
     "moved": Curve("histories that move", (100, 200, 400), histories.moved_histories, backward()),
     "copies": Curve("identical copies that move", (500, 1000, 2000), histories.moved_copies, backward()),
     "imports": Curve(
@@ -86,7 +92,7 @@ CURVES = {
         "messages of 5 fields, all reached from one root",
         (300, 1_000, 10_000, 100_000),
         histories.one_root,
-        backward("--root", "growth.M0"),
+        backward("--profile", "pulsar", "--root", "growth.M0"),
         exits=(COMPATIBLE, UNDECIDED),
     ),
     "roots": Curve(

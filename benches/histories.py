@@ -90,6 +90,25 @@ def moving_avro_files(commits):
     return (f"git:HEAD~{commits - 1}..HEAD:./{os.path.relpath(directory)}",)
 
 
+def schema_commits(commits, files=50):
+    """A repository in which each commit adds a field to one file, as does an uncommitted edit."""
+    directory = fresh("commits")
+    git = ["git", "-C", directory, "-c", "user.name=a", "-c", "user.email=a@example.com"]
+    subprocess.run([*git, "init", "-q", "-b", "main"], check=True)
+
+    def write(file, more):
+        others = "".join(message(f"Part{file}x{at}", 10, 0) for at in range(3))
+        (directory / f"f{file}x.proto").write_text(head(message(f"M{file}", 10, more) + others))
+
+    for file in range(files):
+        write(file, 0)
+    for at in range(commits):
+        subprocess.run([*git, "add", "-A"], check=True)
+        subprocess.run([*git, "commit", "-qm", "grow"], check=True)
+        write(at % files, at // files + 1)
+    return (str(directory),)
+
+
 def moved_copies(count):
     """Identical copies of one file, which all move."""
     directory = fresh("copies")

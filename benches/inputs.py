@@ -48,7 +48,7 @@ def tiny():
         )
         write(folder / "tiny.proto", f'syntax = "proto3";\npackage tiny;\n{body}')
     old, new = (str(folder / "tiny.proto") for folder in folders)
-    return Pair(old, new, ["--root", "tiny.M0"], tuple(map(str, folders)))
+    return Pair(old, new, ["--profile", "pulsar", "--root", "tiny.M0"], tuple(map(str, folders)))
 
 
 def wide(messages=5000, fields=10):

@@ -33,12 +33,7 @@ impl<'a> CheckContext<'a> {
         root: Option<&'a str>,
         mode: Mode,
     ) -> Self {
-        let roots = RootOptions {
-            name: root,
-            profile: subject.profile,
-            broker: subject.broker,
-            live: subject.inputs.live(),
-        };
+        let roots = subject.root_options(root);
         let profile = roots.profile(history);
         let strategy = subject.strategy.or(history.live.strategy);
 

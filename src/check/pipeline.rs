@@ -6,8 +6,6 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::{mem, slice};
 
-use foldhash::HashSet;
-
 use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections};
 use super::compare::{compare, summarize};
@@ -15,9 +13,8 @@ use super::context::CheckContext;
 use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
-use super::violation_key::ViolationKey;
-use super::{summary, validate};
-use crate::lang::{AnyViolation, ComparisonResult, Mode};
+use super::{old_breaks, summary, validate};
+use crate::lang::{ComparisonResult, Mode};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
     ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
@@ -156,7 +153,8 @@ fn run<R>(
     let mut results = Vec::new();
     for history in &loaded.histories {
         for root in subject.scopes() {
-            let context = CheckContext::new(subject, loaded, history, root, mode);
+            let history = subject.root_options(root).usable_part(history);
+            let context = CheckContext::new(subject, loaded, &history, root, mode);
             results.push(stages(
                 &context,
                 &mut Describer::new(&context, allowed_paths),
@@ -180,7 +178,10 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     } = compared;
     results.append(&mut registry.rejections);
     results.append(&mut registry.warnings);
-    drop_known_violations(context, &mut results);
+    let broker_line = summary::broker_line(context, &results);
+    let old_breaks = old_breaks::remove(context, &mut results);
+    diagnostics.extend(old_breaks.note(context).map(Diagnostic::Note));
+    results.extend(validate::missing_history(context, &results));
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
@@ -189,7 +190,8 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     diagnostics.extend(mem::take(&mut registry.diagnostics));
     let diagnostics = enforce_denied_rules(context, diagnostics);
 
-    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
+    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics)
+        .filter(|_| old_breaks.is_empty());
     let comparisons = results
         .iter()
         .flat_map(|result| summarize(context, result))
@@ -205,10 +207,12 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
+        first_version: Arc::clone(context.version(0)),
         is_new: context.history.is_new(),
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),
-        broker_line: summary::broker_line(context, &results),
+        broker_line,
+        assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
     }
@@ -231,44 +235,6 @@ fn notes(
 fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) -> Diagnostics {
     let proposed = context.version(context.last());
     validate::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin)
-}
-
-/// If the last version is an edit, drops the violations that it had before.
-fn drop_known_violations(context: &CheckContext<'_>, results: &mut [ComparisonResult]) {
-    let Some(before) = &context.history.before_edit else {
-        return;
-    };
-    let mut history = context.history.clone();
-    history.versions[context.last()] = before.clone();
-    let before = context.with_history(&history);
-    let request = before.request(before.last());
-    let compared = compare(&before, &request);
-    let registry = before
-        .registry
-        .evaluate(before.versions(), &request, &compared);
-
-    let key = |result: &ComparisonResult, violation: &AnyViolation| {
-        (
-            result.existing,
-            violation.direction,
-            ViolationKey::new(context, result, violation),
-        )
-    };
-    let mut known = HashSet::default();
-    for result in compared.results.iter().chain(&registry.rejections) {
-        known.extend(
-            result
-                .violations
-                .iter()
-                .map(|violation| key(result, violation)),
-        );
-    }
-    for result in results {
-        let violations = mem::take(&mut result.violations).into_iter();
-        result.violations = violations
-            .filter(|violation| !known.contains(&key(result, violation)))
-            .collect();
-    }
 }
 
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
@@ -421,6 +387,13 @@ fn subject_result(
     verdict: RegistryVerdict,
     summary: Option<Summary>,
 ) -> SubjectResult {
+    let history = context.history;
+    let registry_strategy = history.live.strategy.unwrap_or(context.options.strategy);
+    let verdict = if registry_strategy.is_transitive() && history.is_partial() {
+        verdict.max(RegistryVerdict::Unknown)
+    } else {
+        verdict
+    };
     SubjectResult {
         name: context
             .history
@@ -431,11 +404,7 @@ fn subject_result(
         proposed: Arc::clone(context.version(context.last())),
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,
-        registry_strategy: context
-            .history
-            .live
-            .strategy
-            .unwrap_or(context.options.strategy),
+        registry_strategy,
         is_strategy_of_registry: context.inherited_strategy().is_some(),
         profile: context.levels().profile,
         broker: context.subject.broker,

@@ -2,6 +2,7 @@
 //!
 //! The command line and the settings file are both converted to subjects.
 
+use crate::history::RootOptions;
 use crate::model::{AllowEntry, Broker, Direction, Level, LevelPolicy, Profile, Rule, Strategy};
 use crate::source::{Extent, Inputs, LoadOptions, Source};
 
@@ -20,7 +21,7 @@ pub struct Subject {
     /// to [the profile's default](Profile::default_strategy).
     pub strategy: Option<Strategy>,
     /// Sets the default level of every rule. Defaults to the registry's profile if the subject has
-    /// a root or a registry baseline, and to [`Profile::Standard`] otherwise.
+    /// a broker or a registry baseline, and to [`Profile::Standard`] otherwise.
     pub profile: Option<Profile>,
     /// Overrides the levels of individual rules. The last entry for a rule wins. Undecided findings
     /// are always errors.
@@ -123,6 +124,15 @@ impl Subject {
             return vec![None];
         }
         self.roots.iter().map(|root| Some(root.as_str())).collect()
+    }
+
+    pub(super) fn root_options<'a>(&'a self, root: Option<&'a str>) -> RootOptions<'a> {
+        RootOptions {
+            name: root,
+            profile: self.profile,
+            broker: self.broker,
+            live: self.inputs.live(),
+        }
     }
 
     pub(super) fn level_policy(&self, profile: Profile) -> LevelPolicy {

@@ -6,15 +6,17 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
-use crate::history::Baseline;
+use crate::history::{Baseline, HistoryGap};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
-use crate::model::rules::{file_skipped, name_reused, number_reused, settings_changed};
+use crate::model::rules::{
+    file_skipped, name_reused, not_compared, number_reused, settings_changed,
+};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
     LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
-use crate::vfs::{repository_top, shell_quote};
+use crate::vfs::{is_commit_id, repository_top, shell_quote};
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
@@ -72,12 +74,14 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         }
         Baseline::Versions([only])
             if request.strategy.is_transitive()
-                && context.history.provenance.compared_with.is_some() =>
+                && only.commit.is_some()
+                && context.history.is_partial()
+                && !context.subject.inputs.against.is_empty() =>
         {
             let name = only.version.name();
             diagnostics.note(format!(
-                "`_TRANSITIVE` has no effect, because only {name} is compared: pass more versions \
-                 with `--against`"
+                "`_TRANSITIVE` has no effect, because only {name} is compared: omit `--against` \
+                 to compare with the whole history"
             ));
         }
         Baseline::Versions([_, .., latest])
@@ -140,7 +144,9 @@ pub fn uncompared(
     let mut results = changes_around_schemas(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
-        results.extend(validation.results);
+        let is_inferred = |index: usize| context.history.versions[index].is_inferred;
+        let found = validation.results.into_iter();
+        results.extend(found.filter(|result| !result.existing.is_some_and(is_inferred)));
         diagnostics.extend(validation.diagnostics);
 
         for InvalidFile {
@@ -150,7 +156,11 @@ pub fn uncompared(
             is_test_only,
         } in validation.invalid_files
         {
-            if version != proposed {
+            if is_inferred(version) {
+                diagnostics.note(format!(
+                    "skipped the earlier versions of `{name}` that have errors"
+                ));
+            } else if version != proposed {
                 // Failing on an invalid baseline would prevent the fix from being merged.
                 let skipped = file_skipped::had_errors(&name, &errors[0]);
                 results.push(ComparisonResult::file_level(
@@ -168,6 +178,43 @@ pub fn uncompared(
         }
     }
     results
+}
+
+/// Reports a change that a transitive strategy could not compare with the whole history.
+pub fn missing_history(
+    context: &CheckContext<'_>,
+    results: &[ComparisonResult],
+) -> Option<ComparisonResult> {
+    let (problem, help) = match context.history.provenance.gap.as_ref()? {
+        HistoryGap::LeftOut => return None,
+        HistoryGap::NotFetched(shallow) => ("this clone is shallow", shallow.help()),
+        HistoryGap::TooLong => ("the history is too long", shorter_history(context)?),
+    };
+    let is_changed = |result: &ComparisonResult| {
+        result.is_latest() && !result.is_identical && !result.is_unchanged()
+    };
+    if !results.iter().any(is_changed) {
+        return None;
+    }
+
+    let strategy = context.options.strategy;
+    let message = format!("{strategy} needs all earlier versions, but {problem}");
+    let violation = not_compared::change(strategy.to_string(), message, help);
+    Some(ComparisonResult::of_version(context.last(), violation))
+}
+
+/// Advises naming the versions that fit within the limits.
+fn shorter_history(context: &CheckContext<'_>) -> Option<String> {
+    let baseline = context.history.provenance.compared_with.as_ref()?;
+    let oldest = context.version(0).name();
+    let range = match oldest.find(|c: char| c.is_ascii_digit()) {
+        Some(digit) if !is_commit_id(&oldest) => format!("git:{oldest}..{}*", &oldest[..digit]),
+        _ => format!("git:{oldest}..{}", baseline.commit.as_ref()?),
+    };
+    Some(format!(
+        "pass a shorter range: `--against {}`",
+        shell_quote(&range)
+    ))
 }
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing

@@ -58,6 +58,16 @@ const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
     (&["--compatibility"], renamed("--strategy")),
     (&["--json"], Flag(&["--format", "json"])),
     (&["--markdown"], Flag(&["--format", "markdown"])),
+    (
+        &["--html"],
+        Advice("for an HTML report, run `protoward audit` with `--format html -o FILE`"),
+    ),
+    (
+        &["--fail-on"],
+        Advice(
+            "errors always fail the check; to fail on more, pass `--deny warnings` or `--deny RULE`",
+        ),
+    ),
     (&["--cached"], Flag(&["--staged"])),
     (&["--strict"], Flag(&["--deny", "warnings"])),
     (
@@ -236,7 +246,7 @@ fn correct_command<'a>(words: &'a [&'a str]) -> Option<(&'a str, &'a [&'a str])>
         "breaking" | "lint" | "validate" | "verify" => Some(("check", rest)),
         "compare" if has_baseline => Some(("check", rest)),
         "compare" | "changelog" | "changes" => Some(("diff", rest)),
-        "history" | "log" => Some(("audit", rest)),
+        "history" | "log" | "matrix" => Some(("audit", rest)),
         "hook" | "install-hook" | "pre-commit" => Some(("check", &["--staged"])),
         "rules" => Some(("explain", rest)),
         _ if is_path(first) && operands == 2 && !has_baseline => Some(("diff", words)),

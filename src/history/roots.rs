@@ -8,13 +8,14 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::sequence::History;
+use super::sequence::{History, HistoryGap, NewSchema};
 use super::version::{LoadedVersion, no_sources};
 use crate::lang::avro::AvroRoot;
 use crate::lang::{EngineOptions, Engines, protobuf};
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
 use crate::registry::{ComparedVersions, Locator, TopicHistory};
+use crate::wording;
 
 /// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
@@ -39,15 +40,71 @@ pub struct ResolvedHistory {
 }
 
 impl RootOptions<'_> {
-    /// Returns the configured profile, or infers it from the registry.
+    /// Returns the configured profile, or infers it from the registry. A root selects no profile.
     pub fn profile(self, history: &History) -> Profile {
+        let is_from_pulsar = history
+            .versions
+            .iter()
+            .any(|input| input.stored().is_some());
         match (self.profile, self.live) {
             (Some(profile), _) => profile,
             (None, Some(Locator::Subject(_))) => Profile::Confluent,
-            (None, None) if history.is_from_confluent && self.name.is_none() => Profile::Confluent,
-            (None, _) if self.implies_topic(history) => Profile::Pulsar,
+            (None, None) if history.is_from_confluent => Profile::Confluent,
+            (None, _) if is_from_pulsar || self.mentions_pulsar() => Profile::Pulsar,
             (None, _) => Profile::Standard,
         }
+    }
+
+    /// Leaves out the versions that the user did not name, and that predate the root or do not load.
+    pub fn usable_part(self, history: &History) -> History {
+        let mut usable = history.clone();
+        let Some((proposed, existing)) = history.versions.split_last() else {
+            return usable;
+        };
+        let root = match self.name {
+            None if self.broker.is_some() => implied_root(&history.versions),
+            name => name.map(str::to_owned),
+        };
+        let error_in = |input: &LoadedVersion| match &root {
+            Some(root) => input.topic(Some(root)).err()?.into_iter().next(),
+            None => input.errors().first().cloned(),
+        };
+        if history.provenance.compared_with.is_none() || error_in(proposed).is_some() {
+            return usable;
+        }
+
+        usable.versions.clear();
+        let mut invalid = Vec::new();
+        for input in existing {
+            match error_in(input).map(|error| error.kind) {
+                // If the branch removes a type, that may have been the root under another name.
+                Some(ErrorKind::UnknownRoot)
+                    if input.is_valid()
+                        && (input.is_inferred || keeps_all_types(input, proposed)) =>
+                {
+                    usable.provenance.why_new = Some(NewSchema::NotInGit);
+                }
+                Some(
+                    ErrorKind::InvalidSchema
+                    | ErrorKind::InvalidInput
+                    | ErrorKind::NoRoot
+                    | ErrorKind::UnknownRoot,
+                ) if input.is_inferred => {
+                    invalid.push(input.version.name());
+                }
+                _ => usable.versions.push(input.clone()),
+            }
+        }
+        usable.versions.push(proposed.clone());
+
+        if !invalid.is_empty() {
+            let names = wording::list(&invalid);
+            usable.remarks.diagnostics.note(format!(
+                "skipped earlier versions that have errors: {names}"
+            ));
+            usable.provenance.gap.get_or_insert(HistoryGap::LeftOut);
+        }
+        usable
     }
 
     /// Whether the user specified a root even though every version already defines its own.
@@ -153,6 +210,14 @@ impl RootOptions<'_> {
         };
         inputs.iter().map(narrow).collect()
     }
+}
+
+/// Whether `new` still declares every type of `old`.
+fn keeps_all_types(old: &LoadedVersion, new: &LoadedVersion) -> bool {
+    let names = OldNew { old, new }.map(|input| Some(input.schemas()?.declared_names().types));
+    names
+        .both()
+        .is_some_and(|names| !names.old.is_empty() && names.old.is_subset(&names.new))
 }
 
 fn is_single_schema(input: &LoadedVersion) -> bool {

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use super::version::LoadedVersion;
 use crate::model::{
-    Diagnostics, ErrorKind, FileViolation, GitBaseline, InputError, Origin, Strategy,
+    Diagnostics, ErrorKind, FileViolation, GitBaseline, Incomplete, InputError, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -38,6 +38,19 @@ pub struct Provenance {
     pub compared_with: Option<GitBaseline>,
     /// The reason why there are no existing versions, if known.
     pub why_new: Option<NewSchema>,
+    /// Set if a registry could hold versions that the history lacks.
+    pub gap: Option<HistoryGap>,
+}
+
+/// Why a history lacks some of its earlier versions.
+#[derive(Clone, Debug)]
+pub enum HistoryGap {
+    /// They were not asked for, are not needed, or do not load.
+    LeftOut,
+    /// A transitive strategy needs them, but the clone is shallow.
+    NotFetched(Incomplete),
+    /// A transitive strategy needs them, but they exceed a limit.
+    TooLong,
 }
 
 /// What planning and loading have to report, before anything is compared.
@@ -123,6 +136,28 @@ impl History {
         }
     }
 
+    /// Returns the state before the branch, if the breaks that it already had should not be reported.
+    pub fn before_branch(&self) -> Option<&LoadedVersion> {
+        match &self.versions[..] {
+            [first, .., baseline, _] if first.is_inferred => Some(baseline),
+            _ => self.before_edit.as_ref(),
+        }
+    }
+
+    /// Whether a registry could hold earlier versions than these.
+    pub fn is_partial(&self) -> bool {
+        // `pulsar-admin schemas get` saves only the latest version.
+        let is_latest_only = matches!(&self.versions[..], [only, _]
+            if only.stored().is_some()
+                && only.version.number > Some(0)
+                && !matches!(only.version.origin, Origin::Registry(_)));
+        let has_skipped_files = self
+            .versions
+            .iter()
+            .any(|version| version.is_inferred && !version.is_valid());
+        self.provenance.gap.is_some() || has_skipped_files || (is_latest_only && !self.restarts)
+    }
+
     /// Whether the last version is known to have no predecessor.
     pub fn is_new(&self) -> bool {
         matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
@@ -151,6 +186,7 @@ impl History {
         }
         self.versions.extend(newer.versions);
         self.provenance.why_new = newer.provenance.why_new.or(self.provenance.why_new);
+        self.provenance.gap = self.provenance.gap.take().or(newer.provenance.gap);
         self.remarks.append(newer.remarks);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.no_auto_update |= newer.live.no_auto_update;

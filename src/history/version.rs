@@ -24,6 +24,8 @@ pub struct LoadedVersion {
     pub commit: Option<Snapshot>,
     /// The tree that the version was read from, if any.
     pub tree: Option<FileTree>,
+    /// Whether a transitive strategy found the version in git, before the baseline.
+    pub is_inferred: bool,
 }
 
 /// A successfully loaded schema.
@@ -62,6 +64,7 @@ impl LoadedVersion {
             content,
             commit: None,
             tree: None,
+            is_inferred: false,
         }
     }
 
@@ -121,6 +124,11 @@ impl LoadedVersion {
             Ok(_) => &[],
             Err(errors) => errors,
         }
+    }
+
+    /// Whether the version loaded, and none of its Protobuf files has errors.
+    pub fn is_valid(&self) -> bool {
+        self.content.is_ok() && self.files().is_none_or(|files| files.broken().is_empty())
     }
 
     /// Returns the first load error if it matches `kind`.
@@ -252,7 +260,12 @@ impl LoadedVersion {
         };
 
         let root = files.root(root, &version.origin)?;
-        if files.has_sources() && !files.broken().is_empty() {
+        // Clients send their imports, so a set without them says nothing about the broker.
+        let pool = files.pool();
+        let mut errors = pool.files.iter().filter_map(|file| file.error.as_ref());
+        let lacks_imports =
+            pool[pool[root].file].is_broken && errors.any(|error| error.is_in_import());
+        if (files.has_sources() || lacks_imports) && !files.broken().is_empty() {
             return Err(files.errors());
         }
         Ok(StoredSchema::from_files(version, files, root))

@@ -70,13 +70,11 @@ pub fn list(style: Style) -> String {
             }
             out.end_line();
         }
-        out.line("Run `protoward explain RULE` for details on a rule.");
+        out.line("Run `protoward explain RULE` for details on a rule, or `protoward explain PIP-246` for the core.");
     })
 }
 
 /// Returns a rule's page, followed by its level in each profile.
-///
-/// The page is formatted for terminals, and left as Markdown otherwise.
 pub fn page(rule: &Rule, style: Style) -> String {
     let page = rule.page.trim_end();
     let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
@@ -84,10 +82,14 @@ pub fn page(rule: &Rule, style: Style) -> String {
         let item = format!("- `{profile}`: {}\n", describe_level(rule.class, profile));
         markdown += &item;
     }
+    document(&markdown, style)
+}
 
+/// Formats a page for terminals, and leaves it as Markdown otherwise.
+pub fn document(markdown: &str, style: Style) -> String {
     let is_terminal = style.color || style.width.is_some();
     if !is_terminal {
-        return markdown;
+        return markdown.to_owned();
     }
 
     let width = style.width.unwrap_or(MAX_WIDTH).min(MAX_WIDTH);
@@ -95,7 +97,7 @@ pub fn page(rule: &Rule, style: Style) -> String {
         width: Some(width),
         ..style
     };
-    page_style.render(|out| print_markdown(out, &markdown))
+    page_style.render(|out| print_markdown(out, markdown))
 }
 
 /// Describes a rule's level in a profile, including any exception: `off, but an error behind an

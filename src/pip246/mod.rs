@@ -54,3 +54,6 @@ pub(crate) use roots::compare_roots;
 pub(crate) use scan::Scan;
 #[cfg(any(test, fuzzing))]
 pub(crate) use walk::{BrokerReading, walk};
+
+/// The page of `protoward explain PIP-246`.
+pub(crate) const PAGE: &str = include_str!("PIP-246.md");

@@ -62,6 +62,8 @@ pub struct Evaluation {
     pub diagnostics: Diagnostics,
     /// Set if a producer with the schema is accepted, but a consumer is not.
     pub rejected_consumer: Option<Rejection>,
+    /// Whether a live broker rejects the schema only if it has PIP-246.
+    pub assumes_pip_246: bool,
 }
 
 impl From<RegistryVerdict> for Evaluation {
@@ -72,6 +74,7 @@ impl From<RegistryVerdict> for Evaluation {
             warnings: Vec::new(),
             diagnostics: Diagnostics::default(),
             rejected_consumer: None,
+            assumes_pip_246: false,
         }
     }
 }

@@ -1,11 +1,12 @@
 //! State shared by the steps that plan or load one subject.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use super::arguments::{Inputs, Source};
 use crate::lang::{FileOptions, Loader};
 use crate::model::{ErrorKind, Exclusions, InputError, Result};
-use crate::vfs::{GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
+use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
 pub struct LoadContext<'a> {
     pub inputs: &'a Inputs,
@@ -81,8 +82,13 @@ impl<'a> LoadContext<'a> {
         };
 
         let tracked = self.workspace().track(path)?;
-        let snapshots =
-            NamedCommits::find(&tracked.repository, revision, &tracked.path, None)?.snapshots;
+        let snapshots = NamedCommits::find(
+            &tracked.repository,
+            revision,
+            self.checked(&tracked.path),
+            None,
+        )?
+        .snapshots;
         if let [only] = &snapshots[..] {
             return Ok(tracked.in_snapshot(only));
         }
@@ -91,5 +97,10 @@ impl<'a> LoadContext<'a> {
             snapshots.len()
         );
         Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
+    }
+
+    /// Selects the schemas at a path in git that are not excluded.
+    pub fn checked<'p>(&'p self, path: &'p Path) -> CheckedPath<'p> {
+        CheckedPath::new(path, self.exclusions())
     }
 }

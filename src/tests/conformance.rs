@@ -10,7 +10,7 @@ use super::render;
 use super::schemas::{strategy, subject};
 use crate::output::{Format, ReportView};
 use crate::source::InputType;
-use crate::{Broker, CheckReport, Subject, check};
+use crate::{Broker, CheckReport, Profile, Subject, Verdict, check};
 
 const KEYS: [&str; 10] = [
     "direction",
@@ -49,6 +49,30 @@ fn probes_agree() {
 #[test]
 fn registries_agree() {
     agree("registry-core.jsonl", 300, registry);
+}
+
+#[test]
+fn standard_with_a_root_fails_whatever_the_broker_finds_incompatible() {
+    let mut rejected = 0;
+    for vector in vectors("pairs-core.jsonl") {
+        let rule = vector["expect"]["rule"].as_str();
+        if rule.is_none_or(|rule| UNDECIDED.contains(&rule)) {
+            continue;
+        }
+        let subject = Subject {
+            profile: Some(Profile::Standard),
+            ..checker(&vector)
+        };
+        assert_eq!(
+            check(&subject).verdict(),
+            Verdict::Incompatible,
+            "{}: {}",
+            vector["id"],
+            vector["expect"]
+        );
+        rejected += 1;
+    }
+    assert!(rejected > 200, "only {rejected} vectors are rejected");
 }
 
 fn agree(file: &str, count: usize, subject: fn(&Value) -> Subject) {

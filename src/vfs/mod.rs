@@ -25,7 +25,7 @@ mod changed_files;
 mod tree;
 
 pub use baseline::{
-    BaseCommit, BranchTip, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
+    BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
 };
 pub use cache::{Cache, cached};
 pub use changed_files::FileChange;

@@ -103,7 +103,7 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
             let mut command = protoward();
             let child = command
                 .args(args)
-                .args(["--format", format, "--root", "Order"])
+                .args(["--format", format, "--profile", "pulsar", "--root", "Order"])
                 .stdout(writer)
                 .stderr(Stdio::piped())
                 .spawn();

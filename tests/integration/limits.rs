@@ -17,7 +17,7 @@ fn compare(writer: &str, reader: &str) -> Value {
     let scratch = Scratch::new();
     scratch.write("old.proto", &format!("syntax = \"proto2\";\n{writer}"));
     scratch.write("new.proto", &format!("syntax = \"proto2\";\n{reader}"));
-    let args = "check new.proto --against old.proto --root Root --strategy BACKWARD --format json";
+    let args = "check new.proto --against old.proto --profile pulsar --root Root --strategy BACKWARD --format json";
     let mut command = scratch.command(env!("CARGO_BIN_EXE_protoward"), ".");
     let output = command
         .args(args.split(' '))

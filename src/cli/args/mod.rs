@@ -14,7 +14,7 @@ use std::sync::LazyLock;
 use clap::{Arg, Args, ColorChoice, Parser, Subcommand, ValueHint};
 use clap_complete::Shell;
 pub use diff::DiffArgs;
-use itertools::chain;
+use itertools::{Itertools, chain};
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs, new_workspace};
 use shared::{OUTPUT, REGISTRIES, option};
 pub use values::{Denial, InspectFormat, ReportFile};
@@ -43,7 +43,7 @@ static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
 /// Finds changes to Protobuf and Avro schemas that break programs or stored data.
 ///
 /// Checks whether programs that use different versions of a schema can still read each other's
-/// data.
+/// data. The core rules are those of Apache Pulsar's PIP-246.
 #[derive(Debug, Parser)]
 #[command(version, long_version = LONG_VERSION.as_str())]
 #[command(max_term_width = 80, arg_required_else_help = true)]
@@ -193,12 +193,39 @@ impl CheckArgs {
             }),
             (!self.against.is_empty()).then(|| "--against".to_owned()),
             self.against.iter().map(ToString::to_string),
+            self.question()
+        );
+        Some(words.map(|word| shell_quote(&word)).collect())
+    }
+
+    /// Spells a check of other `operands` with the same options.
+    pub fn suggest<'a>(&self, operands: impl IntoIterator<Item = &'a str>) -> String {
+        let format = (self.format != Format::Text).then_some(self.format);
+        let words = chain!(
+            operands.into_iter().map(str::to_owned),
+            self.question(),
+            self.fix.then(|| "--fix".to_owned()),
+            option("--format", format),
+            option(
+                "--output",
+                self.output.file.iter().map(|path| path.display())
+            ),
+        );
+        format!(
+            "protoward check {}",
+            words.map(|word| shell_quote(&word)).join(" ")
+        )
+    }
+
+    /// Spells the options that determine the verdict.
+    fn question(&self) -> impl Iterator<Item = String> {
+        chain!(
             self.staged.then(|| "--staged".to_owned()),
             self.comparison.to_words(),
             option("--as", self.operation),
-            option("--checker", self.checker)
-        );
-        Some(words.map(|word| shell_quote(&word)).collect())
+            option("--checker", self.checker),
+            self.no_auto_update.then(|| "--no-auto-update".to_owned()),
+        )
     }
 
     /// Whether `--format` or any `--report` selects `format`.

@@ -28,7 +28,7 @@ pub(super) const OUTPUT: &str = "Output";
 /// Options for all commands that compare schemas.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
-    /// wire, standard, json, api, pulsar or confluent.
+    /// wire, standard, json, api, pulsar (PIP-246) or confluent.
     #[arg(long, ignore_case = true, value_parser = one_of::<Profile>(), hide_possible_values = true)]
     #[arg(help_heading = RULES)]
     pub profile: Option<Profile>,
@@ -36,7 +36,7 @@ pub struct ComparisonArgs {
     /// BACKWARD, FORWARD or FULL (default).
     ///
     /// BACKWARD: new readers can read old data. FORWARD: the reverse. FULL: both. Add _TRANSITIVE
-    /// to compare with all earlier versions.
+    /// to compare with all earlier versions: by default, the releases or commits in git.
     #[arg(long, help_heading = RULES)]
     pub strategy: Option<Strategy>,
 
@@ -44,7 +44,7 @@ pub struct ComparisonArgs {
     #[arg(long, value_name = "RULE", value_parser = Denial::parse, help_heading = RULES)]
     pub deny: Vec<Denial>,
 
-    /// Check one topic's message; selects `pulsar`.
+    /// Check only this message, and the types it uses.
     #[arg(long, value_name = "MESSAGE", help_heading = RULES)]
     pub root: Vec<String>,
 
@@ -240,7 +240,7 @@ impl InputArgs {
 #[derive(Debug, Args)]
 pub struct OutputArgs {
     /// Write to this file instead of standard output.
-    #[arg(long = "output", value_name = "FILE", value_hint = ValueHint::FilePath)]
+    #[arg(short = 'o', long = "output", value_name = "FILE", value_hint = ValueHint::FilePath)]
     #[arg(hide_short_help = true, help_heading = OUTPUT)]
     pub file: Option<PathBuf>,
 

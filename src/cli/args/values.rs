@@ -31,7 +31,9 @@ pub(super) fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValue
         let help = value
             .get_documentation()
             .map(|text| text.trim().trim_end_matches('.'));
-        PossibleValue::new(value.to_string()).help(help)
+        PossibleValue::new(value.to_string())
+            .aliases(value.alias())
+            .help(help)
     });
     PossibleValuesParser::new(values).try_map(|name| T::named(&name))
 }

@@ -131,10 +131,7 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         ..run.report
     };
     if args.writes(Format::Broker) && !report.subjects.iter().all(is_about_topic) {
-        bail!(
-            "the `broker` format requires a topic: add `--root MESSAGE` and use the `pulsar` \
-             profile"
-        );
+        bail!("the `broker` format requires a topic: add `--profile pulsar --root MESSAGE`");
     }
 
     reports::write_check(report, args)

@@ -6,7 +6,7 @@ use anyhow::bail;
 use crate::model::Rule;
 use crate::output::{Style, explain};
 use crate::settings::BufRule;
-use crate::wording;
+use crate::{pip246, wording};
 
 /// Maps phrases in registry errors to rules, for errors without a rule name. The first match wins.
 const ERROR_PHRASES: [(&str, &str); 15] = [
@@ -46,6 +46,12 @@ AVRO_DEFAULT_MISSING, AVRO_TYPE_NOT_READABLE and AVRO_UNION_NOT_READABLE. To fin
 pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
     if query.is_empty() {
         return Ok(explain::list(style));
+    }
+    if query
+        .replace(['-', '_', ' '], "")
+        .eq_ignore_ascii_case("pip246")
+    {
+        return Ok(explain::document(pip246::PAGE, style));
     }
     if let Some(rule) = BufRule::named(query) {
         return Ok(explain_buf_rule(rule, style));

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail};
 use foldhash::HashSet;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::batch::check_all;
 use super::branch::branch_changes;
@@ -20,7 +20,7 @@ use crate::settings::{Selection, Settings};
 use crate::source::{
     BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
 };
-use crate::vfs::{Revision, repository_top, shell_quote};
+use crate::vfs::{Revision, repository_top};
 
 /// The result of checking all projects.
 pub struct Run {
@@ -151,7 +151,7 @@ impl ProjectChecker<'_> {
             subjects.iter().flat_map(|subject| subject.inputs.sources()),
         )?;
         for subject in &subjects {
-            ensure_separate_schemas(&subject.inputs, &self.args.proposed)?;
+            ensure_separate_schemas(&subject.inputs, self.args)?;
         }
         if self.purpose == Purpose::Edit {
             for subject in &subjects {
@@ -185,7 +185,8 @@ impl ProjectChecker<'_> {
 }
 
 /// Fails for `check old.proto new.proto`, which would compare each file with itself in git.
-fn ensure_separate_schemas(inputs: &Inputs, arguments: &[Source]) -> anyhow::Result<()> {
+fn ensure_separate_schemas(inputs: &Inputs, args: &CheckArgs) -> anyhow::Result<()> {
+    let arguments = &args.proposed[..];
     // Hooks are exempt, because pre-commit passes all changed files, which may include copies of
     // one schema.
     if inputs.proposed != arguments
@@ -199,13 +200,16 @@ fn ensure_separate_schemas(inputs: &Inputs, arguments: &[Source]) -> anyhow::Res
         .as_deref()
         .unwrap_or(arguments)
         .iter()
-        .map(|source| shell_quote(&source.to_string()))
+        .map(ToString::to_string)
         .collect();
-    if let [.., old, new] = &names[..] {
-        bail!(
-            "`{old}` and `{new}` are versions of the same schema: \
-               run `protoward check {new} --against {old}`, or `protoward diff {old} {new}`"
-        );
+    if let [earlier @ .., old, new] = &names[..] {
+        let check = args.suggest(chain!(
+            [new, "--against"],
+            earlier.iter().map(String::as_str),
+            [&**old]
+        ));
+        let diff = inputs.suggest(&["diff", old, new]);
+        bail!("`{old}` and `{new}` are versions of the same schema: run `{check}`, or `{diff}`");
     }
     Ok(())
 }

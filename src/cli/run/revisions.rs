@@ -39,7 +39,7 @@ fn resolve_against(args: &mut CheckArgs) -> anyhow::Result<()> {
 fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
     let inputs = args.comparison.reading.inputs();
     let resolver = NameResolver::new(&inputs, &[]);
-    for source in &mut args.proposed {
+    for (index, source) in args.proposed.clone().iter().enumerate() {
         if source
             .path()
             .is_none_or(|path| path.symlink_metadata().is_ok())
@@ -55,19 +55,19 @@ fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
 
         // `check main` would compare main with itself, and pass.
         if args.against.is_empty() {
-            let name = shell_quote(&source.to_string());
+            let name = source.to_string();
             if let Some(Revision::Range(old, new)) = in_git.bare_revision() {
-                let [old, new] = [old, new].map(|end| shell_quote(name_or_head(end)));
-                bail!(
-                    "`{source}` is a range: run `protoward check {new} --against {old}`, or `protoward diff {name}`"
-                );
+                let check = args.suggest([name_or_head(new), "--against", name_or_head(old)]);
+                let range = shell_quote(&name);
+                bail!("`{name}` is a range: run `{check}`, or `protoward diff {range}`");
             }
+            let compare = args.suggest(["--against", &name]);
+            let check = args.suggest([&*format!("git:{name}")]);
             bail!(
-                "`{source}` is a revision: compare with it using `protoward check --against {name}`, \
-                 or check it using `protoward check git:{name}`"
+                "`{name}` is a revision: compare with it using `{compare}`, or check it using `{check}`"
             );
         }
-        *source = in_git;
+        args.proposed[index] = in_git;
     }
     Ok(())
 }

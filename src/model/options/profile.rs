@@ -47,13 +47,17 @@ pub enum Profile {
     Json,
     /// Also changes that can affect generated code or the meaning of a number.
     Api,
-    /// Exactly the changes that Pulsar's broker rejects.
+    /// Exactly the changes that Pulsar's broker rejects under PIP-246.
     Pulsar,
     /// Like standard, plus any change that Confluent's Schema Registry rejects.
     Confluent,
 }
 
-impl Choice for Profile {}
+impl Choice for Profile {
+    fn alias(self) -> Option<&'static str> {
+        (self == Self::Pulsar).then_some("pip-246")
+    }
+}
 parse_by_name!(Profile);
 
 impl Profile {

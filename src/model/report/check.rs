@@ -1,5 +1,7 @@
 //! The report of a check, which compares proposed schemas with their baselines.
 
+use std::sync::Arc;
+
 use foldhash::HashSet;
 use itertools::Itertools;
 
@@ -9,7 +11,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Level, OldNew};
+use crate::model::{Finding, InputError, Level, OldNew, Version};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -96,6 +98,10 @@ pub struct CheckResult {
     pub subject: SubjectResult,
     /// The baseline commit and why it was selected. `None` if the user specified the baseline.
     pub(crate) compared_with: Option<GitBaseline>,
+    /// The oldest version of the history.
+    pub(crate) first_version: Arc<Version>,
+    /// Whether a live broker rejects the schema only if it has PIP-246, which it does not reveal.
+    pub(crate) assumes_pip_246: bool,
     /// Whether the schema is known to have no earlier version.
     pub is_new: bool,
     /// The number of harmless additions that were counted but not listed, because no list was

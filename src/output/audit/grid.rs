@@ -16,7 +16,7 @@ use crate::output::text;
 /// 2 v2.proto  . . X
 /// 3 v3.proto  . . .
 ///
-/// . can read   X cannot read
+/// . can read   X cannot parse
 /// ```
 pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
     if let Some(root) = &history.result.subject.root {
@@ -59,7 +59,7 @@ impl GridLayout {
         let mut name_width = 0;
         for step in &history.steps {
             number_width = number_width.max(step.number.to_string().len());
-            name_width = name_width.max(step.name.chars().count());
+            name_width = name_width.max(history.label(step).chars().count());
         }
         let label_width = number_width + " ".len() + name_width + " ".len();
 
@@ -114,7 +114,10 @@ fn print_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayo
     let rows = history.steps.iter().zip(&history.matrix.cells);
     for (writer, cells) in rows.skip(first_shown) {
         out.paint(Color::Bold, format!("{:number_width$}", writer.number))
-            .put(format!(" {} ", words::pad(&writer.name, name_width)));
+            .put(format!(
+                " {} ",
+                words::pad(history.label(writer), name_width)
+            ));
         for cell in &cells[first_shown..] {
             let sign = GridSign::from_cell(cell);
             out.put(" ").paint(sign_color(sign), sign.symbol());
@@ -139,7 +142,11 @@ fn sign_color(sign: GridSign) -> Color {
     match sign {
         GridSign::Reads => Color::Green,
         GridSign::Policy => Color::Yellow,
-        GridSign::Calls | GridSign::Breaks | GridSign::Invalid => Color::Red,
+        GridSign::Calls
+        | GridSign::Rejected
+        | GridSign::Loses
+        | GridSign::Breaks
+        | GridSign::Invalid => Color::Red,
         GridSign::Undecided => Color::Magenta,
     }
 }

@@ -15,6 +15,8 @@ pub struct AuditedHistory<'a> {
     pub matrix: &'a Matrix,
     /// The timeline: a step for each version, oldest first.
     pub steps: Vec<TimelineStep<'a>>,
+    /// The length in bytes of the prefix that the grid omits from all names.
+    shared_prefix: usize,
 }
 
 impl<'a> AuditedHistory<'a> {
@@ -50,8 +52,14 @@ impl<'a> AuditedHistory<'a> {
         Some(Self {
             result,
             matrix,
+            shared_prefix: shared_prefix(&steps),
             steps,
         })
+    }
+
+    /// Returns a version's name in the grid.
+    pub fn label<'s>(&self, step: &'s TimelineStep<'_>) -> &'s str {
+        &step.name[self.shared_prefix..]
     }
 
     /// Describes the strictest strategies that the history satisfies, if any.
@@ -84,6 +92,26 @@ impl<'a> AuditedHistory<'a> {
             .sorted()
             .collect()
     }
+}
+
+/// Returns the length of the whole words that all names start with. Dates and version numbers stay intact.
+fn shared_prefix(steps: &[TimelineStep<'_>]) -> usize {
+    let Some(TimelineStep { name: first, .. }) = steps.first() else {
+        return 0;
+    };
+    let is_digit = |c: char| c.is_ascii_digit();
+    for (start, separator) in first.rmatch_indices(['/', '-', '_', '.', ' ']) {
+        let (prefix, rest) = first.split_at(start + 1);
+        let is_in_number =
+            separator != "/" && first[..start].ends_with(is_digit) && rest.starts_with(is_digit);
+        let is_shared = |step: &TimelineStep<'_>| {
+            step.name.len() > prefix.len() && step.name.starts_with(prefix)
+        };
+        if !is_in_number && steps.iter().all(is_shared) {
+            return prefix.len();
+        }
+    }
+    0
 }
 
 /// One version in the timeline of an audit, with the changes that it introduced.
@@ -212,7 +240,11 @@ pub enum GridSign {
     Policy,
     /// Messages are readable, but a service or method change breaks old clients.
     Calls,
-    /// The reader cannot read the writer's data.
+    /// A rule rejects the reader, and the effect on values is unknown.
+    Rejected,
+    /// The reader parses the writer's data, but loses or misreads a value.
+    Loses,
+    /// The reader cannot parse some of the writer's data.
     Breaks,
     /// The two versions could not be fully compared.
     Undecided,
@@ -226,7 +258,11 @@ impl GridSign {
             Verdict::Compatible => Self::Reads,
             Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,
             Verdict::Incompatible if cell.is_about_calls => Self::Calls,
-            Verdict::Incompatible => Self::Breaks,
+            Verdict::Incompatible => match cell.impact {
+                Some(Impact::Refused) => Self::Breaks,
+                Some(_) => Self::Loses,
+                None => Self::Rejected,
+            },
             Verdict::Undecided => Self::Undecided,
             Verdict::Invalid => Self::Invalid,
         }
@@ -237,6 +273,8 @@ impl GridSign {
             Self::Reads => ".",
             Self::Policy => "~",
             Self::Calls => "!",
+            Self::Rejected => "R",
+            Self::Loses => "L",
             Self::Breaks => "X",
             Self::Undecided => "?",
             Self::Invalid => "-",
@@ -249,7 +287,9 @@ impl GridSign {
             Self::Reads => "can read",
             Self::Policy => "can read, but a conservative rule rejects it",
             Self::Calls => "can read, but calls break",
-            Self::Breaks => "cannot read",
+            Self::Rejected => "a rule rejects it",
+            Self::Loses => "loses or misreads a value",
+            Self::Breaks => "cannot parse",
             Self::Undecided => "undecided",
             Self::Invalid => "unreadable version",
         }

@@ -135,7 +135,7 @@ fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>, room: A
         .iter()
         .zip(&history.matrix.cells)
         .skip(first_shown)
-        .map(|(writer, cells)| grid_row(writer, &cells[first_shown..]));
+        .map(|(writer, cells)| grid_row(history, writer, &cells[first_shown..]));
 
     let footer = format!("\n{}\n", describe_signs(history, first_shown));
     comment.add_block_with_footer(&header, rows, &footer);
@@ -154,8 +154,12 @@ fn describe_signs(history: &AuditedHistory<'_>, first_shown: usize) -> String {
 }
 
 /// Returns the row of a writer in the grid: `| **2** v2.proto | ✅ | ✅ | ❌ |`.
-fn grid_row(writer: &TimelineStep<'_>, cells: &[Cell]) -> String {
-    let mut row = vec![format!("**{}** {}", writer.number, prose(&writer.name))];
+fn grid_row(history: &AuditedHistory<'_>, writer: &TimelineStep<'_>, cells: &[Cell]) -> String {
+    let mut row = vec![format!(
+        "**{}** {}",
+        writer.number,
+        prose(history.label(writer))
+    )];
     for cell in cells {
         row.push(sign_icon(GridSign::from_cell(cell)).to_owned());
     }
@@ -173,6 +177,8 @@ fn sign_icon(sign: GridSign) -> &'static str {
         GridSign::Reads => "✅",
         GridSign::Policy => "⚠️",
         GridSign::Calls => "📵",
+        GridSign::Rejected => "🚫",
+        GridSign::Loses => "🔻",
         GridSign::Breaks => "❌",
         GridSign::Undecided => "❓",
         GridSign::Invalid => "➖",

@@ -230,7 +230,8 @@ fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> Ver
 
 /// Continues the summary of a check with the broker's verdict.
 fn describe_broker(result: ResultView<'_>) -> Option<String> {
-    let subject = &result.as_check()?.subject;
+    let check = result.as_check()?;
+    let subject = &check.subject;
     let accepts = subject
         .registry_accepts
         .filter(|_| subject.profile.mirrors_broker())?;
@@ -243,8 +244,13 @@ fn describe_broker(result: ResultView<'_>) -> Option<String> {
         }
         None => "these changes",
     };
+    let condition = if check.assumes_pip_246 {
+        "with PIP-246, "
+    } else {
+        ""
+    };
     Some(format!(
-        " (pulsar profile); the broker {verb} {object} under {}",
+        " (pulsar profile); {condition}the broker {verb} {object} under {}",
         subject.registry_strategy
     ))
 }

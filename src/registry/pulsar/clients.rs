@@ -22,17 +22,13 @@ pub(super) fn advice(
     request: &CheckRequest,
     compared: &SelectedComparisons,
 ) -> (Diagnostics, Option<Rejection>) {
-    let violations = compared
-        .results
-        .iter()
-        .flat_map(|result| &result.violations);
-    let rejected: Vec<&BrokerFacts> = violations
-        .filter_map(|violation| violation.pulsar_rejection.as_deref())
-        .collect();
-
+    let rejected = rejections(compared);
     let mut notes = Diagnostics::default();
-    if needs_pip_246(topic, request, &rejected) {
-        notes.note(ASSUMES_PIP_246);
+    if needs_pip_246(topic, request, compared) {
+        notes.note(match topic {
+            Some(_) => format!("{ASSUMES_PIP_246}, as with `--checker root-name`"),
+            None => ASSUMES_PIP_246.to_owned(),
+        });
     }
     let Some(topic) = topic.filter(|_| rejected.is_empty()) else {
         return (notes, None);
@@ -99,12 +95,23 @@ pub fn rejected_clients(
     })
 }
 
+fn rejections(compared: &SelectedComparisons) -> Vec<&BrokerFacts> {
+    let violations = compared
+        .results
+        .iter()
+        .flat_map(|result| &result.violations);
+    violations
+        .filter_map(|violation| violation.pulsar_rejection.as_deref())
+        .collect()
+}
+
 /// Whether the request is rejected only because of PIP-246.
-fn needs_pip_246(
+pub(super) fn needs_pip_246(
     topic: Option<&TopicHistory>,
     request: &CheckRequest,
-    rejected: &[&BrokerFacts],
+    compared: &SelectedComparisons,
 ) -> bool {
+    let rejected = rejections(compared);
     let has_line_in = |form: LineForm| rejected.iter().any(|facts| facts.form == form);
     if !has_line_in(LineForm::Native) || has_line_in(LineForm::Avro) {
         return false;

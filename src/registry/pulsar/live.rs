@@ -26,17 +26,23 @@ impl Registry for LiveTopic {
         let is_reported =
             RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
         if !is_reported && let Some(reason) = self.missed_rejection(versions, request) {
+            let assumes_pip_246 =
+                matches!(&reason, RejectionReason::TopicSettings(_, rejection) if rejection.is_new);
             let proposed = &versions.options().versions[request.proposed];
             let violation =
                 SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
             return Evaluation {
                 rejections: vec![ComparisonResult::of_version(request.proposed, violation)],
+                assumes_pip_246,
                 ..RegistryVerdict::Rejected.into()
             };
         }
 
         let broker = request.broker;
-        Pulsar { broker }.evaluate(versions, request, compared)
+        Evaluation {
+            assumes_pip_246: clients::needs_pip_246(versions.topic(), request, compared),
+            ..Pulsar { broker }.evaluate(versions, request, compared)
+        }
     }
 }
 

@@ -17,6 +17,12 @@ pub struct LoadOptions<'a> {
     pub find_rule: RuleLookup,
 }
 
+impl LoadOptions<'_> {
+    pub fn is_transitive(self) -> bool {
+        self.strategy.is_some_and(Strategy::is_transitive)
+    }
+}
+
 /// Looks up a rule by ID.
 pub type RuleLookup = fn(&str) -> Result<&'static Rule, UnknownName>;
 

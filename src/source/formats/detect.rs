@@ -8,6 +8,7 @@ use crate::lang::avro::starts_like_idl;
 use crate::lang::protobuf::{is_descriptor_set, is_truncated_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
+use crate::registry::pulsar::envelope::is_json_schema;
 use crate::source::arguments::InputType;
 
 /// JSON keys that identify a registry response.
@@ -151,21 +152,6 @@ impl JsonEvidence {
 /// Whether a raw `type` value is specific to JSON Schema.
 fn is_type_of_json_schema(value: &str) -> bool {
     value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
-}
-
-/// Whether `bytes` is a JSON Schema. Many config files also have a `$schema` or `required` key, so
-/// it must reference the specification or describe an object's properties.
-pub fn is_json_schema(bytes: &[u8]) -> bool {
-    let mut names_specification = false;
-    let mut is_object = false;
-    let mut has_properties = false;
-    let parsed = envelope::for_each_member(&envelope::to_utf8(bytes), |key, value| match key {
-        "$schema" => names_specification = value.get().contains("json-schema.org"),
-        "type" => is_object = value.get() == r#""object""#,
-        "properties" => has_properties = true,
-        _ => {}
-    });
-    parsed.is_ok() && (names_specification || (is_object && has_properties))
 }
 
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {

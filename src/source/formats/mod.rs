@@ -7,5 +7,6 @@ mod detect;
 mod reader;
 pub mod accept_file;
 
-pub use detect::is_json_schema;
 pub use reader::Reader;
+
+pub use crate::registry::pulsar::envelope::is_json_schema;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{json_files, submodules};
-use crate::history::{Baseline, History, LoadedVersion, NewSchema, ProposedSchema};
+use crate::history::{Baseline, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{
@@ -203,6 +203,12 @@ impl<'a> JobLoader<'a> {
         {
             let origin = &planned.version.origin;
             if versions.len() > 1 && max_size.check(size, origin).is_err() {
+                if planned.role == VersionRole::Inferred {
+                    let mut rest = History::default();
+                    rest.provenance.gap = Some(HistoryGap::TooLong);
+                    versions.push((planned, rest));
+                    break;
+                }
                 let message = format!(
                     "the history needs more than {max_size}, so this version and older ones were not read"
                 );
@@ -216,8 +222,8 @@ impl<'a> JobLoader<'a> {
             }
 
             let history = self.read_shared(planned, selection, query);
-            // A pull request cannot add releases.
-            if planned.commit.is_none() {
+            // The commits that the user named are exempt, because a pull request cannot add any.
+            if planned.commit.is_none() || planned.role == VersionRole::Inferred {
                 size += history
                     .versions
                     .iter()
@@ -362,6 +368,7 @@ fn read(
     for loaded in &mut history.versions {
         loaded.commit.clone_from(&planned.commit);
         loaded.tree.clone_from(&tree);
+        loaded.is_inferred = planned.role == VersionRole::Inferred;
     }
     history
 }
@@ -386,6 +393,7 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             violation = violation.against(Some(Arc::clone(&only.version)));
         }
         history.remarks.violations.push(violation);
+        history.provenance.gap.get_or_insert(HistoryGap::LeftOut);
         return;
     }
     history.append(read);

@@ -18,7 +18,7 @@ use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::history::Provenance;
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result, Strategy};
+use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
@@ -231,7 +231,7 @@ fn of_added_versions(
             else {
                 continue;
             };
-            let first = if options.strategy.is_some_and(Strategy::is_transitive) {
+            let first = if options.is_transitive() {
                 0
             } else {
                 added.index - 1

@@ -6,15 +6,15 @@ use std::sync::Arc;
 use super::defaults::Against;
 use super::directories::baseline_directory::BaselineDirectory;
 use super::directories::layout::in_version_order;
-use super::git::commits::CommitPlanner;
+use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Job, PlannedVersion};
-use crate::history::NewSchema;
+use crate::history::{HistoryGap, NewSchema};
 use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{
-    BaseCommit, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
-    is_commit_id, name_or_head, shell_quote,
+    BaseCommit, CheckedPath, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot,
+    TrackedPath, TreePath, is_commit_id, name_or_head, shell_quote,
 };
 
 /// Adds the existing versions to a job.
@@ -114,11 +114,26 @@ impl BaselinePlanner<'_> {
         let checked = self
             .proposed
             .map(|source| source.commit().unwrap_or("HEAD"));
+        let imports = match revision {
+            Revision::Range(_, end) if self.proposed.is_none() => {
+                let end = tracked.repository.snapshot(name_or_head(end))?;
+                other_imports(self.context, &tracked.in_snapshot(&end))?
+            }
+            _ => Vec::new(),
+        };
         let NamedCommits {
             snapshots,
             note,
             incomplete,
-        } = NamedCommits::find(&tracked.repository, revision, &tracked.path, checked)?;
+        } = NamedCommits::find(
+            &tracked.repository,
+            revision,
+            CheckedPath {
+                imports: &imports,
+                ..self.context.checked(&tracked.path)
+            },
+            checked,
+        )?;
         self.job
             .remarks
             .diagnostics
@@ -137,7 +152,15 @@ impl BaselinePlanner<'_> {
         {
             self.explain_baseline(revision, latest, &tracked)?;
         }
-        self.add_commits(source, &tracked, &snapshots)
+        self.add_commits(source, &tracked, &snapshots)?;
+
+        let is_own_past = self.job.provenance.base.is_some() && self.proposed.is_some();
+        let has_all_releases = matches!(revision, Revision::Tags { first: None, .. })
+            && !self.job.remarks.diagnostics.is_incomplete();
+        if is_own_past && !has_all_releases {
+            self.job.provenance.gap = Some(HistoryGap::LeftOut);
+        }
+        Ok(())
     }
 
     fn add_commits(

@@ -73,6 +73,8 @@ pub enum VersionRole {
     LatestCommit,
     /// Like `LatestCommit`, but the warning only concerns audits and transitive strategies.
     EarlierCommit,
+    /// A transitive strategy found it in git. If it is invalid, it is skipped with a note.
+    Inferred,
     /// Only searched for reused numbers and names, and ignored if it is invalid.
     Searched,
 }

@@ -1,4 +1,4 @@
-//! Decides what to compare. A plan lists and scans files, but parses no source and queries no
+//! Decides what to compare. A plan lists and scans files, but compares nothing and queries no
 //! registry. Start at `planner`.
 //!
 //! | module | purpose |

@@ -4,6 +4,7 @@
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
+//!    A transitive strategy adds the releases or commits before the default baseline.
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
 //!    A path that moved only in part can get one, too.
 //!
@@ -18,7 +19,7 @@ use super::defaults::{Against, Operands};
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
-use super::git::symlinks;
+use super::git::{symlinks, transitive};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::lang::SearchScope;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, Result};
@@ -333,6 +334,9 @@ impl Planner<'_> {
             .is_some_and(|proposed| matches!(proposed.source, VersionSource::Unavailable(_)))
         {
             self.skip(source, SkipReason::InputError);
+        }
+        if self.context.inputs.against.is_empty() && self.options.is_transitive() {
+            transitive::add_history(self.context, source, &mut job)?;
         }
         self.plan.jobs.push(job);
         Ok(())

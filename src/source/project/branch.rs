@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use super::settings_file::{SettingsFile, place_of};
 use crate::model::rules::settings_changed::{self, SettingsRole};
 use crate::model::{
-    ErrorKind, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
+    ErrorKind, Exclusions, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
 };
 use crate::source::arguments::{Inputs, Source};
 use crate::vfs::{
-    BaseCommit, CheckedRevision, GitPath, MaxSize, NamedCommits, Repository, Revision, Snapshot,
-    TrackedPath, TreeDiff, TreePath, repository_top,
+    BaseCommit, CheckedPath, CheckedRevision, GitPath, MaxSize, NamedCommits, Repository, Revision,
+    Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
 };
 
 /// The working tree or index, paired with its base commit.
@@ -145,11 +145,14 @@ impl Branch {
 fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<Snapshot>> {
     let repository = &project.repository;
     if let Some(revision) = named {
-        return Ok(
-            NamedCommits::find(repository, revision, &project.path, None)?
-                .snapshots
-                .pop(),
-        );
+        return Ok(NamedCommits::find(
+            repository,
+            revision,
+            CheckedPath::new(&project.path, &Exclusions::default()),
+            None,
+        )?
+        .snapshots
+        .pop());
     }
     match project.bases(CheckedRevision::WorkTree)?.into_iter().next() {
         // All commits of a release are already merged.

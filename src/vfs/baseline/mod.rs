@@ -20,4 +20,4 @@ mod fork;
 
 pub use branches::{BranchTip, CheckedRevision};
 pub use choice::{BaseCommit, OtherBranches};
-pub use revision::{NamedCommits, name_or_head};
+pub use revision::{CheckedPath, NamedCommits, name_or_head};

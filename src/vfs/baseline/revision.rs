@@ -3,15 +3,61 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use itertools::Itertools;
-
 use super::tags::{self, Releases};
-use crate::model::{ErrorKind, Incomplete, InputError, MissingData, Result, with_slashes};
-use crate::vfs::git::{FetchDepth, Repository, Snapshot, short_id};
+use crate::model::{
+    ErrorKind, Exclusions, Incomplete, InputError, MissingData, OldNew, Result, with_slashes,
+};
+use crate::vfs::git::{ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, short_id};
 use crate::vfs::revision::Revision;
 
 /// The maximum number of commits per revision.
 const MAX_VERSIONS: usize = 10_000;
+
+/// The schemas whose changes make a commit a version.
+#[derive(Clone, Copy)]
+pub struct CheckedPath<'a> {
+    /// A file or directory, relative to the repository.
+    pub path: &'a Path,
+    pub exclusions: &'a Exclusions,
+    /// Other files that the schemas use, relative to the repository.
+    pub imports: &'a [String],
+}
+
+impl<'a> CheckedPath<'a> {
+    pub fn new(path: &'a Path, exclusions: &'a Exclusions) -> Self {
+        Self {
+            path,
+            exclusions,
+            imports: &[],
+        }
+    }
+
+    /// Returns a test for the files that can hold these schemas, in `snapshot` or the commits of `log`.
+    pub fn file_filter(
+        self,
+        snapshot: &Snapshot,
+        log: &[LoggedCommit],
+    ) -> Result<impl Fn(&ChangedFile) -> bool + use<'a>> {
+        // Beside sources, a file such as `package.json` is no input.
+        let types = snapshot.repository.file_types;
+        let is_source = |file: &str| types.is_schema(file.as_ref());
+        let mut changed = log.iter().flat_map(|commit| &commit.files);
+        let has_sources = changed.any(|file| is_source(&file.path))
+            || (snapshot.is_dir(self.path)?
+                && snapshot.all_files()?.below(self.path).any(is_source));
+
+        Ok(move |file: &ChangedFile| {
+            let path = Path::new(&file.path);
+            let is_input =
+                file.is_link() || types.is_schema(path) || (!has_sources && (types.is_input)(path));
+            path == self.path
+                || self.imports.contains(&file.path)
+                || (is_input
+                    && path.starts_with(self.path)
+                    && !self.exclusions.has_file(path, self.path))
+        })
+    }
+}
 
 /// The commits that a revision resolves to.
 #[derive(Default)]
@@ -26,14 +72,14 @@ pub struct NamedCommits {
 }
 
 impl NamedCommits {
-    /// Resolves `revision`. A range only includes commits that changed `path`.
+    /// Resolves `revision`. A range only includes commits that changed a schema in `path`.
     ///
     /// `checked_commit` only affects patterns such as `v*`: if it is a release, only earlier
     /// releases are returned.
     pub fn find(
         repository: &Arc<Repository>,
         revision: &Revision,
-        path: &Path,
+        path: CheckedPath<'_>,
         checked_commit: Option<&str>,
     ) -> Result<Self> {
         let commits = match revision {
@@ -150,49 +196,64 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
 }
 
 /// Returns the commit where the range `from..to` starts, followed by the commits in the range that
-/// changed `path`, on any branch.
+/// changed one of the `checked` schemas, on any branch.
 ///
-/// A merge is included if it had to choose between versions of `path`. Therefore the last snapshot
-/// always has the final state of `path`.
+/// A merge is included if it differs from the preceding version. Therefore the last snapshot always
+/// has the final state of the schemas.
 fn snapshots_in_range(
     repository: &Arc<Repository>,
     from: &str,
     to: &str,
-    path: &Path,
+    checked: CheckedPath<'_>,
 ) -> Result<Vec<Snapshot>> {
-    let start = merge_base(repository, from, to)?;
-    let mut snapshots = vec![repository.snapshot_named(&short_id(&start), &start)?];
+    let mut previous = merge_base(repository, from, to)?;
+    let start = repository.snapshot_named(&short_id(&previous), &previous)?;
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
-    let path = with_slashes(path);
-    let output = repository.output(&[
-        "rev-list",
+    let options = [
         // Keep the commits of merged branches, and the merges that dropped their changes.
         "--full-history",
         // List parents before children, regardless of commit dates.
         "--topo-order",
         "--reverse",
-        // Print tree IDs to avoid a git invocation per commit.
-        "--format=%T",
-        // Request one extra commit so that the caller can detect an exceeded limit.
-        &format!("--max-count={}", MAX_VERSIONS + 1),
-        "--end-of-options",
-        &format!("{from_id}..{to_id}"),
-        "--",
-        // Git rejects an empty path.
-        if path.is_empty() { "." } else { &path },
-    ])?;
+    ];
+    let range = format!("{from_id}..{to_id}");
+    let path = with_slashes(checked.path);
+    let paths: Vec<&str> = checked
+        .imports
+        .iter()
+        .chain([&path])
+        .map(String::as_str)
+        .collect();
+    let log = repository.log(&options, &range, &paths)?;
+    let is_checked = checked.file_filter(&start, &log)?;
 
-    // Git prints two lines per commit: `commit 71aa48a…`, then the tree ID.
-    for (header, tree) in output.lines().tuples() {
-        let commit = header.trim_start_matches("commit ");
-        snapshots.push(Snapshot::of_commit(
-            repository,
-            &short_id(commit),
-            commit,
-            tree,
-        ));
+    let mut snapshots = vec![start];
+    for commit in &log {
+        let mut changed = commit
+            .files
+            .iter()
+            .filter(|file| is_checked(file))
+            .peekable();
+        if changed.peek().is_none() || commit.id == previous {
+            continue;
+        }
+        if commit.is_merge && !changed.any(ChangedFile::is_link) {
+            let ids = OldNew {
+                old: &*previous,
+                new: &*commit.id,
+            };
+            if !repository
+                .files_changed_between(ids)?
+                .iter()
+                .any(&is_checked)
+            {
+                continue;
+            }
+        }
+        snapshots.push(commit.snapshot(repository));
+        previous.clone_from(&commit.id);
     }
     Ok(snapshots)
 }

@@ -12,7 +12,7 @@ use super::branches::Branches;
 use super::ci::{CiBuild, built_tag};
 use super::release::Release;
 use crate::model::{InputError, Result};
-use crate::vfs::git::{Repository, Snapshot, shell_quote};
+use crate::vfs::git::{FetchDepth, Repository, Snapshot, shell_quote};
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
@@ -448,9 +448,24 @@ pub(super) struct TaggedCommit {
 }
 
 impl Repository {
+    /// Returns the final releases that `revision` contains, latest first.
+    pub fn releases_in(self: &Arc<Self>, revision: &str) -> Result<Vec<Snapshot>> {
+        let head = self.require_commit(revision, FetchDepth::OneCommit)?;
+        let releases = self.releases_between(None, &head)?;
+        releases
+            .iter()
+            .unique_by(|release| &release.id)
+            .map(|release| self.snapshot_of_id(&release.tag, &release.id))
+            .collect()
+    }
+
     /// Returns the final releases that `head` contains and `start` does not, latest first. If the
     /// repository has several series of tags, only `v*` and bare versions count.
-    pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
+    pub(super) fn releases_between(
+        &self,
+        start: Option<&str>,
+        head: &str,
+    ) -> Result<Vec<TaggedCommit>> {
         let refs = self.refs()?;
         let mut releases = Vec::new();
         for tag in refs.below("refs/tags/") {
@@ -472,7 +487,8 @@ impl Repository {
             return Ok(Vec::new());
         }
 
-        let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
+        let commits =
+            self.output(&chain!(["rev-list", head, "--not"], start, ["--"]).collect_vec())?;
         let commits: HashSet<&str> = commits.lines().collect();
         releases.retain(|(_, id)| commits.contains(id));
         releases.sort_by(|(one, _), (other, _)| other.cmp_version(one));

@@ -1,4 +1,4 @@
-//! Reads commit history for the search for previously used numbers and names.
+//! Reads commit history, and the changes of each commit.
 //!
 //! A check can visit hundreds of commits, so only the log itself spawns a process. Everything else
 //! is read from git objects.
@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::changes::ChangedPath;
-use super::objects::{Directory, EntryKind, TreeEntry};
+use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
@@ -21,8 +21,11 @@ const MAX_PATH_BYTES: usize = 16 << 20;
 /// A commit that changed at least one of the requested files.
 pub struct LoggedCommit {
     pub id: String,
+    /// The ID of its root tree.
+    pub tree: String,
     /// The first parent's ID. Also `None` at the boundary of a shallow clone.
     pub parent: Option<String>,
+    pub is_merge: bool,
     /// Changes to the requested files, relative to the first parent.
     pub files: Vec<ChangedFile>,
 }
@@ -32,6 +35,19 @@ pub struct ChangedFile {
     pub path: String,
     /// The blob ID on each side where the path is a regular file.
     pub ids: OldNew<Option<Arc<str>>>,
+}
+
+impl ChangedFile {
+    /// Whether this is a symlink or a submodule.
+    pub fn is_link(&self) -> bool {
+        self.ids.old.is_none() && self.ids.new.is_none()
+    }
+}
+
+impl LoggedCommit {
+    pub fn snapshot(&self, repository: &Arc<Repository>) -> Snapshot {
+        Snapshot::of_commit(repository, &short_id(&self.id), &self.id, &self.tree)
+    }
 }
 
 impl From<ChangedPath> for ChangedFile {
@@ -51,11 +67,21 @@ impl From<ChangedPath> for ChangedFile {
 impl Repository {
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
+        // Treat a merge as a single change to its first parent.
+        self.log(&["--first-parent"], start, paths)
+    }
+
+    /// Lists the commits in `range` that changed `paths`. Unless `options` select the first parent, a merge
+    /// is listed once for each parent that it differs from.
+    pub(in crate::vfs) fn log(
+        &self,
+        options: &[&str],
+        range: &str,
+        paths: &[&str],
+    ) -> Result<Vec<LoggedCommit>> {
         let mut args = vec![
             "log",
-            // Treat a merge as a single change to its first parent. Without `-m`, older versions of
-            // git print no diff for merges.
-            "--first-parent",
+            // Print the changes of merges.
             "-m",
             // Print the modes and full IDs of the changed files.
             "--raw",
@@ -66,13 +92,17 @@ impl Repository {
             "--no-follow",
             "--no-show-signature",
             "-z",
-            // Print the commit and parent IDs.
-            "--format=%H %P",
-            "--end-of-options",
-            start,
-            "--",
+            // Print the commit, tree and parent IDs.
+            "--format=%H %T %P",
         ];
-        args.extend(paths);
+        args.extend(options);
+        args.extend(["--end-of-options", range, "--"]);
+        // Git rejects an empty path.
+        args.extend(
+            paths
+                .iter()
+                .map(|&path| if path.is_empty() { "." } else { path }),
+        );
         Ok(parse_log(&self.output(&args)?))
     }
 
@@ -181,11 +211,11 @@ fn differing_ids(
     Some(ids)
 }
 
-/// Decodes a log. Each commit has a header with its id and those of its parents, and then two
-/// fields for each changed file:
+/// Decodes a log. Each commit has a header with its id and those of its tree and parents, and then
+/// two fields for each changed file:
 ///
 /// ```text
-/// 71aa48a… 3c1f9d2…\0
+/// 71aa48a… 4b825dc… 3c1f9d2…\0
 /// :100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0
 /// ```
 fn parse_log(output: &str) -> Vec<LoggedCommit> {
@@ -203,10 +233,12 @@ fn parse_log(output: &str) -> Vec<LoggedCommit> {
         }
 
         let mut ids = field.split_whitespace().map(str::to_owned);
-        if let Some(id) = ids.next() {
+        if let (Some(id), Some(tree)) = (ids.next(), ids.next()) {
             commits.push(LoggedCommit {
                 id,
+                tree,
                 parent: ids.next(),
+                is_merge: ids.next().is_some(),
                 files: Vec::new(),
             });
         }

@@ -43,7 +43,7 @@ pub struct Repository {
     /// The git directory, usually `.git`.
     pub git_dir: PathBuf,
     pub environment: Environment,
-    pub(super) file_types: FileTypes,
+    pub(in crate::vfs) file_types: FileTypes,
     /// The files that a sparse checkout omits.
     pub(super) left_out: OnceLock<BTreeSet<PathBuf>>,
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]

@@ -6,17 +6,22 @@ import hmac
 import json
 import os
 import pathlib
+import random
 import subprocess
 import tempfile
 import time
 import unittest
+import urllib.error
 from concurrent.futures import ThreadPoolExecutor
 
 import _pulsar
+import histories
 import pulsar
 import servers
 
 PROTOWARD = os.path.abspath(os.environ.get("PROTOWARD", "target/debug/protoward"))
+HISTORY_COUNT = 100 if os.environ.get("PROTOWARD_TEST_FULL") else 10
+TRANSITIVE = ["BACKWARD_TRANSITIVE", "FORWARD_TRANSITIVE", "FULL_TRANSITIVE"]
 
 
 def proto(body, imports=""):
@@ -111,6 +116,9 @@ class Pulsar(Case):
         cls.env = {"PULSAR_ADMIN_URL": broker.url, "PULSAR_TOKEN": broker.token}
         for namespace in ["prod", "old", "manual"]:
             servers.create_namespace(broker, namespace)
+        for strategy in TRANSITIVE:
+            servers.create_namespace(broker, strategy)
+            broker.call("PUT", f"/namespaces/shop/{strategy}/schemaCompatibilityStrategy", strategy)
         broker.call("POST", "/namespaces/shop/prod/permissions/consumer", ["consume"])
         types = {"key.schema.type": "STRING", "value.schema.type": "PROTOBUF_NATIVE", "kv.encoding.type": "INLINE"}
         keyed = {"type": "KEY_VALUE", "schema": json.dumps({"key": "", "value": ORDER}), "properties": types}
@@ -148,6 +156,39 @@ class Pulsar(Case):
         self.check(added, "pulsar:shop/prod/orders", 2, "PULSAR_TOKEN", PULSAR_TOKEN="")
         self.check(added, "pulsar:shop/prod/orders", 2, "--strategy", PULSAR_TOKEN=self.consumer)
         self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED", "--strategy", "FULL", PULSAR_TOKEN=self.consumer)
+
+    def registers(self, topic, fields):
+        try:
+            self.broker.call("POST", f"/schemas/{topic}/schema", native(histories.native_data(fields)) | {"properties": {}})
+        except urllib.error.HTTPError as error:
+            self.assertIn("existingSchemaVersion", error.read().decode())
+            return False
+        return True
+
+    def test_history_in_git(self):
+        answers = []
+        for seed in range(HISTORY_COUNT):
+            *earlier, last = versions = histories.generate(random.Random(seed))
+            folder = self.enterContext(tempfile.TemporaryDirectory())
+            git = ["git", "-C", folder, "-c", "user.name=a", "-c", "user.email=a@example.invalid"]
+            subprocess.run([*git, "init", "-qb", "main"], check=True)
+            for fields in versions:
+                if fields == last:
+                    subprocess.run([*git, "switch", "-qc", "topic"], check=True)
+                pathlib.Path(folder, "m.proto").write_text(histories.source(fields))
+                subprocess.run([*git, "add", "."], check=True)
+                subprocess.run([*git, "commit", "-qm", "edit"], check=True)
+
+            for strategy in TRANSITIVE:
+                topic = f"shop/{strategy}/history{seed}"
+                if all(self.registers(topic, fields) for fields in earlier):
+                    accepts = self.registers(topic, last)
+                    options = ["--profile", "pulsar", "--root", "M", "--strategy", strategy]
+                    code, report = self.run_program("check", folder, *options, PATH=os.environ["PATH"])
+                    self.assertEqual((code, report["subjects"][0]["registry_accepts"]), (0 if accepts else 1, accepts), topic)
+                    answers.append(accepts)
+        print(f"the broker accepted {answers.count(True)} changes, and rejected {answers.count(False)}")
+        self.assertEqual(set(answers), {True, False})
 
     def connect(self):
         quiet = pulsar.FileLogger(pulsar.LoggerLevel.Error, os.devnull)

@@ -67,7 +67,10 @@ fn no_command_or_format_prints_runner_commands() {
     let check_formats = "text short markdown json github gitlab sarif junit broker";
     let commands: [(&[&str], &str); 7] = [
         (&["check"], check_formats.trim_end_matches(" broker")),
-        (&["check", &file, "--root", "M"], check_formats),
+        (
+            &["check", &file, "--profile", "pulsar", "--root", "M"],
+            check_formats,
+        ),
         (&["check", "--config", "invalid.toml"], check_formats),
         (&["diff"], "text markdown json"),
         (&["audit", "git:v*"], "text short markdown json html"),

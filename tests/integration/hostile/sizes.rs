@@ -223,7 +223,16 @@ fn check_declarations(many: usize) {
     ] {
         scratch.write("a.proto", &text);
         scratch
-            .run_safely(&["check", "a.proto", "--against", "a.proto", "--root", "a.M"])
+            .run_safely(&[
+                "check",
+                "a.proto",
+                "--against",
+                "a.proto",
+                "--profile",
+                "pulsar",
+                "--root",
+                "a.M",
+            ])
             .exits_with(0, &["no schema changes"]);
     }
 }

@@ -145,6 +145,6 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let new_name = &context.pools.new[successor].name;
     Description::new(
         format!("message `{name}` was removed or renamed to `{new_name}`"),
-        "keep the old name if the message is used by a topic or in a `google.protobuf.Any`",
+        "keep the old name if it is in a `google.protobuf.Any` or a topic's root: PIP-246 rejects a renamed root",
     )
 }

@@ -41,7 +41,7 @@ pub fn of_outermost(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
     );
     let description = Description::new(
         format!("`{name}` may be the root message of a topic, and was {what}"),
-        "keep its full name",
+        "keep its full name, because PIP-246 rejects a renamed root",
     )
     .or("name the roots of your topics with `--root MESSAGE`");
 

@@ -48,10 +48,19 @@ impl SchemaProposal<'_> {
     pub fn plan(&self) -> RegistryPlan {
         let mut plan = RegistryPlan::default();
         match self.broker.operation {
+            _ if self.depends_on_schema_class() => plan.reject(SchemaRejection::UnknownClass),
             Some(operation) => self.plan_operation(operation, &mut plan),
             None => self.plan_checker_alone(&mut plan),
         }
         plan
+    }
+
+    /// Whether `.proto` files are proposed for a legacy PROTOBUF topic. A client can send them as that
+    /// type, in a form that we cannot derive, or as `PROTOBUF_NATIVE`.
+    fn depends_on_schema_class(&self) -> bool {
+        let is_legacy =
+            |latest: &ExistingVersion<'_>| latest.schema.value().schema_type().is_legacy();
+        self.proposed.value().files().is_some() && self.compared.last().is_some_and(is_legacy)
     }
 
     /// Plans a test, a registration or a consumer connection (contract, section 8).
@@ -260,7 +269,13 @@ impl SchemaProposal<'_> {
 
     /// Whether the broker would see two schemas as byte-identical.
     fn appear_identical(&self, existing: &StoredSchema, proposed: &StoredSchema) -> bool {
-        !self.has_other_bytes && existing.is_identical(proposed)
+        // A client that is built from the source of a stored version sends that version's bytes.
+        let is_its_source = || {
+            !existing.is_from_files()
+                && proposed.value().files().is_some()
+                && proposed.declares_same_as(existing)
+        };
+        !self.has_other_bytes && (existing.is_identical(proposed) || is_its_source())
     }
 
     /// Plans comparisons with the selected versions that have the same schema type.

@@ -3,7 +3,9 @@
 //! A rejection becomes a finding like any other violation, so it needs a rule and a description.
 
 use crate::lang::protobuf::rules::unsupported_feature;
-use crate::model::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
+use crate::model::rules::{
+    always_incompatible, not_compared, schema_reconstruction_failed, unknown_strategy,
+};
 use crate::model::{
     BrokerFacts, DedupKey, Description, FileViolation, LineForm, Profile, Role, Rule, Strategy,
     Version,
@@ -27,6 +29,8 @@ pub enum SchemaRejection {
     Invalid(SchemaType, Unreadable),
     /// The schema of an AVRO topic is a union.
     Union,
+    /// The broker's answer is unknown, because it depends on the client's schema class.
+    UnknownClass,
     /// Any other rejection, reported under `REGISTRY_REJECTS`.
     Other(RejectionReason),
 }
@@ -48,7 +52,7 @@ impl SchemaRejection {
             Self::AlwaysIncompatible => Strategy::AlwaysIncompatible.to_string(),
             Self::UnknownStrategy => Strategy::Undefined.to_string(),
             Self::Invalid(..) | Self::Union => culprit.origin.to_string(),
-            Self::Other(_) => proposed.origin.to_string(),
+            Self::UnknownClass | Self::Other(_) => proposed.origin.to_string(),
         };
 
         let mut violation = FileViolation::file_level(self.rule(), element, self.describe(culprit));
@@ -59,7 +63,7 @@ impl SchemaRejection {
             violation.dedup_key = DedupKey::Root;
         }
         if profile == Profile::Pulsar {
-            violation.pulsar_rejection = Some(Box::new(self.facts(existing)));
+            violation.pulsar_rejection = self.facts(existing).map(Box::new);
         }
         violation
     }
@@ -70,6 +74,7 @@ impl SchemaRejection {
             Self::UnknownStrategy => &unknown_strategy::RULE,
             Self::Invalid(_, unreadable) if unreadable.unsupported => &unsupported_feature::RULE,
             Self::Invalid(..) | Self::Union => &schema_reconstruction_failed::RULE,
+            Self::UnknownClass => &not_compared::RULE,
             Self::Other(_) => &registry_rejects::RULE,
         }
     }
@@ -81,7 +86,7 @@ impl SchemaRejection {
 
     /// Returns the details the broker logs. `existing` is the version that caused the rejection, if
     /// any.
-    fn facts(&self, existing: Option<&Version>) -> BrokerFacts {
+    fn facts(&self, existing: Option<&Version>) -> Option<BrokerFacts> {
         let mut facts = BrokerFacts::default();
         if self.is_about_validity() {
             facts.schema = Some(match existing {
@@ -94,14 +99,14 @@ impl SchemaRejection {
         }
 
         let existing_version = existing.and_then(|version| version.number);
-        facts.form = LineForm::Verbatim(self.broker_line(&facts, existing_version));
-        facts
+        facts.form = LineForm::Verbatim(self.broker_line(&facts, existing_version)?);
+        Some(facts)
     }
 
     /// Returns the broker's log line (contract, section 3).
     ///
     /// `existing_version` is the number of the version that caused the rejection, if any.
-    fn broker_line(&self, facts: &BrokerFacts, existing_version: Option<u64>) -> String {
+    fn broker_line(&self, facts: &BrokerFacts, existing_version: Option<u64>) -> Option<String> {
         let mut line = RuleLine::new(self.rule());
         match self {
             Self::AlwaysIncompatible => line.add("strategy", Strategy::AlwaysIncompatible),
@@ -115,12 +120,15 @@ impl SchemaRejection {
                 }
             }
             Self::Invalid(schema_type, _) => {
-                return format!("Invalid schema definition data for {schema_type} schema");
+                return Some(format!(
+                    "Invalid schema definition data for {schema_type} schema"
+                ));
             }
-            Self::Union => return "Avro schema typed [UNION] is not supported".to_owned(),
-            Self::Other(reason) => return line::cut(&reason.broker_line()),
+            Self::Union => return Some("Avro schema typed [UNION] is not supported".to_owned()),
+            Self::Other(reason) => return Some(line::cut(&reason.broker_line())),
+            Self::UnknownClass => return None,
         }
-        line.finish()
+        Some(line.finish())
     }
 
     /// Describes the rejection. `version` is the existing or proposed version that caused it.
@@ -137,6 +145,12 @@ impl SchemaRejection {
             Self::Union => {
                 schema_reconstruction_failed::describe(version, "an AVRO schema cannot be a union")
             }
+            Self::UnknownClass => Description::new(
+                "the topic has a legacy PROTOBUF schema, so the broker's answer depends on whether the \
+                 client uses `Schema.PROTOBUF` or `Schema.PROTOBUF_NATIVE`",
+                "compare with the earlier `.proto` files instead",
+            )
+            .or("check the schema that the client sends"),
             Self::Other(reason) => reason.describe(),
         }
     }

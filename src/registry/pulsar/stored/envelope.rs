@@ -275,6 +275,21 @@ fn decode_utf32(bytes: &[u8], read_unit: fn([u8; 4]) -> u32) -> String {
         .collect()
 }
 
+/// Whether `bytes` is a JSON Schema. Many config files also have a `$schema` or `required` key, so
+/// it must reference the specification or describe an object's properties.
+pub fn is_json_schema(bytes: &[u8]) -> bool {
+    let mut names_specification = false;
+    let mut is_object = false;
+    let mut has_properties = false;
+    let parsed = for_each_member(&to_utf8(bytes), |key, value| match key {
+        "$schema" => names_specification = value.get().contains("json-schema.org"),
+        "type" => is_object = value.get() == r#""object""#,
+        "properties" => has_properties = true,
+        _ => {}
+    });
+    parsed.is_ok() && (names_specification || (is_object && has_properties))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -425,6 +425,12 @@ impl StoredSchema {
     ///
     /// A registry schema has no files, so positions are relative to `main_text`.
     fn unreadable_avro(&self, error: &ParseError, main_text: &[u8]) -> Unreadable {
+        if envelope::is_json_schema(main_text) {
+            let schema_type = self.schema_type();
+            return Unreadable::invalid(format!(
+                "this is a JSON Schema, but Pulsar describes {schema_type} topics with Avro schemas"
+            ));
+        }
         let position = error.offset..error.offset;
         let location = Location::in_text(&self.version.origin, main_text, position);
         Unreadable::invalid(error.with_position(&location))

@@ -11,7 +11,7 @@ use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
-use crate::model::{ErrorKind, FileViolation, OldNew, Result, Strategy};
+use crate::model::{ErrorKind, FileViolation, OldNew, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
@@ -163,7 +163,7 @@ impl<'a> HistoryPlanner<'a> {
             .iter()
             .map(|history| history.entries.len() - 1)
             .sum();
-        if pair_count > self.planned.jobs.len() && !self.is_transitive() {
+        if pair_count > self.planned.jobs.len() && !self.options.is_transitive() {
             let command = self
                 .context
                 .inputs
@@ -249,7 +249,7 @@ impl<'a> HistoryPlanner<'a> {
     fn job(&self, entries: &[VersionEntry]) -> Job {
         // When comparing roots, load every earlier version, since a registry can reuse any of them
         // regardless of the strategy.
-        let needs_all = self.options.extent == Extent::Roots || self.is_transitive();
+        let needs_all = self.options.extent == Extent::Roots || self.options.is_transitive();
         let mut job = Job::default();
         for (age, entry) in entries.iter().rev().enumerate() {
             let role = match age {
@@ -265,10 +265,6 @@ impl<'a> HistoryPlanner<'a> {
         }
         job.versions.reverse();
         job
-    }
-
-    fn is_transitive(&self) -> bool {
-        self.options.strategy.is_some_and(Strategy::is_transitive)
     }
 
     /// Whether a history directory can be loaded as a single schema. False for descriptor sets, and

@@ -8,12 +8,14 @@ use std::sync::Arc;
 
 use super::moves::{PathMove, classify_move};
 use super::renames::old_paths;
-use crate::history::NewSchema;
+use crate::history::{LoadedVersion, NewSchema};
+use crate::lang::{Schemas, SetContents, is_schema};
 use crate::model::{ErrorKind, OldNew, Result, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
+use crate::source::formats::Reader;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
-use crate::vfs::{Revision, Snapshot, TrackedPath};
+use crate::vfs::{Revision, Snapshot, TrackedPath, has_suffix};
 use crate::wording;
 
 /// Looks up a path in several commits.
@@ -225,4 +227,31 @@ impl CommitPlanner<'_> {
         ));
         Ok(())
     }
+}
+
+/// Returns the files that the schemas at `checked` use, besides each other. A commit that changes one is a
+/// version, too. Only loading can resolve them, and its errors are reported when the version is loaded again.
+pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result<Vec<String>> {
+    // Only Avro IDL imports files that are not named like a schema.
+    let is_idl = |file: &str| has_suffix(file.as_ref(), ".avdl");
+    if checked.path.as_os_str().is_empty() && !checked.all_files()?.paths().any(is_idl) {
+        return Ok(Vec::new());
+    }
+
+    let planned = PlannedVersion::at(&checked.place(), None);
+    let reader = Reader::new(context, checked.tree.clone(), None);
+    let loaded = match planned.source {
+        VersionSource::File(file) => reader.file(&file.path, &planned.version),
+        _ => reader.directory(&checked.path, &planned.version),
+    };
+
+    let is_checked = |file: &Path| file.starts_with(&checked.path) && is_schema(file);
+    let versions = loaded.iter().flat_map(|history| &history.versions);
+    Ok(versions
+        .filter_map(LoadedVersion::schemas)
+        .flat_map(Schemas::contents)
+        .flat_map(SetContents::file_origins)
+        .filter(|origin| origin.is_in_git() && !is_checked(origin.path().as_ref()))
+        .map(|origin| origin.path().to_owned())
+        .collect())
 }

@@ -44,8 +44,13 @@ impl FollowedPath {
                 let checked = source.commit().or(Some("HEAD"));
                 for revision in named.iter().filter_map(Source::bare_revision) {
                     snapshots.extend(
-                        NamedCommits::find(&new.repository, revision, &new.path, checked)?
-                            .snapshots,
+                        NamedCommits::find(
+                            &new.repository,
+                            revision,
+                            context.checked(&new.path),
+                            checked,
+                        )?
+                        .snapshots,
                     );
                 }
             }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use super::OptionValue;
-use super::definitions::OptionDefinitions;
+use super::definitions::{FieldDefinition, OptionDefinitions};
 use super::names::OptionPlace;
 use super::read::read_as_written;
 use crate::compiler::descriptor::options::WrittenOption;
@@ -61,9 +61,38 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
     let mut values = ValuesByNumber::new();
     for (number, parts) in parts_by_number {
         let definition = definitions.by_number(number)?;
-        values.insert(number, read_as_written(&parts, Some(definition))?);
+        let written = read_as_written(&parts, Some(definition))?.into_iter();
+        let kept: Vec<_> = written
+            .filter_map(|value| at_runtime(value, definition))
+            .collect();
+        if !kept.is_empty() {
+            values.insert(number, kept);
+        }
     }
     Some(values)
+}
+
+/// Strips the parts of an option that have [source retention], as compilers do. Returns `None` if
+/// nothing is left.
+///
+/// [source retention]: https://protobuf.dev/programming-guides/proto3/#option-retention
+fn at_runtime(value: OptionValue, definition: FieldDefinition<'_>) -> Option<OptionValue> {
+    if definition.field.options().read().get("retention").word() == "RETENTION_SOURCE" {
+        return None;
+    }
+    let (OptionValue::Message(fields), Some(message)) = (&value, definition.message()) else {
+        return Some(value);
+    };
+
+    let mut kept = Vec::new();
+    for (name, value) in fields.iter().cloned() {
+        let value = match message.by_name(&name) {
+            Some(field) => at_runtime(value, field),
+            None => Some(value),
+        };
+        kept.extend(value.map(|value| (name, value)));
+    }
+    (!kept.is_empty()).then_some(OptionValue::Message(kept))
 }
 
 /// Resolves an option name in a source file to its field number.
