@@ -97,7 +97,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__accept)
-            opts="-I -q -v -h --reason --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --no-config --help"
+            opts="-I -o -q -v -h --reason --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --no-config --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -214,6 +214,21 @@ _protoward() {
                     fi
                     return 0
                     ;;
+                -o)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
                 --color)
                     COMPREPLY=($(compgen -W "auto always never" -- "${cur}"))
                     return 0
@@ -234,7 +249,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__audit)
-            opts="-I -q -v -h --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --help"
+            opts="-I -o -q -v -h --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -343,6 +358,21 @@ _protoward() {
                     fi
                     return 0
                     ;;
+                -o)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
                 --color)
                     COMPREPLY=($(compgen -W "auto always never" -- "${cur}"))
                     return 0
@@ -355,7 +385,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__check)
-            opts="-I -q -v -h --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --help"
+            opts="-I -o -q -v -h --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -468,6 +498,21 @@ _protoward() {
                     fi
                     return 0
                     ;;
+                -o)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
                 --color)
                     COMPREPLY=($(compgen -W "auto always never" -- "${cur}"))
                     return 0
@@ -502,7 +547,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__diff)
-            opts="-I -q -v -h --format --profile --strategy --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --output --color --deny --quiet --verbose --help"
+            opts="-I -o -q -v -h --format --profile --strategy --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --output --color --deny --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -589,6 +634,21 @@ _protoward() {
                     return 0
                     ;;
                 --output)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
+                -o)
                     local oldifs
                     if [ -n "${IFS+x}" ]; then
                         oldifs="$IFS"
@@ -805,7 +865,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__inspect)
-            opts="-I -q -v -h --root --proto-path --input-type --max-input-size --registry --client-cert --timeout --format --output --color --quiet --verbose --help"
+            opts="-I -o -q -v -h --root --proto-path --input-type --max-input-size --registry --client-cert --timeout --format --output --color --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -865,6 +925,21 @@ _protoward() {
                     return 0
                     ;;
                 --output)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
+                -o)
                     local oldifs
                     if [ -n "${IFS+x}" ]; then
                         oldifs="$IFS"

@@ -37,15 +37,15 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print 
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: a revision, path or registry' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'wire, standard, json, api, pulsar (PIP-246) or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
-pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
+pulsar\t'Exactly the changes that Pulsar\'s broker rejects under PIP-246'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message, and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -68,7 +68,7 @@ sarif\t'For code scanning'
 junit\t'For tools that show test results'
 broker\t'The lines that Pulsar\'s broker logs'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l report -d 'Also write a report to a file: sarif=FILE' -r
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand check" -s o -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
@@ -86,15 +86,15 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-up
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended, for reviewers' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: a revision, path or registry' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'wire, standard, json, api, pulsar (PIP-246) or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
-pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
+pulsar\t'Exactly the changes that Pulsar\'s broker rejects under PIP-246'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message, and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -117,7 +117,7 @@ sarif\t'For code scanning'
 junit\t'For tools that show test results'
 broker\t'The lines that Pulsar\'s broker logs'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l report -d 'Also write a report to a file: sarif=FILE' -r
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s o -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
@@ -136,14 +136,14 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l format -d 'Output format' -r -f -a "text\t''
 markdown\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l profile -d 'wire, standard, json, api, pulsar (PIP-246) or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
-pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
+pulsar\t'Exactly the changes that Pulsar\'s broker rejects under PIP-246'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message, and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -156,7 +156,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l registry -d
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l timeout -d 'Timeout for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -s o -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
@@ -165,15 +165,15 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l no-config -
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s q -l quiet -d 'Suppress notes'
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s v -l verbose -d 'List every declaration, without grouping'
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar (PIP-246) or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
-pulsar\t'Exactly the changes that Pulsar\'s broker rejects'
+pulsar\t'Exactly the changes that Pulsar\'s broker rejects under PIP-246'
 confluent\t'Like standard, plus any change that Confluent\'s Schema Registry rejects'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l strategy -d 'BACKWARD, FORWARD or FULL (default)' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l deny -d 'Fail on a rule, `warnings` or `accepted`' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check one topic\'s message; selects `pulsar`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message, and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -192,7 +192,7 @@ markdown\t''
 json\t''
 html\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l report -d 'Also write a report to a file: html=FILE' -r
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -s o -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"
@@ -213,7 +213,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-c
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l timeout -d 'Timeout for each request [default: 30]' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l format -d 'Output format' -r -f -a "text\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s o -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l color -d 'When to use colors: auto (default), always or never' -r -f -a "auto\t''
 always\t''
 never\t''"

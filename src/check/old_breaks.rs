@@ -30,7 +30,7 @@ impl OldBreaks {
         let baseline = context.history.provenance.compared_with.as_ref()?.name()?;
         let affected = context.version(self.latest?).name();
         Some(format!(
-            "{baseline} already breaks {affected}, which is not reported: to see how, add `--against git:{affected}`"
+            "{baseline} already fails the check against {affected}: to see why, add `--against git:{affected}`"
         ))
     }
 }

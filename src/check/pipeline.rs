@@ -18,7 +18,7 @@ use crate::lang::{ComparisonResult, Mode};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
     ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
-    Version,
+    Verdict, Version,
 };
 use crate::registry::{CheckRequest, RegistryVerdict, SelectedComparisons};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
@@ -208,6 +208,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         ),
         compared_with: context.history.provenance.compared_with.clone(),
         first_version: Arc::clone(context.version(0)),
+        has_old_breaks: !old_breaks.is_empty(),
         is_new: context.history.is_new(),
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),
@@ -389,7 +390,12 @@ fn subject_result(
 ) -> SubjectResult {
     let history = context.history;
     let registry_strategy = history.live.strategy.unwrap_or(context.options.strategy);
-    let verdict = if registry_strategy.is_transitive() && history.is_partial() {
+    // One version can prove a rejection, but acceptance needs them all.
+    let is_partial = history.is_partial()
+        || comparisons
+            .iter()
+            .any(|comparison| comparison.verdict == Verdict::Undecided);
+    let verdict = if registry_strategy.is_transitive() && is_partial {
         verdict.max(RegistryVerdict::Unknown)
     } else {
         verdict

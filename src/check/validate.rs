@@ -187,8 +187,10 @@ pub fn missing_history(
 ) -> Option<ComparisonResult> {
     let (problem, help) = match context.history.provenance.gap.as_ref()? {
         HistoryGap::LeftOut => return None,
-        HistoryGap::NotFetched(shallow) => ("this clone is shallow", shallow.help()),
-        HistoryGap::TooLong => ("the history is too long", shorter_history(context)?),
+        HistoryGap::NotFetched(missing) => {
+            ("this shallow or partial clone lacks them", missing.help())
+        }
+        HistoryGap::TooLong => ("the history is too long", shorter_history(context)),
     };
     let is_changed = |result: &ComparisonResult| {
         result.is_latest() && !result.is_identical && !result.is_unchanged()
@@ -204,17 +206,19 @@ pub fn missing_history(
 }
 
 /// Advises naming the versions that fit within the limits.
-fn shorter_history(context: &CheckContext<'_>) -> Option<String> {
-    let baseline = context.history.provenance.compared_with.as_ref()?;
+fn shorter_history(context: &CheckContext<'_>) -> String {
     let oldest = context.version(0).name();
-    let range = match oldest.find(|c: char| c.is_ascii_digit()) {
-        Some(digit) if !is_commit_id(&oldest) => format!("git:{oldest}..{}*", &oldest[..digit]),
-        _ => format!("git:{oldest}..{}", baseline.commit.as_ref()?),
+    let end = if is_commit_id(&oldest) {
+        let baseline = context.history.provenance.compared_with.as_ref();
+        baseline
+            .and_then(|baseline| baseline.commit.clone())
+            .unwrap_or_default()
+    } else {
+        let series = oldest.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
+        format!("{series}*")
     };
-    Some(format!(
-        "pass a shorter range: `--against {}`",
-        shell_quote(&range)
-    ))
+    let range = shell_quote(&format!("git:{oldest}..{end}"));
+    format!("pass a shorter range: `--against {range}`")
 }
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing

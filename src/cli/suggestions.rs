@@ -60,7 +60,7 @@ const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
     (&["--markdown"], Flag(&["--format", "markdown"])),
     (
         &["--html"],
-        Advice("for an HTML report, run `protoward audit` with `--format html -o FILE`"),
+        Advice("for an HTML report of an audit, pass `--format html -o FILE`"),
     ),
     (
         &["--fail-on"],

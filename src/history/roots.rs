@@ -55,53 +55,28 @@ impl RootOptions<'_> {
         }
     }
 
-    /// Leaves out the versions that the user did not name, and that predate the root or do not load.
+    /// Leaves out the commits that predate the root, and the inferred versions that do not load.
     pub fn usable_part(self, history: &History) -> History {
-        let mut usable = history.clone();
-        let Some((proposed, existing)) = history.versions.split_last() else {
-            return usable;
-        };
         let root = match self.name {
             None if self.broker.is_some() => implied_root(&history.versions),
             name => name.map(str::to_owned),
         };
-        let error_in = |input: &LoadedVersion| match &root {
-            Some(root) => input.topic(Some(root)).err()?.into_iter().next(),
-            None => input.errors().first().cloned(),
-        };
-        if history.provenance.compared_with.is_none() || error_in(proposed).is_some() {
-            return usable;
+        let mut usable = history.clone();
+        let first = root
+            .as_deref()
+            .map_or(0, |root| first_version_of(root, history));
+        if first > 0 {
+            usable.versions.drain(..first);
+            usable.provenance.why_new = Some(NewSchema::NotInGit);
         }
 
-        usable.versions.clear();
-        let mut invalid = Vec::new();
-        for input in existing {
-            match error_in(input).map(|error| error.kind) {
-                // If the branch removes a type, that may have been the root under another name.
-                Some(ErrorKind::UnknownRoot)
-                    if input.is_valid()
-                        && (input.is_inferred || keeps_all_types(input, proposed)) =>
-                {
-                    usable.provenance.why_new = Some(NewSchema::NotInGit);
-                }
-                Some(
-                    ErrorKind::InvalidSchema
-                    | ErrorKind::InvalidInput
-                    | ErrorKind::NoRoot
-                    | ErrorKind::UnknownRoot,
-                ) if input.is_inferred => {
-                    invalid.push(input.version.name());
-                }
-                _ => usable.versions.push(input.clone()),
-            }
-        }
-        usable.versions.push(proposed.clone());
-
-        if !invalid.is_empty() {
-            let names = wording::list(&invalid);
-            usable.remarks.diagnostics.note(format!(
-                "skipped earlier versions that have errors: {names}"
-            ));
+        let is_skipped =
+            |input: &mut LoadedVersion| input.is_inferred && is_invalid(input, root.as_deref());
+        let skipped = usable.versions.extract_if(.., is_skipped).collect_vec();
+        if !skipped.is_empty() {
+            let names = wording::list(skipped.iter().map(|input| input.version.name()));
+            let note = format!("skipped earlier versions that do not load: {names}");
+            usable.remarks.diagnostics.note(note);
             usable.provenance.gap.get_or_insert(HistoryGap::LeftOut);
         }
         usable
@@ -209,6 +184,37 @@ impl RootOptions<'_> {
             }
         };
         inputs.iter().map(narrow).collect()
+    }
+}
+
+/// Returns the number of commits at the start of `history` that predate `root`.
+fn first_version_of(root: &str, history: &History) -> usize {
+    let lacks_root = |input: &&LoadedVersion| {
+        input.commit.is_some()
+            && input.is_valid()
+            && error_kind(input, Some(root)) == Some(ErrorKind::UnknownRoot)
+    };
+    let count = history.versions.iter().take_while(lacks_root).count();
+    match history.versions.split_at(count) {
+        ([.., before], [first, ..]) if keeps_all_types(before, first) => count,
+        // A type that was removed may have been the root under another name.
+        (earlier, _) => earlier.iter().take_while(|input| input.is_inferred).count(),
+    }
+}
+
+/// Whether a version's own contents keep it from being compared, as opposed to a failure to read them.
+fn is_invalid(input: &LoadedVersion, root: Option<&str>) -> bool {
+    use ErrorKind::{InvalidInput, InvalidSchema, NoRoot, UnknownRoot};
+    matches!(
+        error_kind(input, root),
+        Some(InvalidSchema | InvalidInput | NoRoot | UnknownRoot)
+    )
+}
+
+fn error_kind(input: &LoadedVersion, root: Option<&str>) -> Option<ErrorKind> {
+    match root {
+        Some(_) => Some(input.topic(root).err()?.first()?.kind),
+        None => Some(input.errors().first()?.kind),
     }
 }
 

@@ -47,7 +47,7 @@ pub struct Provenance {
 pub enum HistoryGap {
     /// They were not asked for, are not needed, or do not load.
     LeftOut,
-    /// A transitive strategy needs them, but the clone is shallow.
+    /// A transitive strategy needs them, but the clone is shallow or partial.
     NotFetched(Incomplete),
     /// A transitive strategy needs them, but they exceed a limit.
     TooLong,
@@ -151,11 +151,7 @@ impl History {
             if only.stored().is_some()
                 && only.version.number > Some(0)
                 && !matches!(only.version.origin, Origin::Registry(_)));
-        let has_skipped_files = self
-            .versions
-            .iter()
-            .any(|version| version.is_inferred && !version.is_valid());
-        self.provenance.gap.is_some() || has_skipped_files || (is_latest_only && !self.restarts)
+        self.provenance.gap.is_some() || (is_latest_only && !self.restarts)
     }
 
     /// Whether the last version is known to have no predecessor.
@@ -217,5 +213,13 @@ impl From<LoadedVersion> for History {
             versions: vec![only],
             ..Self::default()
         }
+    }
+}
+
+impl From<HistoryGap> for History {
+    fn from(gap: HistoryGap) -> Self {
+        let mut history = Self::default();
+        history.provenance.gap = Some(gap);
+        history
     }
 }

@@ -3,6 +3,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
+use crate::compiler::schema::Target;
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SchemaSet, Schemas};
@@ -260,12 +263,22 @@ impl LoadedVersion {
         };
 
         let root = files.root(root, &version.origin)?;
-        // Clients send their imports, so a set without them says nothing about the broker.
         let pool = files.pool();
-        let mut errors = pool.files.iter().filter_map(|file| file.error.as_ref());
-        let lacks_imports =
-            pool[pool[root].file].is_broken && errors.any(|error| error.is_in_import());
-        if (files.has_sources() || lacks_imports) && !files.broken().is_empty() {
+        let is_input_error = if files.has_sources() {
+            // Nobody can repair an old commit, so only the files that the root needs matter there.
+            !self.is_inferred
+                || pool
+                    .reachable_types([root])
+                    .into_iter()
+                    .filter_map(Target::message)
+                    .any(|id| pool.is_incomplete(id))
+        } else {
+            // Clients send their imports, so a set without them says nothing about the broker.
+            let names: HashSet<&str> = pool.files.iter().map(|file| &*file.name).collect();
+            let mut imports = pool.files.iter().flat_map(|file| &file.imports);
+            pool.is_incomplete(root) && imports.any(|import| !names.contains(&*import.path))
+        };
+        if is_input_error && !files.broken().is_empty() {
             return Err(files.errors());
         }
         Ok(StoredSchema::from_files(version, files, root))

@@ -163,8 +163,11 @@ impl ComparisonResult {
             None => Verdict::Compatible,
         };
 
+        // A failed call says nothing about what happens to the data.
+        let is_about_data = worst.is_some_and(|violation| !violation.node.is_about_calls());
         let known_impact = self
             .violations_about_reading(direction)
+            .filter(|violation| !(is_about_data && violation.node.is_about_calls()))
             .filter_map(|violation| violation.impact)
             .max();
         let impact = match known_impact {

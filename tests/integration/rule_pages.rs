@@ -128,7 +128,8 @@ impl Example {
     fn new(rule: &Rule, files: Vec<(String, String)>, shape: Shape) -> Self {
         let profile = match rule.class.in_profile(Profile::Standard) {
             Level::Off => Some(Profile::Json),
-            _ => (rule.id == "UNSUPPORTED_FEATURE").then_some(Profile::Pulsar),
+            _ => matches!(rule.id, "UNSUPPORTED_FEATURE" | "ROOT_MESSAGE_CHANGED")
+                .then_some(Profile::Pulsar),
         };
         let root = (rule.id == "ROOT_MESSAGE_CHANGED").then(|| first_message(&files[1].1));
         Self {
@@ -421,11 +422,11 @@ fn rules_without_examples_match_their_snapshot() {
     directory.write("wider.proto", &wide("optional int32 more = 15000;\n"));
     let mut out = String::new();
     for args in [
-        "next.proto --against order.proto --root shop.Order --strategy ALWAYS_INCOMPATIBLE",
-        "next.proto --against order.proto --root shop.Order --strategy UNDEFINED",
+        "next.proto --against order.proto --profile pulsar --root shop.Order --strategy ALWAYS_INCOMPATIBLE",
+        "next.proto --against order.proto --profile pulsar --root shop.Order --strategy UNDEFINED",
         "order.proto --against history",
         "history/v1.json --against order.proto",
-        "wider.proto --against wide.proto --root load.Wide",
+        "wider.proto --against wide.proto --profile pulsar --root load.Wide",
         "order.avsc --against order.proto --profile pulsar",
     ] {
         writeln!(

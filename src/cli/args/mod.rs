@@ -200,12 +200,17 @@ impl CheckArgs {
 
     /// Spells a check of other `operands` with the same options.
     pub fn suggest<'a>(&self, operands: impl IntoIterator<Item = &'a str>) -> String {
+        let reports = self
+            .report
+            .iter()
+            .map(|file| format!("{}={}", file.format, file.path.display()));
         let format = (self.format != Format::Text).then_some(self.format);
         let words = chain!(
             operands.into_iter().map(str::to_owned),
             self.question(),
             self.fix.then(|| "--fix".to_owned()),
             option("--format", format),
+            option("--report", reports),
             option(
                 "--output",
                 self.output.file.iter().map(|path| path.display())

@@ -28,7 +28,7 @@ pub(super) const OUTPUT: &str = "Output";
 /// Options for all commands that compare schemas.
 #[derive(Debug, Args)]
 pub struct ComparisonArgs {
-    /// wire, standard, json, api, pulsar (PIP-246) or confluent.
+    /// wire, standard, json, api, pulsar or confluent.
     #[arg(long, ignore_case = true, value_parser = one_of::<Profile>(), hide_possible_values = true)]
     #[arg(help_heading = RULES)]
     pub profile: Option<Profile>,

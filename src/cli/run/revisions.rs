@@ -61,7 +61,14 @@ fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
                 let range = shell_quote(&name);
                 bail!("`{name}` is a range: run `{check}`, or `protoward diff {range}`");
             }
-            let compare = args.suggest(["--against", &name]);
+            let others = args.proposed.iter().filter(|other| *other != source);
+            let others: Vec<String> = others.map(ToString::to_string).collect();
+            let compare = args.suggest(
+                others
+                    .iter()
+                    .map(String::as_str)
+                    .chain(["--against", &name]),
+            );
             let check = args.suggest([&*format!("git:{name}")]);
             bail!(
                 "`{name}` is a revision: compare with it using `{compare}`, or check it using `{check}`"

@@ -98,6 +98,8 @@ pub struct CheckResult {
     pub subject: SubjectResult,
     /// The baseline commit and why it was selected. `None` if the user specified the baseline.
     pub(crate) compared_with: Option<GitBaseline>,
+    /// Whether breaks were left out because they predate the branch.
+    pub(crate) has_old_breaks: bool,
     /// The oldest version of the history.
     pub(crate) first_version: Arc<Version>,
     /// Whether a live broker rejects the schema only if it has PIP-246, which it does not reveal.

@@ -272,6 +272,8 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
     let conflict = describe_distant_conflict(result);
     let start = if conflict.is_some() {
         "each version is compatible"
+    } else if result.as_check().is_some_and(|check| check.has_old_breaks) {
+        "no new incompatibility"
     } else {
         "compatible"
     };

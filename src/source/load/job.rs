@@ -9,7 +9,8 @@ use crate::history::{Baseline, History, HistoryGap, LoadedVersion, NewSchema, Pr
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{
-    ErrorKind, FileViolation, InputError, OldNew, Origin, Result, Strategy, Version,
+    ErrorKind, FileViolation, Incomplete, InputError, MissingData, OldNew, Origin, Result,
+    Strategy, Version,
 };
 use crate::parallel::lock;
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
@@ -204,9 +205,7 @@ impl<'a> JobLoader<'a> {
             let origin = &planned.version.origin;
             if versions.len() > 1 && max_size.check(size, origin).is_err() {
                 if planned.role == VersionRole::Inferred {
-                    let mut rest = History::default();
-                    rest.provenance.gap = Some(HistoryGap::TooLong);
-                    versions.push((planned, rest));
+                    versions.push((planned, HistoryGap::TooLong.into()));
                     break;
                 }
                 let message = format!(
@@ -222,6 +221,10 @@ impl<'a> JobLoader<'a> {
             }
 
             let history = self.read_shared(planned, selection, query);
+            if let Some(missing) = unfetched(planned, &history) {
+                versions.push((planned, HistoryGap::NotFetched(missing).into()));
+                break;
+            }
             // The commits that the user named are exempt, because a pull request cannot add any.
             if planned.commit.is_none() || planned.role == VersionRole::Inferred {
                 size += history
@@ -388,6 +391,8 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             .map_or(&only.version.origin, |location| &location.file);
         let mut violation = file_skipped::had_errors(file.path(), error);
         if role == VersionRole::LatestCommit {
+            // Without the baseline, nothing tells the breaks of the branch from older ones.
+            history.versions.retain(|version| !version.is_inferred);
             history.provenance.why_new = Some(NewSchema::Skipped);
         } else {
             violation = violation.against(Some(Arc::clone(&only.version)));
@@ -397,6 +402,17 @@ fn append(history: &mut History, read: History, role: VersionRole) {
         return;
     }
     history.append(read);
+}
+
+/// Explains why an inferred version could not be `read`, if a partial clone lacks its files.
+fn unfetched(planned: &PlannedVersion, read: &History) -> Option<Incomplete> {
+    let loaded = read.versions.first().filter(|loaded| loaded.is_inferred)?;
+    loaded.error_of_kind(ErrorKind::Git)?;
+    // If this fails, the version keeps its own error.
+    let repository = &planned.commit.as_ref()?.repository;
+    repository
+        .incomplete_if_partial(MissingData::EarlierVersions)
+        .ok()?
 }
 
 fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {

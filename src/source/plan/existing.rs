@@ -130,6 +130,7 @@ impl BaselinePlanner<'_> {
             revision,
             CheckedPath {
                 imports: &imports,
+                is_linear: self.proposed.is_none(),
                 ..self.context.checked(&tracked.path)
             },
             checked,

@@ -21,6 +21,8 @@ pub struct CheckedPath<'a> {
     pub exclusions: &'a Exclusions,
     /// Other files that the schemas use, relative to the repository.
     pub imports: &'a [String],
+    /// Whether a merged branch is one version, so that each version continues the preceding one.
+    pub is_linear: bool,
 }
 
 impl<'a> CheckedPath<'a> {
@@ -29,6 +31,7 @@ impl<'a> CheckedPath<'a> {
             path,
             exclusions,
             imports: &[],
+            is_linear: false,
         }
     }
 
@@ -196,7 +199,7 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
 }
 
 /// Returns the commit where the range `from..to` starts, followed by the commits in the range that
-/// changed one of the `checked` schemas, on any branch.
+/// changed one of the `checked` schemas.
 ///
 /// A merge is included if it differs from the preceding version. Therefore the last snapshot always
 /// has the final state of the schemas.
@@ -211,13 +214,14 @@ fn snapshots_in_range(
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
-    let options = [
+    let branches = if checked.is_linear {
+        "--first-parent"
+    } else {
         // Keep the commits of merged branches, and the merges that dropped their changes.
-        "--full-history",
-        // List parents before children, regardless of commit dates.
-        "--topo-order",
-        "--reverse",
-    ];
+        "--full-history"
+    };
+    // List parents before children, regardless of commit dates.
+    let options = [branches, "--topo-order", "--reverse"];
     let range = format!("{from_id}..{to_id}");
     let path = with_slashes(checked.path);
     let paths: Vec<&str> = checked

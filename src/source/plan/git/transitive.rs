@@ -55,11 +55,11 @@ pub fn add_history(context: &LoadContext<'_>, source: &Source, job: &mut Job) ->
     let releases = proposed
         .repository
         .releases_in(source.commit().unwrap_or("HEAD"))?;
-    let mut earlier = if releases.is_empty() {
-        commits_before(context, &base)?
-    } else {
-        in_releases(&base, releases)?
-    };
+    let mut earlier = in_releases(context, &base, releases)?;
+    if earlier.is_empty() {
+        earlier = commits_before(context, &base)?;
+    }
+    earlier.retain(|past| past.snapshot.commit != base.snapshot.commit);
     let limit = version_limit(context, &base.snapshot)?;
     if earlier.len() > limit {
         earlier.truncate(limit);
@@ -96,15 +96,26 @@ impl PastPath {
     }
 }
 
-/// Looks up the path of `base` in the other `releases`. Both lists have the latest first.
-fn in_releases(base: &PastPath, mut releases: Vec<Snapshot>) -> Result<Vec<PastPath>> {
-    releases.retain(|release| release.commit != base.snapshot.commit);
+/// Returns the `releases` that have schemas at the path of `base`. Both lists have the latest first.
+fn in_releases(
+    context: &LoadContext<'_>,
+    base: &PastPath,
+    releases: Vec<Snapshot>,
+) -> Result<Vec<PastPath>> {
+    let limit = version_limit(context, &base.snapshot)?;
     let mut found = Vec::new();
     for release in releases {
         let later = found.last().unwrap_or(base);
         let past = PastPath::find(&later.tracked, release)?;
-        if past.exists()? {
+        if PlannedVersion::at(&past.tracked.place(), None)
+            .absence(context)
+            .is_none()
+        {
             found.push(past);
+        }
+        // One may be the baseline, and another shows that the limit is exceeded.
+        if found.len() > limit + 1 {
+            break;
         }
     }
     Ok(found)
