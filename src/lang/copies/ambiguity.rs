@@ -8,6 +8,7 @@ use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::copy_conflict::{self, CopySite};
+use crate::model::rules::message_removed;
 use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
 
 /// The limit on the [cost](CopyComparer::cost) of all comparisons of copies in two versions.
@@ -15,6 +16,9 @@ const MAX_COST: usize = 50_000_000;
 
 /// The cost of a comparison of the smallest schemas.
 const MIN_COST: usize = 2_500;
+
+/// The number of uncertain renames that are compared. They only add detail to a removal.
+const MAX_UNCERTAIN_RENAMES: usize = 200;
 
 /// The differing copies of one name, of which only the user knows the live ones.
 #[derive(Debug)]
@@ -32,6 +36,8 @@ pub enum AmbiguityKind {
     Deleted,
     /// The new variants may supersede the old ones, which still exist.
     Added,
+    /// The new variant may be the old one under another name. They are reported as removed and added.
+    Renamed,
 }
 
 /// A definition that stands for all identical ones.
@@ -43,6 +49,21 @@ pub struct Variant<D> {
 }
 
 impl<D> Ambiguity<D> {
+    /// Turns uncertain renames into ambiguities, up to [`MAX_UNCERTAIN_RENAMES`].
+    pub fn of_renames(renames: impl Iterator<Item = OldNew<D>>) -> impl Iterator<Item = Self> {
+        renames.take(MAX_UNCERTAIN_RENAMES).map(|definitions| Self {
+            kind: AmbiguityKind::Renamed,
+            variants: definitions.map(|definition| {
+                vec![Variant {
+                    definition,
+                    digest: 0,
+                    count: 1,
+                }]
+            }),
+            is_service: false,
+        })
+    }
+
     /// Converts the old and the new definitions. Drops those for which `convert` returns `None`.
     pub fn filter_map<S, T>(
         self,
@@ -79,7 +100,7 @@ impl<D> Ambiguity<D> {
             AmbiguityKind::Deleted if !self.is_service => {
                 old.retain(|old| !counts.new.contains_key(&old.digest));
             }
-            AmbiguityKind::Deleted | AmbiguityKind::Replaced => {}
+            AmbiguityKind::Deleted | AmbiguityKind::Replaced | AmbiguityKind::Renamed => {}
         }
         (!old.is_empty() && !new.is_empty()).then_some(self)
     }
@@ -129,6 +150,7 @@ pub trait CopyComparer: Sized {
         };
         for ambiguity in ambiguities {
             if readings.try_all(ambiguity).is_err()
+                && ambiguity.kind != AmbiguityKind::Renamed
                 && let Some(first) = ambiguity.variants.new.first()
             {
                 readings.report(copy_conflict::too_many(self.site(&first.definition)));
@@ -159,6 +181,7 @@ impl<C: CopyComparer> Readings<'_, C> {
         let OldNew { old, new } = &ambiguity.variants;
         match ambiguity.kind {
             AmbiguityKind::Replaced => return self.try_predecessors(ambiguity),
+            AmbiguityKind::Renamed => return self.try_rename(ambiguity),
             _ if !self.request.is_wanted(&copy_conflict::RULE) => return Ok(()),
             AmbiguityKind::Added if self.already_conflict(old)? => return Ok(()),
             AmbiguityKind::Added | AmbiguityKind::Deleted => {}
@@ -180,6 +203,32 @@ impl<C: CopyComparer> Readings<'_, C> {
             {
                 self.report(copy_conflict::deleted_service(sites));
             }
+        }
+        Ok(())
+    }
+
+    /// Warns if the members of a removed type would break, had it been renamed.
+    fn try_rename(&mut self, ambiguity: &Ambiguity<C::Definition>) -> Result<(), LimitExceeded> {
+        let variants = ambiguity.variants.as_ref().map(|side| side.first()).both();
+        let Some(variants) = variants.filter(|_| self.request.is_wanted(&message_removed::RULE))
+        else {
+            return Ok(());
+        };
+
+        let mut reading = self.compare(variants)?;
+        reading.violations.retain(|violation| {
+            let kind = violation.node.element().kind;
+            violation.class.is_about_reading()
+                && !matches!(kind, None | Some(ElementKind::Message | ElementKind::Enum))
+        });
+        if let Some(first) = self.first_break(&reading) {
+            let mut sites = variants.map(|variant| self.comparer.site(&variant.definition));
+            sites.old.location = first.node.old_location().or(sites.old.location);
+            sites.new.location = first.node.new_location().or(sites.new.location);
+            self.report(message_removed::possibly_renamed(
+                sites,
+                &first.node.describe(first).message,
+            ));
         }
         Ok(())
     }

@@ -12,10 +12,13 @@
 //!
 //! Production files go through all four steps first, and only their leftovers pair with other
 //! files. `pairing` runs the steps. Where it cannot tell which reading is right, it returns an
-//! [`Ambiguity`], which `ambiguity` settles by trying all readings.
+//! [`Ambiguity`], which `ambiguity` settles by trying all readings. `renames` chooses among the
+//! candidates of step 3.
 
 mod ambiguity;
 mod pairing;
+mod renames;
 
 pub use ambiguity::{Ambiguity, AmbiguityKind, CopyComparer};
-pub use pairing::{Definition, FileRole, Pairing, gains_version, is_archived};
+pub use pairing::{Definition, FileRole, Pairing, gains_version, is_archived, version_of};
+pub use renames::{RenameChoice, RenameEvidence};

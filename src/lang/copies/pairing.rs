@@ -342,8 +342,13 @@ pub fn is_archived(path: &Path) -> bool {
 /// Whether only the new package ends in a version, like `shop.v2` after `shop`. A major version
 /// usually starts as a copy, so any other package is the more likely destination of a move.
 pub fn gains_version(packages: OldNew<&str>) -> bool {
-    let has_version = |package| matches!(simple_name(package).as_bytes(), [b'v', b'0'..=b'9', ..]);
-    !has_version(packages.old) && has_version(packages.new)
+    version_of(packages.old).is_none() && version_of(packages.new).is_some()
+}
+
+/// Returns the `v2` of `shop.v2`.
+pub fn version_of(package: &str) -> Option<&str> {
+    let last = simple_name(package);
+    matches!(last.as_bytes(), [b'v', b'0'..=b'9', ..]).then_some(last)
 }
 
 /// The paths at which a gone definition appeared unchanged, in an archive. Like a fixture, such a

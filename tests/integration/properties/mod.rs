@@ -15,6 +15,7 @@ mod version;
 mod differences;
 mod layouts;
 mod moves;
+mod rename_order;
 mod accepting;
 mod fixable;
 mod reading;

@@ -90,7 +90,7 @@ impl<'a> CollectionPairs<'a> {
                     AmbiguityKind::Deleted if old.definition.is_service() => {
                         self.deleted_copies.push(files);
                     }
-                    AmbiguityKind::Deleted | AmbiguityKind::Added => {}
+                    AmbiguityKind::Deleted | AmbiguityKind::Added | AmbiguityKind::Renamed => {}
                 }
             }
         }

@@ -3,7 +3,6 @@
 //! The strongest evidence is tried first, and each step considers only the types that are still
 //! unpaired.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::hash::Hash;
 
@@ -12,11 +11,11 @@ use itertools::Itertools;
 
 use super::renames;
 use super::types::VersionedType;
-use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing, gains_version};
-use crate::model::{OldNew, shared_parts};
+use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing, RenameChoice};
+use crate::model::OldNew;
 
-/// The maximum number of candidate pairs to rank by path. Larger groups are paired in order.
-const MAX_RANKED_PAIRS: usize = 10_000;
+/// The maximum number of candidate pairs in a group. Larger groups are paired in order.
+const MAX_PAIRS: usize = 10_000;
 
 pub type VersionedTypePair<'a> = OldNew<&'a VersionedType<'a>>;
 
@@ -29,6 +28,8 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
     paired: HashSet<usize>,
+    /// The renames that have rivals.
+    uncertain: Vec<VersionedTypePair<'a>>,
     has_merges: bool,
     /// The top-level types that were not paired by full name.
     namesakes: OldNew<ByName<'a>>,
@@ -42,6 +43,7 @@ impl<'a> AvroPairing<'a> {
             ambiguities: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
+            uncertain: Vec::new(),
             has_merges: false,
             namesakes: OldNew::default(),
         };
@@ -59,11 +61,10 @@ impl<'a> AvroPairing<'a> {
                 .collect()
         });
         pairing.pair_renamed();
-        for pair in renames::find(types, &pairing.left)? {
-            pairing.add(pair);
-        }
+        pairing.choose(renames::find(types, &pairing.left)?);
         pairing.pair_in_renamed_namespaces();
         pairing.pair_leftovers(types);
+        pairing.add_uncertain();
         Some(pairing)
     }
 
@@ -182,11 +183,9 @@ impl<'a> AvroPairing<'a> {
                 .simple_name()
                 .filter(|_| avro_type.is_rename_candidate())
         }) {
-            for pair in ranked_pairs(&group) {
-                if moves.contains(&pair.map(VersionedType::namespace)) {
-                    self.add(pair);
-                }
-            }
+            let mut possible = possible_pairs(&group);
+            possible.retain(|pair| moves.contains(&pair.map(VersionedType::namespace)));
+            self.choose(possible);
         }
         self.drop_paired();
     }
@@ -226,9 +225,7 @@ impl<'a> AvroPairing<'a> {
     /// Pairs the types that have the same key.
     fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a VersionedType<'a>) -> Option<K>) {
         for group in self.groups(key) {
-            for pair in ranked_pairs(&group) {
-                self.add(pair);
-            }
+            self.choose(possible_pairs(&group));
         }
     }
 
@@ -277,6 +274,32 @@ impl<'a> AvroPairing<'a> {
                     .map(|first| first.id)
             })
             .collect()
+    }
+
+    /// Pairs the types whose counterpart the evidence settles.
+    fn choose(&mut self, possible: Vec<VersionedTypePair<'a>>) {
+        if let [only] = possible[..] {
+            return self.add(only);
+        }
+        let names = |pair: &VersionedTypePair<'a>| pair.map(|side| side.name.ok_or(side.id));
+        let choice = RenameChoice::among(possible, names, renames::evidence);
+        for pair in choice.settled {
+            self.add(pair);
+        }
+        self.uncertain.extend(choice.uncertain);
+    }
+
+    /// Keeps the uncertain renames between types that nothing else has paired.
+    fn add_uncertain(&mut self) {
+        let is_open =
+            |side: &VersionedType<'_>| side.is_selected() && !self.paired.contains(&side.id);
+        let open = self
+            .uncertain
+            .drain(..)
+            .filter(|pair| is_open(pair.old) && is_open(pair.new));
+        self.ambiguities.extend(Ambiguity::of_renames(
+            open.unique_by(|pair| pair.map(|side| side.id)),
+        ));
     }
 
     /// Pairs two types, unless either is already paired.
@@ -348,11 +371,11 @@ fn left_behind<'a>(
     pairing.ambiguities
 }
 
-/// Returns the possible renames in a group, most similar paths first.
-fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
+/// Returns the possible renames in a group.
+fn possible_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
     let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };
-    if old.len().saturating_mul(new.len()) > MAX_RANKED_PAIRS {
+    if old.len().saturating_mul(new.len()) > MAX_PAIRS {
         return old.zip(new).map(to_pair).collect();
     }
 
@@ -361,12 +384,6 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<Versioned
         pair.old.path == pair.new.path
             || (pair.old.role() == pair.new.role()
                 && (pair.old.name.is_none() || pair.old.name != pair.new.name))
-    });
-    pairs.sort_by_cached_key(|pair| {
-        (
-            gains_version(pair.map(VersionedType::namespace)),
-            Reverse(shared_parts(pair.old.path, pair.new.path)),
-        )
     });
     pairs
 }

@@ -8,8 +8,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
 use crate::lang::avro::compiler::FieldKey;
-use crate::lang::copies::{Definition, FileRole, gains_version, is_archived};
-use crate::model::{OldNew, shared_parts};
+use crate::lang::copies::{Definition, FileRole, RenameEvidence, gains_version, is_archived};
+use crate::model::OldNew;
 
 /// The maximum number of field comparisons.
 const MAX_STEPS: usize = 20_000_000;
@@ -85,7 +85,7 @@ fn shared_fields(fields: OldNew<&[FieldKey]>) -> impl Iterator<Item = FieldKey> 
         .filter(move |field| fields.new.binary_search(field).is_ok())
 }
 
-/// Returns the possible renames among the `unpaired` types, the most likely first, or `None` if there
+/// Returns the possible renames among the `unpaired` types, or `None` if there
 /// are too many types to compare.
 pub(super) fn find<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
@@ -119,7 +119,6 @@ pub(super) fn find<'a>(
     for old in candidates.old {
         pairs.extend(search.successors(old));
     }
-    pairs.sort_by_cached_key(|pair| rank(*pair));
     (search.steps <= MAX_STEPS).then_some(pairs)
 }
 
@@ -162,7 +161,7 @@ impl<'a> RenameSearch<'a> {
                 pairs.push(pair);
             }
         }
-        pairs.sort_by_cached_key(|pair| rank(*pair));
+        pairs.sort_by_cached_key(|pair| Reverse(evidence(pair)));
         pairs.truncate(MAX_CANDIDATES);
         pairs
     }
@@ -191,18 +190,11 @@ impl<'a> RenameSearch<'a> {
     }
 }
 
-/// Returns a key that sorts the most similar pair first.
-fn rank(pair: OldNew<TypeRef<'_>>) -> impl Ord + use<> {
-    let OldNew { old, new } = pair;
-    let shared = shared_fields(pair.map(VersionedType::fields)).count();
-    let differing = (old.fields().len() + new.fields().len()).saturating_sub(2 * shared);
-    let names = pair.map(|record| record.simple_name().unwrap_or_default());
-    let extends_name = names.new.contains(names.old) || names.old.contains(names.new);
-    (
-        names.old != names.new,
-        !extends_name,
-        gains_version(pair.map(VersionedType::namespace)),
-        differing,
-        Reverse(shared_parts(old.path, new.path)),
-    )
+pub(super) fn evidence(pair: &OldNew<TypeRef<'_>>) -> RenameEvidence {
+    let members = pair.map(|side| Some(side.definition?.shape.members_digest));
+    RenameEvidence {
+        is_same_series: !gains_version(pair.map(VersionedType::namespace)),
+        is_identical: members.old == members.new,
+        support: usize::from(pair.old.simple_name() == pair.new.simple_name()),
+    }
 }

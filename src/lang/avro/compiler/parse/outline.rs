@@ -53,6 +53,8 @@ pub struct AvroShape {
     pub aliases: Box<[Box<str>]>,
     /// The fields of a record, sorted. Empty for other types.
     pub fields: Box<[FieldKey]>,
+    /// A hash of the symbols, or of the names and kinds of the fields. A rename does not change it.
+    pub members_digest: u64,
 }
 
 /// A short hash of a field name. It is only used to detect renames, which tolerates collisions.
@@ -74,6 +76,7 @@ impl AvroShape {
         let fields = schema.types[id].kind.fields().iter();
         shape.fields = fields.map(|field| FieldKey::new(&field.name)).collect();
         shape.fields.sort_unstable();
+        shape.members_digest = members_digest(schema, &schema.types[id].kind);
         if let Some(declared) = &schema.types[id].name {
             shape.aliases.clone_from(&declared.aliases);
         }
@@ -159,10 +162,24 @@ impl AvroOutline {
                 uses: Vec::new(),
                 aliases: Box::default(),
                 fields: Box::default(),
+                members_digest: 0,
             },
             types: BTreeMap::new(),
         }
     }
+}
+
+fn members_digest(schema: &AvroSchema, kind: &AvroKind) -> u64 {
+    let mut hasher = DIGEST_KEY.build_hasher();
+    kind.symbols().hash(&mut hasher);
+    for field in kind.fields() {
+        let kind = &schema.types[field.type_id].kind;
+        (&field.name, kind.keyword()).hash(&mut hasher);
+        for &member in kind.members() {
+            schema.types[member].kind.keyword().hash(&mut hasher);
+        }
+    }
+    hasher.finish()
 }
 
 /// Computes [`AvroOutline::is_named`].
@@ -205,6 +222,7 @@ impl<'a> ShapeBuilder<'a> {
             uses: self.uses.into_iter().unique().map(str::to_owned).collect(),
             aliases: Box::default(),
             fields: Box::default(),
+            members_digest: 0,
         }
     }
 

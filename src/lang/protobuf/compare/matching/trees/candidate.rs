@@ -4,7 +4,8 @@ use crate::compiler::schema::{ElementId, EnumId, File, FileId, ServiceId};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::compare::equality;
-use crate::model::to_u32;
+use crate::lang::protobuf::compare::matching::members::Members;
+use crate::model::{OldNew, to_u32};
 
 /// The maximum number of similarly named pairs considered per comparison.
 const MAX_PAIRS: usize = 2_000_000;
@@ -98,6 +99,19 @@ impl<'p> Candidate<'p> {
         let rest = self.name.strip_prefix(self.package()).unwrap_or(self.name);
         rest.trim_start_matches('.')
     }
+}
+
+/// Whether two declarations have the same fields or values, apart from the packages of their types.
+pub(super) fn have_same_members(pair: OldNew<&Candidate<'_>>) -> bool {
+    let OldNew { old, new } = pair.map(|side| {
+        let pool = &**side.files.pool();
+        let members = Members::of(pool, pool.owner(side.id))?;
+        let described = members
+            .iter()
+            .map(|member| (member.number, member.name, member.simple_type(pool)));
+        Some(described.collect::<Vec<_>>())
+    });
+    old == new
 }
 
 impl<'p> Definition for Candidate<'p> {

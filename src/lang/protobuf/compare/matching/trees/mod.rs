@@ -1,8 +1,8 @@
 //! Matches all declarations in two file sets, using the strongest evidence first.
 //!
 //! The entry point is [`Matching::of_files`]. Types and services (`candidate`) are paired by full
-//! name (`names`), then by usage, then by detecting moves (`moves`) and renames (`services`).
-//! Finally, `files` pairs the files, and `leftovers` reports the rest as removed or added.
+//! name (`names`), then by usage, then by detecting moves (`moves`) and renames (`services`,
+//! `renamed_messages`). Finally, `files` pairs the files, and `leftovers` reports the rest as removed or added.
 
 mod candidate;
 mod names;
@@ -11,6 +11,7 @@ mod moves;
 mod services;
 mod files;
 mod moved_files;
+mod renamed_messages;
 mod leftovers;
 
 use std::collections::BTreeMap;
@@ -150,6 +151,7 @@ fn match_declarations<'p>(
     });
     search.match_renamed_services();
     search.match_only_messages();
+    search.match_renamed_messages(places);
     search.match_leftovers();
     // Following the fields and methods of the newly matched declarations can reveal more matching
     // types.
@@ -187,6 +189,8 @@ struct TreeSearch<'s, 'p> {
     /// match them.
     renamed_or_gone: OldNew<Vec<Candidate<'p>>>,
     ambiguities: Vec<Ambiguity<ElementId>>,
+    /// The renames that have rivals, or too little evidence.
+    uncertain: Vec<OldNew<ElementId>>,
     has_merges: bool,
     budget: SearchBudget,
 }
@@ -200,6 +204,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             uses: UseSearch::new(pools, places),
             services: Vec::new(),
             settled: OldNew::default(),
+            uncertain: Vec::new(),
             has_merges: false,
             moved_outside: Vec::new(),
             methods: MethodMatches::default(),
@@ -375,13 +380,26 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         let pairs = moves.find(unmatched.as_ref().map(Vec::as_slice), &mut self.budget);
         self.add_renamed(pairs, moves.places);
 
-        let pairs = moved_files::find(
+        let choice = moved_files::find(
             moves,
             &self.renamed_or_gone,
             &without_namesakes(self.unmatched()),
             &mut self.budget,
         );
-        self.add_renamed(pairs, moves.places);
+        self.add_renamed(choice.settled, moves.places);
+        self.uncertain.extend(choice.uncertain);
+    }
+
+    fn match_renamed_messages(&mut self, places: &Places<'p>) {
+        // A use is better evidence than the names of fields.
+        self.follow_uses();
+        let unmatched = without_namesakes(self.unmatched());
+        if unmatched.old.is_empty() || unmatched.new.is_empty() {
+            return;
+        }
+        let choice = renamed_messages::find(self.files, &unmatched, &mut self.budget);
+        self.add_renamed(choice.settled, places);
+        self.uncertain.extend(choice.uncertain);
     }
 
     /// Records changes of full names. Each applies to all copies, unless it stays within a file.
@@ -491,10 +509,16 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         })
     }
 
-    fn finish(self) -> DeclarationMatches {
-        let unmatched = self
+    fn finish(mut self) -> DeclarationMatches {
+        let unmatched: OldNew<Vec<ElementId>> = self
             .unmatched_in_input()
             .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
+
+        let open: OldNew<HashSet<_>> = unmatched.as_ref().map(|ids| ids.iter().collect());
+        self.uncertain
+            .retain(|ids| open.old.contains(&ids.old) && open.new.contains(&ids.new));
+        self.ambiguities
+            .extend(Ambiguity::of_renames(self.uncertain.into_iter().unique()));
 
         // Sort the type pairs by their position in the new version, regardless of which matching
         // step found them.

@@ -3,20 +3,18 @@
 //! A deleted file matches an added file if they have the same base name and the new file contains
 //! most of the old top-level declarations.
 
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::candidate::{Candidate, SearchBudget};
+use super::candidate::{Candidate, SearchBudget, have_same_members};
 use super::files::last_part;
 use super::moves::MoveSearch;
 use crate::compiler::schema::{ElementId, FileId};
-use crate::lang::copies::{Definition, gains_version};
+use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, gains_version};
 use crate::lang::protobuf::FileSet;
-use crate::model::{OldNew, shared_parts};
+use crate::model::OldNew;
 
 /// A deleted file, and an added one that it may have become.
 struct FileMove<'c, 'p> {
@@ -53,7 +51,7 @@ pub(super) fn find<'p>(
     renamed: &OldNew<Vec<Candidate<'p>>>,
     unmatched: &OldNew<Vec<Candidate<'p>>>,
     budget: &mut SearchBudget,
-) -> Vec<OldNew<ElementId>> {
+) -> RenameChoice<OldNew<ElementId>> {
     let candidates = OldNew {
         old: in_files_of(&renamed.old, &unmatched.old),
         new: in_files_of(&renamed.new, &unmatched.new),
@@ -61,21 +59,34 @@ pub(super) fn find<'p>(
     let mut moves = possible_moves(search, &candidates, budget);
     retain_substantial(&mut moves, search, &candidates.old);
 
+    // The copies of a file start with the same declaration.
+    let first_names = candidates.as_ref().map(|side| {
+        let names = side
+            .iter()
+            .map(|candidate| (candidate.file_id, candidate.name));
+        names.into_grouping_map().min()
+    });
+    let names = |moved: &FileMove<'_, 'p>| {
+        first_names
+            .as_ref()
+            .zip(moved.first)
+            .map(|(names, side)| names[&side.file_id])
+    };
+    let choice = RenameChoice::among(moves, names, FileMove::evidence);
+
     // The other declarations were only evidence.
-    let unmatched_old = ids(&unmatched.old);
-    let unmatched_new = ids(&unmatched.new);
-    let mut pairs = Vec::new();
-    for moved in best_moves(moves) {
-        for OldNew { old, new } in moved.shared {
-            if unmatched_old.contains(&old.id) && unmatched_new.contains(&new.id) {
-                pairs.push(OldNew {
-                    old: old.id,
-                    new: new.id,
-                });
-            }
-        }
+    let open = unmatched.as_ref().map(|side| ids(side));
+    let open_pairs = |moves: Vec<FileMove<'_, 'p>>| {
+        let shared = moves.into_iter().flat_map(|moved| moved.shared);
+        shared
+            .map(|pair| pair.map(|side| side.id))
+            .filter(|ids| open.old.contains(&ids.old) && open.new.contains(&ids.new))
+            .collect()
+    };
+    RenameChoice {
+        settled: open_pairs(choice.settled),
+        uncertain: open_pairs(choice.uncertain),
     }
-    pairs
 }
 
 fn ids(candidates: &[Candidate<'_>]) -> HashSet<ElementId> {
@@ -171,32 +182,13 @@ impl<'p> FileMove<'_, 'p> {
             && (self.shared.len() > 1 || search.keeps_most_members(self.first))
     }
 
-    /// Returns a key that is greater for a more likely move.
-    fn likelihood(&self) -> impl Ord + use<> {
-        let paths = self.first.map(|candidate| Path::new(candidate.path()));
-        (
-            self.shared.len(),
-            !gains_version(self.first.map(Candidate::package)),
-            shared_parts(paths.old, paths.new),
-        )
-    }
-}
-
-/// Selects the most likely move of each file.
-fn best_moves<'c, 'p>(mut moves: Vec<FileMove<'c, 'p>>) -> Vec<FileMove<'c, 'p>> {
-    moves.sort_by_cached_key(|moved| Reverse(moved.likelihood()));
-
-    let mut taken: OldNew<HashSet<FileId>> = OldNew::default();
-    let mut best = Vec::new();
-    for moved in moves {
-        let files = moved.first.map(|candidate| candidate.file_id);
-        if !taken.old.contains(&files.old) && !taken.new.contains(&files.new) {
-            taken.old.insert(files.old);
-            taken.new.insert(files.new);
-            best.push(moved);
+    fn evidence(&self) -> RenameEvidence {
+        RenameEvidence {
+            is_same_series: !gains_version(self.first.map(Candidate::package)),
+            is_identical: self.shared.iter().copied().all(have_same_members),
+            support: self.shared.len(),
         }
     }
-    best
 }
 
 fn is_top_level(candidate: &Candidate<'_>) -> bool {

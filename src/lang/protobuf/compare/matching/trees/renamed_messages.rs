@@ -1,0 +1,192 @@
+//! Recognizes renamed messages by the names of their fields.
+//!
+//! No field uses an event, so nothing else connects its two names. Fields that other messages of the
+//! package also have, such as `event_id`, are no evidence.
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+use strum::VariantArray;
+
+use super::candidate::{Candidate, SearchBudget, have_same_members};
+use crate::compiler::schema::ElementId;
+use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, version_of};
+use crate::lang::protobuf::FileSet;
+use crate::model::OldNew;
+
+/// The number of field names that a renamed message must keep.
+const MIN_SHARED_FIELDS: usize = 3;
+
+/// A message whose name only one version has.
+struct Unmatched<'p> {
+    message: Candidate<'p>,
+    fields: HashMap<&'p str, Rarity>,
+}
+
+/// Which other messages of the package have a field with the same name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
+enum Rarity {
+    /// One that both versions have.
+    Common,
+    /// Only unmatched ones, which may be rivals for the same rename.
+    AmongRivals,
+    Unique,
+}
+
+/// Finds the renames among the `unmatched` declarations.
+pub(super) fn find<'p>(
+    files: OldNew<&'p FileSet>,
+    unmatched: &OldNew<Vec<Candidate<'p>>>,
+    budget: &mut SearchBudget,
+) -> RenameChoice<OldNew<ElementId>> {
+    let old = describe(&unmatched.old, files.old, files.new);
+    let new = describe(&unmatched.new, files.new, files.old);
+
+    let evidence = |pair: &OldNew<&Unmatched<'_>>| RenameEvidence {
+        is_same_series: true,
+        is_identical: have_same_members(pair.map(|side| &side.message)),
+        support: usize::from(share_most(*pair, Rarity::Unique)),
+    };
+    let possible = possible_renames(&old, &new, budget);
+    let choice = RenameChoice::among(
+        possible,
+        |pair| pair.map(|side| side.message.name),
+        evidence,
+    );
+
+    let (settled, weak): (Vec<_>, Vec<_>) = choice
+        .settled
+        .into_iter()
+        .partition(|pair| share_most(*pair, Rarity::Unique));
+    let ids = |pair: OldNew<&Unmatched<'_>>| pair.map(|side| side.message.id);
+    RenameChoice {
+        settled: settled.into_iter().map(ids).collect(),
+        uncertain: weak.into_iter().chain(choice.uncertain).map(ids).collect(),
+    }
+}
+
+/// Rates the fields of the `unmatched` messages in `files`, except for those with a copy in the `other` version.
+fn describe<'p>(
+    unmatched: &[Candidate<'p>],
+    files: &'p FileSet,
+    other: &FileSet,
+) -> Vec<Unmatched<'p>> {
+    let copies: HashSet<_> = Candidate::messages(other)
+        .iter()
+        .map(|copy| (copy.name, copy.role()))
+        .collect();
+    let unmatched = unmatched
+        .iter()
+        .filter(|message| !copies.contains(&(message.name, message.role())))
+        .collect_vec();
+    let names: HashSet<&str> = unmatched.iter().map(|message| message.name).collect();
+    let packages: HashSet<&str> = unmatched.iter().map(|message| message.package()).collect();
+
+    // Maps each package and field name to the first message that has it, and its rarity.
+    let mut seen = HashMap::default();
+    for message in Candidate::messages(files)
+        .iter()
+        .filter(|message| packages.contains(message.package()))
+    {
+        for field in field_names(message) {
+            let (first, rarity) = seen
+                .entry((message.package(), field))
+                .or_insert((message.name, Rarity::Unique));
+            if !names.contains(message.name) {
+                *rarity = Rarity::Common;
+            } else if *first != message.name {
+                *rarity = Rarity::AmongRivals.min(*rarity);
+            }
+        }
+    }
+
+    let mut described = Vec::new();
+    for &message in unmatched {
+        let rate = |field| Some((field, seen.get(&(message.package(), field))?.1));
+        let fields = field_names(&message).filter_map(rate).collect();
+        described.push(Unmatched { message, fields });
+    }
+    described.retain(|unmatched| unmatched.fields.len() >= MIN_SHARED_FIELDS);
+    described
+}
+
+fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> + use<'p> {
+    let fields = match candidate.id {
+        ElementId::Message(id) => &candidate.files.pool()[id].fields[..],
+        _ => &[],
+    };
+    fields.iter().map(|field| &*field.name)
+}
+
+/// Returns the pairs that share most of their fields, including one that is not common.
+fn possible_renames<'u, 'p>(
+    old: &'u [Unmatched<'p>],
+    new: &'u [Unmatched<'p>],
+    budget: &mut SearchBudget,
+) -> Vec<OldNew<&'u Unmatched<'p>>> {
+    // Another major version of a package is free to differ.
+    let key = |side: &Unmatched<'p>, field: &'p str| {
+        (
+            side.message.role(),
+            version_of(side.message.package()),
+            field,
+        )
+    };
+    let mut new_by_field: HashMap<_, Vec<usize>> = HashMap::default();
+    for (index, new) in new.iter().enumerate() {
+        for field in new.uncommon_fields() {
+            new_by_field.entry(key(new, field)).or_default().push(index);
+        }
+    }
+
+    let mut possible = Vec::new();
+    for old in old {
+        let similar = old
+            .uncommon_fields()
+            .filter_map(|field| new_by_field.get(&key(old, field)));
+        let similar = similar.flatten().collect_vec();
+        if !budget.try_spend(1, similar.len()) {
+            return Vec::new();
+        }
+        for &index in similar.into_iter().sorted().dedup() {
+            let pair = OldNew {
+                old,
+                new: &new[index],
+            };
+            if Rarity::VARIANTS
+                .iter()
+                .any(|&rarity| share_most(pair, rarity))
+            {
+                possible.push(pair);
+            }
+        }
+    }
+    possible
+}
+
+impl<'p> Unmatched<'p> {
+    fn uncommon_fields(&self) -> impl Iterator<Item = &'p str> {
+        let fields = self
+            .fields
+            .iter()
+            .filter(|(_, rarity)| **rarity > Rarity::Common);
+        fields.map(|(name, _)| *name)
+    }
+}
+
+/// Whether two messages share enough field names, and more than half of all. Only the fields that are at
+/// least as rare as `rarity` count.
+fn share_most(OldNew { old, new }: OldNew<&Unmatched<'_>>, rarity: Rarity) -> bool {
+    let mut shared = 0;
+    let mut unshared = 0;
+    for (name, _) in old.fields.iter().filter(|(_, found)| **found >= rarity) {
+        match new.fields.get(name) {
+            Some(found) => shared += usize::from(*found >= rarity),
+            None => unshared += 1,
+        }
+    }
+    let added = new
+        .fields
+        .iter()
+        .filter(|(name, found)| **found >= rarity && !old.fields.contains_key(*name));
+    shared >= MIN_SHARED_FIELDS && shared > unshared + added.count()
+}
