@@ -9,32 +9,20 @@ use foldhash::HashSet;
 use super::files;
 use super::terminal::print_note;
 use crate::lang::Language;
-use crate::model::{CheckReport, Finding, Fix, RuleClass};
+use crate::model::{CheckReport, Fix};
 use crate::vfs::{is_in_git_directory, relative_to_here};
 
 /// Applies all fixes and returns whether any file was edited. Skips files that would no longer
 /// compile.
 ///
-/// Only files at or below the canonical paths in `writable` are edited. `is_intended` selects the
-/// findings that are about to be accepted.
-pub fn fix_schemas(
-    report: &CheckReport,
-    writable: &[PathBuf],
-    is_intended: impl Fn(&Finding) -> bool,
-) -> anyhow::Result<bool> {
+/// Only files at or below the canonical paths in `writable` are edited.
+pub fn fix_schemas(report: &CheckReport, writable: &[PathBuf]) -> anyhow::Result<bool> {
     // Subjects can refer to the same file by different paths.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
-    for finding in report.findings() {
-        // If a removal is a break even with the fix, the help says to keep the declaration.
-        let is_open_break = finding.fails()
-            || (finding.rule.class == RuleClass::Break && finding.accepted().is_none());
-        let Some(fix) = finding
-            .fix
-            .as_deref()
-            .filter(|fix| fix.is_complete || !is_open_break || is_intended(finding))
-        else {
-            continue;
-        };
+    for fix in report
+        .findings()
+        .filter_map(|finding| finding.fix.as_deref())
+    {
         let path = fix.location.file.path();
         let file = dunce::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
         by_file.entry(file).or_default().push(fix);

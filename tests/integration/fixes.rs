@@ -19,11 +19,8 @@ fn random_removals_are_reserved() {
         let directory = Scratch::new();
         directory.write("old/a.proto", &old);
         directory.write("new/a.proto", &new);
-        // A removal that fails the check is not reserved.
-        directory.write(
-            "lenient.toml",
-            "[rules]\nENUM_VALUE_NOT_READABLE = 'off'\nREQUIRED_FIELD_NOT_GUARANTEED = 'off'",
-        );
+        // A value of a closed enum is not reserved while its removal is a break.
+        directory.write("lenient.toml", "[rules]\nENUM_VALUE_NOT_READABLE = 'off'");
         let (was, mut before) = (compile(&directory, "old"), compile(&directory, "new"));
         let fix = || {
             let output = directory.check(

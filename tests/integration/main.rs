@@ -2,6 +2,7 @@
 
 #![expect(clippy::panic, reason = "tests fail by panicking")]
 
+mod advice;
 mod cli;
 mod config;
 mod confluent;

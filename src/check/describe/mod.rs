@@ -17,7 +17,8 @@ use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, Finding, Fix, FixEffect, Level, Occurrence, RuleClass, Signature, Status, UsedBy,
+    Description, ElementKind, Finding, Fix, FixEffect, Level, Occurrence, RuleClass, Signature,
+    Status, UsedBy,
 };
 use crate::parallel;
 
@@ -289,6 +290,15 @@ impl<'a> Describer<'a> {
 
         // An accepted finding does not need fixing.
         if group.main().violation.node.fixable().is_some() && *status != Status::Open {
+            return None;
+        }
+
+        // Readers still need the value of a closed enum, so the help says to keep it.
+        let loses_enum_value = group.errors_and_warnings().any(|leveled| {
+            leveled.violation.class == RuleClass::Break
+                && leveled.violation.node.element().kind == Some(ElementKind::Value)
+        });
+        if loses_enum_value && *status == Status::Open {
             return None;
         }
 

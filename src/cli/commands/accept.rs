@@ -39,7 +39,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
 
-    let run = check::fix(&mut args, run, |finding| is_chosen(finding, &elements))?;
+    let run = check::fix(&mut args, run)?;
     let breaks = chosen_breaks(
         &run.report,
         &elements,
@@ -52,6 +52,8 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
 
     write_accept_file(&directory, &reason.0, &breaks, &args)?;
     let run = check::check_again(&mut args)?;
+    // A value of a closed enum only has a fix once its removal is accepted.
+    let run = check::fix(&mut args, run)?;
     check::finish(&args, run)
 }
 

@@ -9,7 +9,7 @@ use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
 use crate::model::rules::settings_changed;
-use crate::model::{AcceptFile, CheckReport, CheckResult, Finding, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, Profile, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
@@ -43,7 +43,7 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
         Purpose::Report
     };
     let run = run::check(&args, purpose)?;
-    let mut run = fix(&mut args, run, |_| false)?;
+    let mut run = fix(&mut args, run)?;
     if let Some(commit) = &commit
         && args.staged
         && run.report.verdict() != Verdict::Compatible
@@ -83,12 +83,8 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
 }
 
 /// With `--fix`, applies the fixes and reruns the check if a file changed. Returns the last run.
-pub fn fix(
-    args: &mut CheckArgs,
-    run: Run,
-    is_intended: impl Fn(&Finding) -> bool,
-) -> anyhow::Result<Run> {
-    if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run), is_intended)? {
+pub fn fix(args: &mut CheckArgs, run: Run) -> anyhow::Result<Run> {
+    if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
         return check_again(args);
     }
     Ok(run)

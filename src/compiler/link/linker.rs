@@ -40,7 +40,8 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         .iter()
         .map(|file| file.header.package.clone())
         .collect();
-    let mut symbols = SymbolTable::new(&packages, &graph.visible, count_types(&files));
+    let formats = files.iter().map(|file| file.header.format).collect();
+    let mut symbols = SymbolTable::new(&packages, formats, &graph.visible, count_types(&files));
     declare_all_names(&mut symbols, &mut files, &offsets);
 
     // Resolve type references, using placeholders for types from missing imports.

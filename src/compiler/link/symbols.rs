@@ -9,6 +9,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use super::declarations::TypeReference;
+use crate::compiler::descriptor::FileFormat;
 use crate::compiler::schema::{FileId, Target};
 use crate::model::to_u32;
 use crate::wording::simple_name;
@@ -30,6 +31,7 @@ pub(super) struct SymbolTable<'a> {
     visible_packages: Vec<Vec<PackageId>>,
     /// The other files visible to each file, sorted by ID.
     visible_files: &'a [Vec<FileId>],
+    formats: Vec<FileFormat>,
 }
 
 /// The declaration that a full name refers to. Packages are not symbols.
@@ -65,9 +67,10 @@ struct PackageId(u32);
 impl<'a> SymbolTable<'a> {
     /// Creates a table containing only packages, with room for `capacity` names.
     ///
-    /// Both slices are indexed by file ID.
+    /// All lists are indexed by file ID.
     pub(super) fn new(
         file_packages: &'a [Arc<str>],
+        formats: Vec<FileFormat>,
         visible_files: &'a [Vec<FileId>],
         capacity: usize,
     ) -> Self {
@@ -79,6 +82,7 @@ impl<'a> SymbolTable<'a> {
             visible_packages: find_visible_packages(file_packages, visible_files, &packages),
             packages,
             visible_files,
+            formats,
         };
 
         for package in table.packages.keys() {
@@ -183,14 +187,16 @@ impl<'a> SymbolTable<'a> {
                 .is_some()
     }
 
-    /// Whether the package `name` is visible to `file` or to any of its visible files.
+    /// Whether the package `name` is visible to `file`. In a descriptor, the reference runtime also
+    /// sees the packages that are visible to its imports, which protoc does not.
     fn has_package(&self, file: FileId, name: &str) -> bool {
         let Some(&package) = self.packages.get(name) else {
             return false;
         };
         let mut visible_files = self.visible_files[file.index()].iter();
         self.sees_package(file, package)
-            || visible_files.any(|other| self.sees_package(*other, package))
+            || (self.formats[file.index()] == FileFormat::Descriptor
+                && visible_files.any(|other| self.sees_package(*other, package)))
     }
 
     /// Finds a symbol named `full_name` that satisfies `is_wanted`.

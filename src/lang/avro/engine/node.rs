@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::lang::Language;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::explain::example::ExampleSource;
-use crate::lang::avro::explain::fix::MissingDefault;
+use crate::lang::avro::explain::fix::{MissingDefault, reorder_union};
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::AvroEncoding;
@@ -153,6 +153,15 @@ impl EngineNode {
         MissingDefault::new(self.node.problem()?, &new.schema, new.document.as_deref())
     }
 
+    fn union_order_help(&self) -> Option<String> {
+        let new = &self.pair.new;
+        let problem = self
+            .node
+            .problem()
+            .filter(|_| !self.node.is_about_rename())?;
+        reorder_union(problem, &new.schema, new.document.as_deref())
+    }
+
     /// Returns the old version of the type that is or contains the element. If no type has its
     /// name, returns the root.
     fn old_owner(&self) -> Option<&AvroType> {
@@ -204,7 +213,11 @@ impl Node for EngineNode {
             Some(help) if !self.node.is_about_rename() => {
                 avro_default_missing::describe_new_field(&self.element, &help)
             }
-            _ => self.node.describe(violation),
+            _ => {
+                let mut description = self.node.describe(violation);
+                description.alternatives.extend(self.union_order_help());
+                description
+            }
         }
     }
 

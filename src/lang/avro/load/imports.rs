@@ -106,10 +106,17 @@ impl AvroImporter {
         }
 
         while let Some(name) = needed.missing.pop() {
-            if !needed.defined.contains(name)
-                && let Some((index, file)) = needed.find_definition(name, path)
-            {
+            if needed.defined.contains(name) {
+                continue;
+            }
+            let mut indexes = std::iter::once(&self.index).chain(&self.import_paths);
+            if let Some((index, file)) = needed.find_definition(name, path) {
                 needed.add_with_imports(index, file)?;
+            } else if let Some(error) = indexes.find_map(|index| index.error_in_definition(name)) {
+                needed
+                    .imports
+                    .invalid_types
+                    .insert(name.clone(), Arc::clone(error));
             }
         }
         Ok(needed.imports)

@@ -11,10 +11,11 @@ use std::sync::{Arc, OnceLock};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::document::AvroFile;
+use super::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::avro::compiler::{AvroForm, AvroImport, AvroOutline};
-use crate::model::{Incomplete, InputError, OldNew, Origin, Result, is_for_tests};
+use crate::model::{Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests};
 use crate::parallel;
+use crate::wording::simple_name;
 
 /// Smaller batches of files are processed on one thread.
 pub(super) const MIN_PARALLEL_FILES: usize = 64;
@@ -32,6 +33,8 @@ pub struct AvroIndex {
     by_name: OnceLock<FilesByType>,
     /// The files that define each type at any depth.
     by_nested_name: OnceLock<FilesByType>,
+    /// The errors of invalid files, by the simple names that they appear to declare.
+    errors_by_name: OnceLock<HashMap<String, Arc<InputError>>>,
 }
 
 type FilesByType = HashMap<String, Vec<PathBuf>>;
@@ -227,6 +230,41 @@ impl AvroIndex {
             .by_nested_name
             .get_or_init(|| self.files_by(|outline| outline.types.keys()));
         nested.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the error of an invalid file that appears to define the type `name`.
+    pub(super) fn error_in_definition(&self, name: &str) -> Option<&Arc<InputError>> {
+        self.errors_by_name
+            .get_or_init(|| self.collect_errors())
+            .get(simple_name(name))
+    }
+
+    fn collect_errors(&self) -> HashMap<String, Arc<InputError>> {
+        let without_types = self
+            .files
+            .keys()
+            .filter(|file| self.outline(file).types.is_empty());
+        let files = without_types
+            .filter_map(|file| Some((self.open(file).ok()?, &self.files[file].origin)));
+
+        let mut errors = HashMap::default();
+        for (file, origin) in files.filter(|(file, _)| !file.is_confidential) {
+            let document = AvroDocument::partial(file, AvroImports::default());
+            let Err(error) = document
+                .validate(&Version::new(origin.clone(), None))
+                .map_err(Arc::new)
+            else {
+                continue;
+            };
+            // The text may not even be JSON, so look for `"name": "…"`.
+            let text = document.main().as_str().unwrap_or_default();
+            for (key, _, value) in text.split('"').tuple_windows() {
+                if key == "name" {
+                    errors.insert(simple_name(value).to_owned(), Arc::clone(&error));
+                }
+            }
+        }
+        errors
     }
 
     pub(super) fn top_level_types(&self) -> &FilesByType {

@@ -52,8 +52,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
                  or the first member of its union"
             ),
             "use a `default` of that type (`null` must be unquoted)",
-        )
-        .or("put the default's type first in the union: `[\"null\", …]`"),
+        ),
         (ProblemKind::UnusableDefault, Direction::Forward) => Description::new(
             format!(
                 "field `{element}` was removed, but common libraries cannot use its old default"

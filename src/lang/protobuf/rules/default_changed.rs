@@ -90,9 +90,20 @@ fn enum_with_default_first(pool: &Pool, field: &Field) -> Option<EnumId> {
 }
 
 fn describe_field(context: &mut Context<'_, '_>) -> Description {
-    let help = "keep the old default and have writers set the new value explicitly";
+    let files = context
+        .node
+        .declarations
+        .both()
+        .map(|ids| context.pools.files(ids));
+    let help = match files {
+        // proto3 has no custom defaults.
+        Some(OldNew { old, new }) if new.dialect == "proto3" && old.dialect != "proto3" => {
+            format!("stay on {} to keep the old behavior", old.dialect)
+        }
+        _ => "keep the old default and have writers set the new value explicitly".to_owned(),
+    };
     let field = format!("`{}`", context.name());
-    describe(context, &context.subject(), &field, help.to_owned())
+    describe(context, &context.subject(), &field, help)
 }
 
 fn describe_enum(context: &mut Context<'_, '_>) -> Description {

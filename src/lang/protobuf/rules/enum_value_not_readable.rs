@@ -3,6 +3,7 @@
 //! See `ENUM_VALUE_NOT_READABLE.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 use crate::lang::protobuf::compare::diff::enum_type;
 use crate::lang::protobuf::compare::impact::UnreadableValue;
 
@@ -97,7 +98,10 @@ fn number_at(enumeration: &Enum, index: u32) -> i32 {
 fn describe_enum(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let message = format!("enum {} changed from {old} to {new}", context.subject());
-    Description::new(message, format!("keep the enum {old}")).label_values(context.values())
+    let help = context
+        .restore_feature(Feature::EnumType, &old.to_uppercase())
+        .unwrap_or_else(|| format!("keep the enum {old}"));
+    Description::new(message, help).label_values(context.values())
 }
 
 fn describe_value(context: &mut Context<'_, '_>) -> Description {

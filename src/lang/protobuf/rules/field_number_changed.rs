@@ -62,7 +62,9 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
         "the number of {} changed from {old} to {new}",
         context.subject()
     );
-    let help = if context.has_other_type() {
+    let help = if let Some(help) = context.undo_retirement() {
+        help
+    } else if context.has_other_type() {
         format!(
             "keep `{}` with its old type and number {old}, \
              and give the new field a different name and an unused number",

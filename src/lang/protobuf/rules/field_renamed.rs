@@ -27,6 +27,10 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
         return Description::new(message, context.add_field_instead());
     }
 
+    if let Some(help) = context.undo_retirement() {
+        return Description::new(message, help);
+    }
+
     let name = context.name();
     Description::new(message, format!("keep the name `{old_name}`")).or(format!(
         "if the meaning changed, keep `{old_name}` and add `{name}` with a new number"

@@ -1,4 +1,4 @@
-//! A new or wider route matches all requests of an existing one.
+//! A new or wider route matches all requests of an existing one, or overlapping routes swapped places.
 //!
 //! See `HTTP_ROUTE_SHADOWED.md` for the user documentation.
 
@@ -8,13 +8,13 @@ use foldhash::HashMap;
 
 use super::option_changed;
 use super::prelude::*;
-use crate::lang::protobuf::annotations::http::{self, Shadowing};
+use crate::lang::protobuf::annotations::http::{self, Reordering, Shadowing};
 use crate::wording;
 
 pub static RULE: Rule = rule!(
     HTTP_ROUTE_SHADOWED,
     Warning,
-    "a route completely shadows another method's route"
+    "a route shadows another method's route"
 );
 
 /// Reports new or changed routes that shadow another method's route. Methods skipped because there
@@ -36,6 +36,9 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for shadowing in found.shadowings {
         let node = node_of(predecessor(shadowing.method), shadowing.method);
         violations.add(shadowing_violation(diff.pools, node, shadowing));
+    }
+    for reordering in http::reordered_routes(diff.pools, &diff.matching.methods) {
+        violations.add(reordering_violation(diff.pools, reordering));
     }
     for method in found.unchecked {
         let node = node_of(predecessor(method), method);
@@ -70,6 +73,45 @@ fn shadowing_violation(
     });
     // Use a dedicated deduplication key, because the method may also have lost a route, which is a
     // separate finding.
+    violation.with_dedup_key(DedupKey::Rule(RULE.id))
+}
+
+fn reordering_violation(pools: OldNew<&Pool>, reordering: Reordering) -> ProtobufViolation {
+    let Reordering {
+        method,
+        route,
+        other_method,
+        other_route,
+    } = reordering;
+    let order = OldNew {
+        old: "before",
+        new: "after",
+    }
+    .map(|place| format!("{route} {place} {other_route}"));
+    let changes = vec![Change::new(Property::option(http::OPTION), order)];
+
+    let violation = Violation::about(
+        &RULE,
+        pools,
+        NodePair::of(method),
+        changes,
+        move |context| {
+            let other = context.pools.new.simple_name(other_method);
+            Description::new(
+                format!(
+                    "{} swapped places with `{other}`, and their routes overlap",
+                    context.subject()
+                ),
+                format!("move `{}` back before `{other}`", context.name()),
+            )
+            .or("accept the change if your gateway does not choose by order")
+            .consequence(format!(
+                "a request that matches both {} and {} may reach the other method",
+                wording::cut(&route),
+                wording::cut(&other_route)
+            ))
+        },
+    );
     violation.with_dedup_key(DedupKey::Rule(RULE.id))
 }
 

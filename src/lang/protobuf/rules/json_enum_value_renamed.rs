@@ -8,6 +8,7 @@ use super::json_name_changed::with_json_names;
 use super::prelude::*;
 use crate::compiler::schema::EnumValue;
 use crate::lang::protobuf::annotations::options::ENUM_VALUE_JSON;
+use crate::lang::protobuf::compare::matching::without_name_of;
 
 pub static RULE: Rule = rule!(
     JSON_ENUM_VALUE_RENAMED,
@@ -19,6 +20,7 @@ pub static RULE: Rule = rule!(
 pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufViolation> {
     let enums = reading.pools.get(ids);
     let first_indices = enums.map(first_index_by_number);
+    let renumbered = renumbered(enums);
 
     let custom_names: HashSet<_> = enums
         .reader
@@ -41,6 +43,7 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufVi
         if is_used_in_json
             && !is_known
             && let Some(&reader_index) = first_indices.reader.get(&written.number)
+            && !renumbered.contains(&written.number)
         {
             let values = WriterReader {
                 writer: ElementId::EnumValue(ids.writer, writer_index),
@@ -57,6 +60,27 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufVi
         }
     }
     violations
+}
+
+/// Returns the old and new numbers of the values that were renumbered, ignoring the enum's name as a
+/// prefix. Another name at such a number is no rename.
+fn renumbered(enums: WriterReader<&Enum>) -> HashSet<i32> {
+    let numbers_by_name = enums.map(|owner| {
+        let values = owner.values.iter();
+        values
+            .map(|value| (without_name_of(&owner.name, &value.name), value.number))
+            .collect::<HashMap<_, _>>()
+    });
+
+    let mut numbers = HashSet::default();
+    for (name, written) in numbers_by_name.writer {
+        if let Some(&read) = numbers_by_name.reader.get(name)
+            && read != written
+        {
+            numbers.extend([written, read]);
+        }
+    }
+    numbers
 }
 
 /// Returns the JSON text that a value chooses in Edition 2026.

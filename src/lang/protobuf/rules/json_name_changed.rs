@@ -18,11 +18,11 @@ pub fn check(
     pair: &FieldPair<'_>,
 ) -> Option<ProtobufViolation> {
     let WriterReader { writer, reader } = pair.fields;
-    if accepts_name_of(reader, writer) {
+    if accepts_name_of(reader, writer) || messages.only_share_number(pair) {
         return None;
     }
-    // The reader may accept the JSON name in a field with a different number, for example if two
-    // fields swapped numbers.
+    // The reader may accept the JSON name in a field with a different number, if that field took
+    // over the name of a retired one.
     if let Some(with_same_name) = messages.reader_field_named(&writer.name)
         && accepts_name_of(with_same_name, writer)
     {
@@ -65,6 +65,9 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
     }
     if old.name == new.name {
         return Description::new(message, set_json_name);
+    }
+    if let Some(help) = context.undo_retirement() {
+        return Description::new(message, help);
     }
     let restore = Description::new(message, format!("restore the name `{}`", old.name));
     if !context.passes(&field_renamed::RULE) {

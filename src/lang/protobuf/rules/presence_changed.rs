@@ -3,6 +3,7 @@
 //! See `PRESENCE_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 
 pub static RULE: Rule = rule!(PRESENCE_CHANGED, Risk, "a field gained or lost presence");
 
@@ -22,7 +23,20 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.places;
     let subject = context.subject();
     let name = context.name();
-    let help = format!("keep `{name}` unchanged and add a new field");
+    let old_value = if has_presence.old {
+        "EXPLICIT"
+    } else {
+        "IMPLICIT"
+    };
+    // No option takes presence from a member of a oneof.
+    let is_in_oneof = context
+        .fields()
+        .new
+        .is_some_and(|field| field.oneof.is_some());
+    let help = context
+        .restore_feature(Feature::FieldPresence, old_value)
+        .filter(|_| !is_in_oneof)
+        .unwrap_or_else(|| format!("keep `{name}` unchanged and add a new field"));
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 
     if has_presence.new {

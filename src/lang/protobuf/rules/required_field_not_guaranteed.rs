@@ -3,6 +3,7 @@
 //! See `REQUIRED_FIELD_NOT_GUARANTEED.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 
 pub static RULE: Rule = rule!(
     REQUIRED_FIELD_NOT_GUARANTEED,
@@ -100,7 +101,9 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             let help = if is_required_now {
                 make_optional
             } else {
-                keep_writing
+                context
+                    .restore_feature(Feature::FieldPresence, "LEGACY_REQUIRED")
+                    .unwrap_or(keep_writing)
             };
             Description::new(format!("{subject} changed from {old} to {new}"), help)
                 .label_values(context.values())

@@ -3,6 +3,7 @@
 //! See `TYPE_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 
 pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
 
@@ -20,5 +21,16 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let types = context.values();
     let OldNew { old, new } = types;
     let message = format!("{} changed from {old} to {new}", context.subject());
-    Description::new(message, context.add_field_instead()).label_values(types)
+    let kinds = context.fields().map(|field| Some(field?.kind));
+    let restore = match (kinds.old, kinds.new) {
+        (Some(Kind::Group), Some(Kind::Message)) => {
+            context.restore_feature(Feature::MessageEncoding, "DELIMITED")
+        }
+        (Some(Kind::Message), Some(Kind::Group)) => {
+            context.restore_feature(Feature::MessageEncoding, "LENGTH_PREFIXED")
+        }
+        _ => None,
+    };
+    let help = restore.unwrap_or_else(|| context.add_field_instead());
+    Description::new(message, help).label_values(types)
 }

@@ -3,6 +3,7 @@
 //! See `UTF8_VALIDATION_ADDED.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 use crate::model::RuleClass;
 
 pub static RULE: Rule = rule!(
@@ -30,22 +31,27 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
 }
 
 fn describe_gained(context: &mut Context<'_, '_>) -> Description {
-    Description::new(
-        format!("{} must now be valid UTF-8", context.subject()),
-        format!(
-            "check that all stored text is valid UTF-8, then {}",
-            context.how_to_allow()
-        ),
-    )
-    .or("turn off UTF-8 validation (editions only)")
-    .labels("any bytes", "valid UTF-8 only now")
-    .consequence(consequence_for_reader(&context.places.new))
+    let message = format!("{} must now be valid UTF-8", context.subject());
+    let allow = format!(
+        "check that all stored text is valid UTF-8, then {}",
+        context.how_to_allow()
+    );
+    let description = match context.restore_feature(Feature::Utf8Validation, "NONE") {
+        Some(help) => Description::new(message, help).or(allow),
+        None => Description::new(message, allow).or("keep validation off"),
+    };
+    description
+        .labels("any bytes", "valid UTF-8 only now")
+        .consequence(consequence_for_reader(&context.places.new))
 }
 
 fn describe_lost(context: &mut Context<'_, '_>) -> Description {
     Description::new(
         format!("{} no longer has to be valid UTF-8", context.subject()),
-        "keep validation on and use `bytes` for content that may not be UTF-8",
+        context
+            .restore_feature(Feature::Utf8Validation, "VERIFY")
+            .as_deref()
+            .unwrap_or("keep validation on and use `bytes` for content that may not be UTF-8"),
     )
     .labels("valid UTF-8 only", "any bytes now")
     .consequence(consequence_for_reader(&context.places.old))

@@ -3,7 +3,11 @@
 
 mod zero;
 
-use crate::lang::avro::compiler::{AvroField, AvroForm, AvroSchema, json};
+use itertools::Itertools;
+
+use crate::lang::avro::compiler::{
+    AvroField, AvroForm, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, json,
+};
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Direction, Fix, FixEffect};
@@ -23,12 +27,7 @@ impl<'a> MissingDefault<'a> {
         schema: &'a AvroSchema,
         document: Option<&'a AvroDocument>,
     ) -> Option<Self> {
-        if problem.kind != ProblemKind::MissingDefault || problem.direction != Direction::Backward {
-            return None;
-        }
-        let pair = problem.trigger?.field?;
-        let record = schema.types.get(pair.records.reader)?;
-        let field = record.kind.fields().get(pair.indices.reader?)?;
+        let field = new_field(problem, ProblemKind::MissingDefault, schema)?;
         field.default.is_none().then_some(Self {
             schema,
             document,
@@ -89,6 +88,54 @@ impl<'a> MissingDefault<'a> {
             _ => format!("\"default\": {value}"),
         }
     }
+}
+
+/// Returns the field of the proposed `schema` that `problem` is about, if the problem is of this `kind`.
+fn new_field<'s>(
+    problem: &Problem,
+    kind: ProblemKind,
+    schema: &'s AvroSchema,
+) -> Option<&'s AvroField> {
+    if problem.kind != kind || problem.direction != Direction::Backward {
+        return None;
+    }
+    let pair = problem.trigger?.field?;
+    let record = schema.types.get(pair.records.reader)?;
+    record.kind.fields().get(pair.indices.reader?)
+}
+
+/// Suggests another order for the union of a new field, if its default matches a later member.
+pub fn reorder_union(
+    problem: &Problem,
+    schema: &AvroSchema,
+    document: Option<&AvroDocument>,
+) -> Option<String> {
+    let field = new_field(problem, ProblemKind::UnusableDefault, schema)?;
+    let default = field.default.as_ref()?;
+    let mut checker = DefaultChecker::new(schema, DefaultCriterion::Portable);
+    let mut members = schema.alternatives(field.type_id).collect_vec();
+    let position = members
+        .iter()
+        .position(|&member| checker.is_valid(default, member))?;
+    members[..=position].rotate_right(1);
+
+    // Writing out any other union would drop a definition or a logical type.
+    let mut types = members.iter().map(|&member| &schema.types[member]);
+    let is_plain = types.all(|member| {
+        matches!(member.kind, AvroKind::Primitive(_))
+            && member.properties.is_empty()
+            && member.annotations.is_empty()
+    });
+    let is_idl = document.is_some_and(|document| document.main().form == AvroForm::Idl);
+    let names = members
+        .iter()
+        .map(|&member| schema.describe(member))
+        .collect_vec();
+    Some(if is_plain && !is_idl {
+        format!("put the default's type first: `{names:?}`")
+    } else {
+        format!("put `{}` first in the union", names[0])
+    })
 }
 
 /// Validates an edited file without loading its imports, and returns the error, if any.

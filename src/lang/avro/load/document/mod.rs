@@ -10,6 +10,7 @@ mod root;
 
 use std::sync::{Arc, OnceLock};
 
+use foldhash::HashMap;
 use itertools::Itertools;
 
 pub use self::file::AvroFile;
@@ -30,6 +31,7 @@ pub struct AvroDocument {
     linking: Linking,
     missing_imports: Arc<[MissingImport]>,
     has_ambiguous_import: bool,
+    invalid_types: Arc<HashMap<String, Arc<InputError>>>,
 }
 
 /// The result of searching for the files that a schema needs.
@@ -39,6 +41,8 @@ pub struct AvroImports {
     pub missing: Vec<MissingImport>,
     /// Whether an import was skipped because several files match it.
     pub is_ambiguous: bool,
+    /// The types that only an invalid file defines, each with that file's error.
+    pub invalid_types: HashMap<String, Arc<InputError>>,
 }
 
 /// An import statement that matches no file.
@@ -59,6 +63,7 @@ impl AvroDocument {
             linking: Linking::Complete,
             missing_imports: Arc::default(),
             has_ambiguous_import: false,
+            invalid_types: Arc::default(),
         }
     }
 
@@ -77,6 +82,7 @@ impl AvroDocument {
             },
             missing_imports: imports.missing.into(),
             has_ambiguous_import: imports.is_ambiguous,
+            invalid_types: imports.invalid_types.into(),
             ..complete
         }
     }
@@ -112,8 +118,12 @@ impl AvroDocument {
         let Ok(schema) = self.schema() else {
             return Ok(());
         };
+        let mut undefined = schema.unresolved_names().filter(|name| !is_external(name));
+        if let Some(error) = undefined.find_map(|name| self.invalid_types.get(name)) {
+            return Err(InputError::clone(error));
+        }
         schema
-            .reject_unresolved(is_external)
+            .reject_unresolved(&is_external)
             .map_err(|error| self.input_error(&error, version))
     }
 

@@ -144,6 +144,12 @@ impl Route {
         self.method.covers(&other.method) && self.path.covers(&other.path)
     }
 
+    /// Whether some request matches both routes.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        (self.method.covers(&other.method) || other.method.covers(&self.method))
+            && self.path.overlaps(&other.path)
+    }
+
     /// Formats a sample request to `path`: `GET /v1/orders/abc`.
     pub fn request(&self, path: SamplePath<'_>) -> String {
         wording::cut(&format!("{} {path}", self.method))

@@ -1,8 +1,9 @@
-//! Finds new routes that completely shadow a route of another method.
+//! Finds new routes that completely shadow a route of another method, and routes that swapped places.
 //!
 //! When two routes match, gateways disagree on whether the first, the last or the most specific
 //! wins. Partial overlaps, such as a new `/orders/search` next to `/orders/{id}`, are common and
-//! are ignored. So are routes in other packages, which are usually served separately.
+//! only count if their order changes. Routes in other packages are ignored, since they are usually
+//! served separately.
 
 use std::cell::OnceCell;
 
@@ -69,6 +70,57 @@ pub fn shadowed_routes(
         }
     }
     result
+}
+
+/// A route that moved behind an overlapping route of the same service.
+pub struct Reordering {
+    pub method: OldNew<ElementId>,
+    pub route: String,
+    /// The method that now comes first, in the new version.
+    pub other_method: ElementId,
+    pub other_route: String,
+}
+
+/// Finds overlapping routes that swapped places, within the work budget. `methods` lists the matched
+/// methods of each service in their new order.
+pub fn reordered_routes(pools: OldNew<&Pool>, methods: &[OldNew<ElementId>]) -> Vec<Reordering> {
+    let services = |ids: &OldNew<ElementId>| pools.zip(*ids).map(|(pool, id)| pool.enclosing(id));
+    let old_position = |ids: &OldNew<ElementId>| match ids.old {
+        ElementId::Method(_, index) => Some(index),
+        _ => None,
+    };
+
+    let mut allowance = WorkAllowance { left: MAX_WORK };
+    let mut reorderings = Vec::new();
+    let by_service = methods.chunk_by(|left, right| services(left) == services(right));
+    for methods in by_service.filter(|methods| !methods.is_sorted_by_key(old_position)) {
+        let mut preceding: Vec<(&OldNew<ElementId>, Route)> = Vec::new();
+        for method in methods {
+            for route in kept_routes(pools, *method) {
+                if allowance.spend(&route, preceding.len()).is_err() {
+                    return reorderings;
+                }
+                let swapped = preceding.iter().find(|(other, other_route)| {
+                    old_position(other) > old_position(method) && other_route.overlaps(&route)
+                });
+                reorderings.extend(swapped.map(|(other, other_route)| Reordering {
+                    method: *method,
+                    route: route.to_string(),
+                    other_method: other.new,
+                    other_route: other_route.to_string(),
+                }));
+                preceding.push((method, route));
+            }
+        }
+    }
+    reorderings
+}
+
+/// Returns the old routes that a method still serves.
+fn kept_routes(pools: OldNew<&Pool>, method: OldNew<ElementId>) -> Vec<Route> {
+    let OldNew { mut old, new } = pools.zip(method).map(|(pool, id)| routes_of(pool, id));
+    old.retain(|route| new.iter().any(|new| new.covers(route)));
+    old
 }
 
 /// An index of the old routes in packages that may have gained routes.

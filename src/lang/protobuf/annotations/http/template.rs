@@ -183,6 +183,19 @@ impl PathTemplate {
         self.matches(other.sample(0)) && self.matches(other.sample(self.segments.len() + 1))
     }
 
+    /// Whether some path matches both templates.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        // If both have `**`, a long path keeps the start of each apart from the end of the other.
+        let length = match (self.many_index, other.many_index) {
+            (None, _) => self.segments.len(),
+            (_, None) => other.segments.len(),
+            _ => self.segments.len() + other.segments.len(),
+        };
+        let [left, right] = [self, other]
+            .map(|template| template.sample((length + 1).saturating_sub(template.segments.len())));
+        self.verb == other.verb && left.can_equal(right)
+    }
+
     /// Whether this template matches `path`. A template without a verb never matches a path with
     /// one.
     pub fn matches(&self, path: SamplePath<'_>) -> bool {
@@ -241,6 +254,17 @@ impl<'t> SamplePath<'t> {
             Some(_) => segment_count - 1 + self.many_length,
             None => segment_count,
         }
+    }
+
+    /// Whether some values of the wildcards give both paths the same segments.
+    fn can_equal(self, other: SamplePath<'_>) -> bool {
+        self.len() == other.len()
+            && (0..self.len()).all(|position| {
+                match (self.literal(position), other.literal(position)) {
+                    (Some(left), Some(right)) => left == right,
+                    (left, right) => left.or(right) != Some(""),
+                }
+            })
     }
 
     /// Returns the literal at `position`, or `None` for a wildcard.

@@ -9,7 +9,7 @@ use super::edit::{Edit, NodePair};
 use super::files::{file_changes, method_changes, service_changes};
 use super::types::TypeComparer;
 use super::{Diff, Replacement, Substitute, TypeDiff};
-use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool, Target};
+use crate::compiler::schema::{Aspect, ElementId, Field, MessageId, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Coverage, Matching, Member, Members};
 use crate::model::{Change, OldNew, Property};
 use crate::parallel;
@@ -179,11 +179,24 @@ fn replacements<'e>(
 pub fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
     let ids = edit.kept()?;
     match change.property {
-        Property::Type => Some(pools.used_types(pools.fields(ids)?)),
+        Property::Type => {
+            let fields = pools.fields(ids)?;
+            Some(entry_value_types(pools, fields).unwrap_or_else(|| pools.used_types(fields)))
+        }
         Property::Request => Some(pools.methods(ids)?.map(|method| method.request.target())),
         Property::Response => Some(pools.methods(ids)?.map(|method| method.response.target())),
         _ => None,
     }
+}
+
+/// Returns the value types if a map became a list of its entries, or the reverse. Both have the same
+/// [encoding](https://protobuf.dev/programming-guides/proto3/#backwards).
+fn entry_value_types(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> Option<OldNew<Target>> {
+    if fields.old.is_map == fields.new.is_map {
+        return None;
+    }
+    let entries = pools.get(fields.map(|field| field.target.message()).both()?);
+    entries.map(|entry| Some(entry.field(2)?.target)).both()
 }
 
 /// A pair of types queued to be compared as a [`Substitute`].

@@ -6,8 +6,9 @@
 use std::iter;
 
 use super::context::Context;
+use super::features::Feature;
 use crate::compiler::descriptor::Kind;
-use crate::compiler::schema::{Field, File, Target};
+use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::{OldNew, Rule};
 
@@ -62,8 +63,12 @@ impl Context<'_, '_> {
         let number = self.values().old;
         let advice = format!("change `{}` back to number {number}", self.name());
 
-        match self.conflict_with_old_number() {
+        let advice = match self.conflict_with_old_number() {
             Some(step) => format!("{advice} and {step}"),
+            None => advice,
+        };
+        match self.displaced_zero_value() {
+            Some(zero) => format!("{advice}, with `{zero} = 0` as the first value"),
             None => advice,
         }
     }
@@ -79,6 +84,33 @@ impl Context<'_, '_> {
         }
         let holder = members.numbered(number)?;
         Some(format!("move `{}` off that number", holder.name))
+    }
+
+    /// Returns the old zero value of an enum, if this value had or took its number. An open enum
+    /// only compiles if it starts with zero.
+    fn displaced_zero_value(&self) -> Option<&str> {
+        let ElementId::EnumValue(id, _) = self.node.declarations.old? else {
+            return None;
+        };
+        let first = self.pools.old[id].values.first()?;
+        let OldNew { old, new } = self.values();
+        let name = if old == "0" { self.name() } else { &first.name };
+        (first.number == 0 && (old == "0" || new == "0")).then_some(name)
+    }
+
+    /// Suggests keeping a retired field's name, if a new field took it. Restoring the name alone
+    /// would declare it twice.
+    pub fn undo_retirement(&self) -> Option<String> {
+        let ids = self.node.declarations.both()?;
+        let owners = self.pools.zip(ids).map(|(pool, id)| pool.owner(id));
+        let members = Members::of_both(self.pools, owners)?;
+        let old = Member::of(self.pools.old, ids.old)?;
+        let new = members.new.named(old.name)?;
+
+        let Member { name, number, .. } = old;
+        members.passes_name_on(OldNew { old, new }).then(|| {
+            format!("keep the name `{name}` for number {number}, and give the new field a different name")
+        })
     }
 
     /// Suggests adding a new field instead of changing the existing field.
@@ -105,9 +137,14 @@ impl Context<'_, '_> {
     fn declare_successor(&mut self, fields: OldNew<&Field>) -> Option<String> {
         let field = fields.new;
         let pool = self.pools.new;
-        let file = pool.file(self.node.declarations.new?);
-        let type_name = pool.type_name(file, field);
-        let label = label_before_type(&pool[file], field);
+        let id = self.node.declarations.new?;
+        let type_name = pool.type_name(pool.file(id), field);
+        let label = label_before_type(pool, id, field);
+        let presence = Feature::FieldPresence
+            .written_in(field.options())
+            .filter(|_| !field.is_required)
+            .map(|value| format!(" [features.field_presence = {value}]"))
+            .unwrap_or_default();
 
         let telling = telling_suffix(fields, &type_name).map(str::to_owned);
         let versions = (2..=MAX_NAME_VERSION).map(|version| format!("v{version}"));
@@ -117,17 +154,21 @@ impl Context<'_, '_> {
             .find(|name| self.suggester.is_free_name(self.pools, self.node, name))?;
 
         let number = self.suggester.number(self.pools, self.node, 0)?;
-        Some(format!("{label}{type_name} {name} = {number};"))
+        Some(format!("{label}{type_name} {name} = {number}{presence};"))
     }
 }
 
-/// Returns the label needed to declare a field like `field` in `file`, with a trailing space.
-fn label_before_type(file: &File, field: &Field) -> &'static str {
+/// Returns the label needed to declare a field like `field`, with a trailing space.
+fn label_before_type(pool: &Pool, id: ElementId, field: &Field) -> &'static str {
+    let is_optional = match pool.enclosing(id) {
+        Some(ElementId::Oneof(message, index)) => pool[message].oneofs[index as usize].synthetic,
+        _ => pool[pool.file(id)].dialect == "proto2",
+    };
     if field.is_map {
         ""
     } else if field.is_repeated {
         "repeated "
-    } else if field.oneof.is_none() && file.dialect == "proto2" {
+    } else if is_optional {
         "optional "
     } else {
         ""

@@ -7,6 +7,7 @@
 
 mod suggester;
 mod context;
+mod features;
 mod help;
 mod node;
 mod reading;
@@ -14,6 +15,7 @@ mod collector;
 
 pub use collector::{Collector, RuleOptions};
 pub use context::Context;
+pub use features::Feature;
 pub use node::{ProtobufNode, ProtobufViolation};
 pub use reading::{FieldPair, MessagePair, Reading, Renames};
 pub use suggester::{Suggester, Suggestions};

@@ -237,10 +237,22 @@ impl<'a> MessagePair<'a> {
         }
     }
 
+    /// Whether two fields with the same number are unrelated, because either one was renumbered.
+    pub fn only_share_number(&self, same_numbered: &FieldPair<'_>) -> bool {
+        let WriterReader { writer, reader } = same_numbered.fields;
+        let indices = [writer, reader].map(|field| self.reader_index_of(&field.name));
+        let mut same_named = indices.into_iter().filter_map(|index| self.by_name(index?));
+        writer.name != reader.name && same_named.any(|pair| !self.only_share_name(&pair))
+    }
+
     pub fn reader_field_named(&self, name: &str) -> Option<&'a Field> {
+        Some(self.reader_field(self.reader_index_of(name)?))
+    }
+
+    fn reader_index_of(&self, name: &str) -> Option<u32> {
         let indices = &self.indices_by_name.reader;
         let indices = indices.get_or_init(|| indices_by_name(self.messages.reader));
-        Some(self.reader_field(*indices.get(name)?))
+        indices.get(name).copied()
     }
 
     fn writer_index_of(&self, name: &str) -> Option<u32> {

@@ -58,8 +58,9 @@ impl<'p> OldNew<Members<'p>> {
         in_place.chain(pairing.finish())
     }
 
-    /// Whether a name moved to a different field: the old field was renamed, keeping its number and
-    /// type, and a field with a new number took over the name.
+    /// Whether a name moved to a different field: the old field was retired, keeping its number and
+    /// type, and a field with a new number took over the name. A retired field is deprecated, or its
+    /// name contains the old one. Without either sign, the old field was renumbered.
     ///
     /// ```proto
     /// int32 id = 1;  // becomes: int32 legacy_id = 1; string id = 2;
@@ -73,7 +74,10 @@ impl<'p> OldNew<Members<'p>> {
         };
 
         let has_new_name = self.old.named(renamed.name).is_none();
+        let is_retired = renamed.field.is_some_and(|field| field.is_deprecated)
+            || delimit_words(renamed.name).contains(&delimit_words(same_named.old.name));
         has_new_name
+            && is_retired
             && renamed.simple_type(self.new.pool) == same_named.old.simple_type(self.old.pool)
     }
 
@@ -225,6 +229,21 @@ impl<'p> MemberPairing<'_, 'p> {
         let added = self.unpaired.new.into_iter().map(OldNew::only_new);
         paired.chain(removed).chain(added)
     }
+}
+
+/// Returns `_old_city_` for `old_city` and `oldCity`, so that `city` is not found in `capacity`.
+fn delimit_words(name: &str) -> String {
+    let mut words = String::from("_");
+    let mut previous = '_';
+    for letter in name.chars() {
+        if previous.is_ascii_lowercase() && (letter.is_ascii_uppercase() || letter.is_ascii_digit())
+        {
+            words.push('_');
+        }
+        words.push(letter.to_ascii_lowercase());
+        previous = letter;
+    }
+    words + "_"
 }
 
 /// Returns the prefixes shared by most of an enum's values, or by most of the `unpaired` values.
