@@ -1,6 +1,6 @@
 //! The environment variables of all CI systems. `baseline/ci.rs` interprets them, and GitHub's events.
 
-use CiFact::{CommitBefore, DefaultBranch, IsCi, PushedBranch, Ref, Tag, TargetBranch};
+use CiFact::{CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, Tag, TargetBranch};
 
 /// What a variable holds.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -9,6 +9,8 @@ pub(super) enum CiFact {
     IsCi,
     /// The target branch of a pull request.
     TargetBranch,
+    /// The commit that a pull request should be compared with.
+    MergeBase,
     DefaultBranch,
     PushedBranch,
     /// The commit before a push, or the last successfully built commit.
@@ -30,6 +32,9 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("GITLAB_CI", IsCi),
     ("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
     ("CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
+    // Only set for merged results.
+    ("CI_MERGE_REQUEST_TARGET_BRANCH_SHA", MergeBase),
+    ("CI_MERGE_REQUEST_DIFF_BASE_SHA", MergeBase),
     ("CI_DEFAULT_BRANCH", DefaultBranch),
     ("CI_COMMIT_BRANCH", PushedBranch),
     ("CI_COMMIT_BEFORE_SHA", CommitBefore),

@@ -2,6 +2,7 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fmt;
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::HashMap;
@@ -58,6 +59,21 @@ impl Environment {
     /// where a stray variable must not disable the check.
     pub fn is_commit_hook(&self) -> bool {
         self.get("GIT_INDEX_FILE").is_some() && !self.is_ci() && self.end_of_range().is_none()
+    }
+
+    /// Whether a hook sees an index that git drops if the commit fails, as for `git commit -a`.
+    pub(crate) fn has_temporary_index(&self) -> bool {
+        self.index_name().is_some_and(|name| name.contains(".lock"))
+    }
+
+    /// Whether a hook checks `git commit PATH`, which leaves out all other staged files.
+    pub(crate) fn is_partial_commit(&self) -> bool {
+        self.index_name()
+            .is_some_and(|name| name.starts_with("next-index-"))
+    }
+
+    fn index_name(&self) -> Option<&str> {
+        Path::new(self.get("GIT_INDEX_FILE")?).file_name()?.to_str()
     }
 
     /// Returns the ids in the `GITHEAD_<id>` variables, which `git merge` sets for its hooks.

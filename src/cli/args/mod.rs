@@ -224,8 +224,11 @@ impl CheckArgs {
 
     /// Spells the options that determine the verdict.
     fn question(&self) -> impl Iterator<Item = String> {
+        // After a failed `git commit -a`, only the working tree still has the changes.
+        let environment = self.comparison.reading.inputs().environment;
+        let is_staged = self.staged && !environment.has_temporary_index();
         chain!(
-            self.staged.then(|| "--staged".to_owned()),
+            is_staged.then(|| "--staged".to_owned()),
             self.comparison.to_words(),
             option("--as", self.operation),
             option("--checker", self.checker),

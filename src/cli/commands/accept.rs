@@ -239,11 +239,18 @@ fn write_accept_file(
     let inputs = args.comparison.reading.inputs();
     let commit = source::head_commit(AcceptFile::directory_around(directory), &inputs)?;
 
+    let next_step = match commit {
+        Some(_) => format!(
+            "run `git add {}`, and ",
+            shell_quote(&with_slashes(directory))
+        ),
+        None => String::new(),
+    };
     let path = free_path(directory, reason, &(commit.unwrap_or_default() + &text));
     files::create(&path, &text)?;
     let breaks = count(breaks.len(), "break");
     print_note(&format!(
-        "accepted {breaks} in `{}`: commit it with the change",
+        "accepted {breaks} in `{}`: {next_step}commit it with the change",
         with_slashes(&path)
     ));
     Ok(())

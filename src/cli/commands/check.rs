@@ -48,11 +48,19 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
         && args.staged
         && run.report.verdict() != Verdict::Compatible
     {
+        let environment = args.comparison.reading.inputs().environment;
         for file in commit.unstaged_inputs()? {
             let argument = shell_quote(file.path());
-            run.report.diagnostics.note(format!(
-                "unstaged changes are ignored; to include them, run `git add {argument}`"
-            ));
+            run.report.diagnostics.note(if environment.is_partial_commit() {
+                format!("`{file}` is not part of this commit; to include it, run `git add {argument}` and name it, too")
+            } else {
+                format!("unstaged changes are ignored; to include them, run `git add {argument}`")
+            });
+        }
+        if environment.is_partial_commit() {
+            run.report.diagnostics.note(
+                "`git commit PATH` only includes an accepted break if you also name `.protoward`",
+            );
         }
     }
     finish(&args, run)

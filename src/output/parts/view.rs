@@ -1,10 +1,12 @@
 //! Borrowed views that let checks and audits share their rendering.
 
+use foldhash::HashSet;
 use itertools::{Either, Itertools};
 
+use crate::model::rules::not_compared;
 use crate::model::{
-    AuditReport, AuditResult, CheckReport, CheckResult, Diagnostics, Finding, InputError, InputLog,
-    Matrix, Rejection, SubjectResult, Verdict,
+    AuditReport, AuditResult, CheckReport, CheckResult, Diagnostic, Diagnostics, Finding,
+    InputError, InputLog, Matrix, Rejection, SubjectResult, Verdict,
 };
 
 /// The layout of a human-readable audit.
@@ -68,16 +70,37 @@ impl<'a> ReportView<'a> {
         }
     }
 
-    /// Returns all notes without duplicates, run-level notes last.
+    /// Returns all notes without duplicates, run-level notes last. Omits a fetch command that is already shown.
     pub fn all_notes(self) -> Vec<String> {
-        self.results()
-            .map(ResultView::subject)
+        let subjects = || self.results().map(ResultView::subject);
+        let diagnostics = subjects()
             // In an overview, skip notes about topics with only one version.
             .filter(|subject| !self.is_overview() || !subject.comparisons.is_empty())
-            .flat_map(|subject| subject.diagnostics.notes())
-            .chain(self.run_diagnostics().notes())
+            .flat_map(|subject| &subject.diagnostics)
+            .chain(self.run_diagnostics())
             .unique()
-            .collect()
+            .collect_vec();
+
+        let findings = subjects().flat_map(|subject| &subject.findings);
+        let mut shown: HashSet<String> = findings
+            .filter(|finding| *finding.rule == not_compared::RULE)
+            .map(|finding| finding.description.help.clone())
+            .collect();
+        for diagnostic in &diagnostics {
+            if let Diagnostic::Error(error) = diagnostic {
+                shown.extend(error.help.clone());
+            }
+        }
+
+        let note = |diagnostic: &Diagnostic| match diagnostic {
+            Diagnostic::Error(_) => None,
+            Diagnostic::Incomplete(missing) if shown.insert(missing.help()) => {
+                Some(missing.to_string())
+            }
+            Diagnostic::Incomplete(missing) => Some(missing.message()),
+            Diagnostic::Note(text) => Some(text.clone()),
+        };
+        diagnostics.into_iter().filter_map(note).collect()
     }
 
     pub fn is_overview(self) -> bool {

@@ -2,7 +2,7 @@
 //!
 //! | checked | base |
 //! |---|---|
-//! | a pull request | where it left its target branch |
+//! | a pull request | where it left its target branch; if a shallow clone cannot tell, the commit that CI names |
 //! | a push to the default branch | the commit before the push |
 //! | a tag | the previous release |
 //! | anything else | the newest of: where it left the default branch of `origin`, the same for `upstream`, and the latest release that it contains |
@@ -18,7 +18,7 @@ use super::release::Release;
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::{
-    FetchDepth, Repository, Snapshot, fetch_branch_command, shell_quote, short_id,
+    FetchDepth, Repository, Snapshot, fetch_branch_command, is_commit_id, shell_quote, short_id,
 };
 
 /// A base, and the reason for choosing it.
@@ -258,6 +258,10 @@ enum BaseKind {
 
 impl CheckedBranch<'_> {
     fn bases(&self, has_changes: ChangeTest<'_>) -> Result<Vec<BaseCommit>> {
+        if let Some(base) = self.base_named_by_ci()? {
+            return Ok(vec![base]);
+        }
+
         let target_branch = self.target_branch()?;
         let tip = self.target_tip(target_branch.as_deref())?;
         let fork_point = self.fork_point(&tip)?;
@@ -290,6 +294,36 @@ impl CheckedBranch<'_> {
             .into_iter()
             .map(|candidate| self.base_for(candidate, target_branch.as_deref()))
             .collect()
+    }
+
+    /// Returns the base of a pull request according to CI, if the clone has that commit and the target
+    /// branch cannot tell.
+    fn base_named_by_ci(&self) -> Result<Option<BaseCommit>> {
+        let Some(target) = &self.build.target_branch else {
+            return Ok(None);
+        };
+        if self.start_of_pre_commit_range().is_some() {
+            return Ok(None);
+        }
+        if let Some(tip) = self.branches.tip(target)?
+            && self.fork_point(&tip)?.is_some()
+        {
+            return Ok(None);
+        }
+
+        let named = if self.build.merge_commit.as_ref() == Some(&self.head) {
+            self.repository.first_parent(&self.head)?
+        } else {
+            self.build.merge_base.clone()
+        };
+        if let Some(named) = named.filter(|id| is_commit_id(id))
+            && self.is_built_by_ci()?
+            && let Some(id) = self.repository.commit_id(&named)?
+        {
+            let reason = format!("where this branch left {target}");
+            return self.base_at(&id, target, &reason).map(Some);
+        }
+        Ok(None)
     }
 
     /// Returns the candidates that can be newer than `fork_point`.

@@ -37,6 +37,10 @@ pub(super) struct CiBuild {
     pub(super) pushed_branch: Option<String>,
     /// The commit before a push, or the last successfully built commit. `None` for a new branch.
     pub(super) commit_before: Option<String>,
+    /// The commit that GitLab compares a merge request with.
+    pub(super) merge_base: Option<String>,
+    /// GitHub's merge of a pull request, whose first parent is on the target branch.
+    pub(super) merge_commit: Option<String>,
     /// The target branch's tip, if CI checks it out by default, as GitHub does for
     /// `pull_request_target`.
     checked_out_target_commit: Option<String>,
@@ -50,6 +54,8 @@ impl CiBuild {
             default_branch: context.default_branch().map(str::to_owned),
             pushed_branch: context.pushed_branch().map(str::to_owned),
             commit_before: context.commit_before().map(str::to_owned),
+            merge_base: context.variable(CiFact::MergeBase).map(str::to_owned),
+            merge_commit: context.merge_commit().map(str::to_owned),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
     }
@@ -112,6 +118,12 @@ impl<'e> CiContext<'e> {
             return None;
         }
         Some(commit)
+    }
+
+    fn merge_commit(&self) -> Option<&str> {
+        let name = self.environment.get("GITHUB_REF")?;
+        let is_merge = name.starts_with("refs/pull/") && name.ends_with("/merge");
+        self.environment.get("GITHUB_SHA").filter(|_| is_merge)
     }
 
     fn checked_out_target_commit(&self) -> Option<&str> {

@@ -161,7 +161,12 @@ impl Repository {
 
     /// Whether `commit` is a true root commit, as opposed to the boundary of a shallow clone.
     pub fn is_root_commit(&self, commit: &str) -> Result<bool> {
-        Ok(self.commit_header(commit, "parent ")?.is_none())
+        Ok(self.first_parent(commit)?.is_none())
+    }
+
+    /// Returns the ID of the first parent, even if a shallow clone lacks that commit.
+    pub fn first_parent(&self, commit: &str) -> Result<Option<String>> {
+        self.commit_header(commit, "parent ")
     }
 
     /// Returns the root tree ID of `commit`.

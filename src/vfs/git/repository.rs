@@ -239,7 +239,7 @@ impl Repository {
     }
 
     /// Whether this is a shallow clone (`git clone --depth`).
-    pub(in crate::vfs) fn is_shallow(&self) -> Result<bool> {
+    pub fn is_shallow(&self) -> Result<bool> {
         // Only a linked working tree keeps this file elsewhere.
         if !disk::exists(&self.git_dir.join("commondir"))? {
             return disk::exists(&self.git_dir.join("shallow"));

@@ -14,7 +14,7 @@ use crate::model::{MissingData, Result, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Job, PlannedVersion, VersionRole};
-use crate::vfs::{ChangedFile, Snapshot, TrackedPath};
+use crate::vfs::{BaseCommit, ChangedFile, Snapshot, TrackedPath};
 
 /// The maximum number of versions before the baseline.
 const MAX_VERSIONS: usize = 1_000;
@@ -44,9 +44,9 @@ pub fn add_history(context: &LoadContext<'_>, source: &Source, job: &mut Job) ->
         job.provenance.gap = Some(HistoryGap::LeftOut);
         return Ok(());
     }
-    if let Some(shallow) = proposed
-        .repository
-        .incomplete_if_shallow(MissingData::EarlierVersions)?
+    if proposed.repository.is_shallow()?
+        && let Some(shallow) =
+            BaseCommit::incomplete(&proposed.repository, MissingData::EarlierVersions)?
     {
         job.provenance.gap = Some(HistoryGap::NotFetched(shallow));
         return Ok(());
