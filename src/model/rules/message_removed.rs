@@ -24,7 +24,7 @@ pub fn possibly_renamed(OldNew { old, new }: OldNew<CopySite>, first_break: &str
         ),
         "if they are the same type, keep its fields compatible",
     );
-    let mut violation = FileViolation::file_level(&RULE, old.name, description);
+    let mut violation = FileViolation::file_level(&RULE, new.name, description);
     violation.class = RuleClass::Warning;
     violation
         .located(new.location)

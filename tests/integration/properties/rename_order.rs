@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use protoward::{Source, Subject, Verdict, check};
+use serde_json::json;
 
 use crate::support::random::{Random, repeat, sample};
 
@@ -65,7 +66,7 @@ fn plugin(random: &mut Random) -> Plugin {
     Plugin {
         name: *random.pick(&["Config", "Config", "Options"]),
         types: (0..count)
-            .map(|_| *random.pick(&["string", "string", "double"]))
+            .map(|_| *random.pick(&["string", "string", "repeated string", "repeated double"]))
             .collect(),
     }
 }
@@ -87,7 +88,13 @@ fn in_avro(Plugin { name, types }: &Plugin, place: &str) -> (String, String) {
     let fields = types
         .iter()
         .zip(FIELDS)
-        .map(|(kind, field)| format!(r#"{{"name": "{field}", "type": "{kind}"}}"#))
+        .map(|(kind, field)| {
+            let kind = match kind.strip_prefix("repeated ") {
+                Some(items) => json!({ "type": "array", "items": items }),
+                None => json!(kind),
+            };
+            json!({ "name": field, "type": kind })
+        })
         .join(", ");
     let text =
         format!(r#"{{"type": "record", "name": "{namespace}.{name}", "fields": [{fields}]}}"#);

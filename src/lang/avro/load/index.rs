@@ -256,10 +256,10 @@ impl AvroIndex {
             else {
                 continue;
             };
-            // The text may not even be JSON, so look for `"name": "…"`.
+            // The text may not even be JSON, so look for `"name": "…"`. Fields start in lowercase.
             let text = document.main().as_str().unwrap_or_default();
             for (key, _, value) in text.split('"').tuple_windows() {
-                if key == "name" {
+                if key == "name" && simple_name(value).starts_with(char::is_uppercase) {
                     errors.insert(simple_name(value).to_owned(), Arc::clone(&error));
                 }
             }

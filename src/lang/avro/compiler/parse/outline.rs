@@ -20,6 +20,7 @@ use crate::lang::avro::compiler::json::JsonMember;
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
 };
+use crate::wording::simple_name;
 
 /// The hash key for all digests. It is random to prevent crafted collisions.
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
@@ -53,7 +54,7 @@ pub struct AvroShape {
     pub aliases: Box<[Box<str>]>,
     /// The fields of a record, sorted. Empty for other types.
     pub fields: Box<[FieldKey]>,
-    /// A hash of the symbols, or of the names and kinds of the fields. A rename does not change it.
+    /// A hash of the symbols, or of the names and types of the fields. A rename does not change it.
     pub members_digest: u64,
 }
 
@@ -173,13 +174,24 @@ fn members_digest(schema: &AvroSchema, kind: &AvroKind) -> u64 {
     let mut hasher = DIGEST_KEY.build_hasher();
     kind.symbols().hash(&mut hasher);
     for field in kind.fields() {
-        let kind = &schema.types[field.type_id].kind;
-        (&field.name, kind.keyword()).hash(&mut hasher);
-        for &member in kind.members() {
-            schema.types[member].kind.keyword().hash(&mut hasher);
-        }
+        (&field.name, field.default.is_some()).hash(&mut hasher);
+        hash_without_namespaces(schema, field.type_id, &mut hasher);
     }
     hasher.finish()
+}
+
+fn hash_without_namespaces(schema: &AvroSchema, id: TypeId, hasher: &mut DefaultHasher) {
+    let avro_type = &schema.types[id];
+    let inner = match (&avro_type.kind, avro_type.full_name()) {
+        (AvroKind::Reference(name), _) => return simple_name(name).hash(hasher),
+        (_, Some(name)) => return simple_name(name).hash(hasher),
+        (AvroKind::Array(item) | AvroKind::Map(item), _) => std::slice::from_ref(item),
+        (kind, _) => kind.members(),
+    };
+    avro_type.kind.keyword().hash(hasher);
+    for &id in inner {
+        hash_without_namespaces(schema, id, hasher);
+    }
 }
 
 /// Computes [`AvroOutline::is_named`].

@@ -55,13 +55,16 @@ impl Context<'_, '_> {
             return None;
         }
 
+        // An option of that file would also change the declarations that it already had.
+        let joins_other_file = files.old.name != files.new.name
+            && self.pools.old.file_named(&files.new.name).is_some();
         let name = self.name();
         let setting = format!("features.{feature} = {value}");
         let edit = match (&*files.new.dialect, value) {
             ("proto3", "EXPLICIT") => format!("mark `{name}` as `optional`"),
             ("proto2", "LEGACY_REQUIRED") => format!("mark `{name}` as `required`"),
             ("proto2" | "proto3", _) => format!("stay on {}", files.old.dialect),
-            _ if inherited.old != value => match feature {
+            _ if inherited.old != value || joins_other_file => match feature {
                 Feature::EnumType => format!("add `option {setting};` to `{name}`"),
                 _ => format!("add `[{setting}]` to `{name}`"),
             },

@@ -4,7 +4,7 @@ use crate::compiler::schema::{ElementId, EnumId, File, FileId, ServiceId};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::compare::equality;
-use crate::lang::protobuf::compare::matching::members::Members;
+use crate::lang::protobuf::compare::matching::members::{Member, Members};
 use crate::model::{OldNew, to_u32};
 
 /// The maximum number of similarly named pairs considered per comparison.
@@ -106,10 +106,24 @@ pub(super) fn have_same_members(pair: OldNew<&Candidate<'_>>) -> bool {
     let OldNew { old, new } = pair.map(|side| {
         let pool = &**side.files.pool();
         let members = Members::of(pool, pool.owner(side.id))?;
-        let described = members
-            .iter()
-            .map(|member| (member.number, member.name, member.simple_type(pool)));
-        Some(described.collect::<Vec<_>>())
+        let describe = |member: Member<'_>| {
+            let semantics = member.field.map(|field| {
+                let default = field.default_value().map(ToString::to_string);
+                (
+                    default,
+                    field.is_required,
+                    field.oneof,
+                    field.utf8_validated,
+                )
+            });
+            (
+                member.number,
+                member.name.to_owned(),
+                member.simple_type(pool),
+                semantics,
+            )
+        };
+        Some(members.iter().map(describe).collect::<Vec<_>>())
     });
     old == new
 }

@@ -8,6 +8,7 @@ use itertools::Itertools;
 use strum::VariantArray;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
+use super::files::last_part;
 use crate::compiler::schema::ElementId;
 use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, version_of};
 use crate::lang::protobuf::FileSet;
@@ -44,7 +45,7 @@ pub(super) fn find<'p>(
     let evidence = |pair: &OldNew<&Unmatched<'_>>| RenameEvidence {
         is_same_series: true,
         is_identical: have_same_members(pair.map(|side| &side.message)),
-        support: usize::from(share_most(*pair, Rarity::Unique)),
+        support: usize::from(is_convincing(*pair)),
     };
     let possible = possible_renames(&old, &new, budget);
     let choice = RenameChoice::among(
@@ -56,7 +57,7 @@ pub(super) fn find<'p>(
     let (settled, weak): (Vec<_>, Vec<_>) = choice
         .settled
         .into_iter()
-        .partition(|pair| share_most(*pair, Rarity::Unique));
+        .partition(|pair| is_convincing(*pair));
     let ids = |pair: OldNew<&Unmatched<'_>>| pair.map(|side| side.message.id);
     RenameChoice {
         settled: settled.into_iter().map(ids).collect(),
@@ -117,32 +118,27 @@ fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> +
     fields.iter().map(|field| &*field.name)
 }
 
-/// Returns the pairs that share most of their fields, including one that is not common.
+/// Returns the pairs that share most of their fields.
 fn possible_renames<'u, 'p>(
     old: &'u [Unmatched<'p>],
     new: &'u [Unmatched<'p>],
     budget: &mut SearchBudget,
 ) -> Vec<OldNew<&'u Unmatched<'p>>> {
-    // Another major version of a package is free to differ.
-    let key = |side: &Unmatched<'p>, field: &'p str| {
-        (
-            side.message.role(),
-            version_of(side.message.package()),
-            field,
-        )
-    };
     let mut new_by_field: HashMap<_, Vec<usize>> = HashMap::default();
     for (index, new) in new.iter().enumerate() {
-        for field in new.uncommon_fields() {
-            new_by_field.entry(key(new, field)).or_default().push(index);
+        for field in new.telling_fields() {
+            new_by_field
+                .entry((new.message.role(), field))
+                .or_default()
+                .push(index);
         }
     }
 
     let mut possible = Vec::new();
     for old in old {
         let similar = old
-            .uncommon_fields()
-            .filter_map(|field| new_by_field.get(&key(old, field)));
+            .telling_fields()
+            .filter_map(|field| new_by_field.get(&(old.message.role(), field)));
         let similar = similar.flatten().collect_vec();
         if !budget.try_spend(1, similar.len()) {
             return Vec::new();
@@ -152,9 +148,10 @@ fn possible_renames<'u, 'p>(
                 old,
                 new: &new[index],
             };
-            if Rarity::VARIANTS
-                .iter()
-                .any(|&rarity| share_most(pair, rarity))
+            if is_same_version(pair)
+                && Rarity::VARIANTS
+                    .iter()
+                    .any(|&rarity| share_most(pair, rarity))
             {
                 possible.push(pair);
             }
@@ -164,13 +161,35 @@ fn possible_renames<'u, 'p>(
 }
 
 impl<'p> Unmatched<'p> {
-    fn uncommon_fields(&self) -> impl Iterator<Item = &'p str> {
-        let fields = self
+    /// Returns the fields that are not common. If all are, as in an event that mirrors an entity, one of
+    /// them stands for the rest.
+    fn telling_fields(&self) -> impl Iterator<Item = &'p str> {
+        let uncommon = self
             .fields
             .iter()
             .filter(|(_, rarity)| **rarity > Rarity::Common);
-        fields.map(|(name, _)| *name)
+        let mut names = uncommon.map(|(name, _)| *name).collect_vec();
+        if names.is_empty() {
+            names.extend(self.fields.keys().min());
+        }
+        names.into_iter()
     }
+}
+
+/// Another major version of a package is free to differ, unless it takes over the file.
+fn is_same_version(pair: OldNew<&Unmatched<'_>>) -> bool {
+    let OldNew { old, new } = pair.map(|side| side.message);
+    version_of(old.package()) == version_of(new.package()) || old.path() == new.path()
+}
+
+/// Whether the evidence settles a rename without rivals. Unrelated packages can share a header that is
+/// unique within each, so something besides the fields must have stayed.
+fn is_convincing(pair: OldNew<&Unmatched<'_>>) -> bool {
+    let OldNew { old, new } = pair.map(|side| side.message);
+    let is_related = old.package() == new.package()
+        || last_part(old.path()) == last_part(new.path())
+        || old.name_in_package() == new.name_in_package();
+    is_related && share_most(pair, Rarity::Unique)
 }
 
 /// Whether two messages share enough field names, and more than half of all. Only the fields that are at
