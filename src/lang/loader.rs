@@ -32,7 +32,7 @@ pub struct FileInput<'a> {
     /// The file's path, or `None` for standard input.
     pub path: Option<&'a Path>,
     pub bytes: Vec<u8>,
-    /// See [`LoadSelection::beside`].
+    /// See [`LoadSelection::move_candidates`].
     pub move_candidates: &'a [PathBuf],
 }
 

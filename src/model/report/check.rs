@@ -93,6 +93,7 @@ impl FromIterator<Self> for CheckReport {
 /// The result for one proposed schema and root message.
 #[derive(Debug)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct CheckResult {
     /// The settings, comparisons and findings.
     pub subject: SubjectResult,

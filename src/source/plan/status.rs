@@ -186,7 +186,7 @@ struct Claim<'p> {
 /// The jobs and skipped paths of a plan, by location.
 struct Claims<'p> {
     plan: &'p Plan,
-    claims: HashMap<PathBuf, Vec<Claim<'p>>>,
+    by_location: HashMap<PathBuf, Vec<Claim<'p>>>,
     skipped: HashMap<&'p Path, SkipReason>,
 }
 
@@ -198,7 +198,7 @@ impl<'p> Claims<'p> {
             .collect();
         let mut claims = Self {
             plan,
-            claims: HashMap::default(),
+            by_location: HashMap::default(),
             skipped,
         };
         for subject in &plan.subjects {
@@ -229,7 +229,7 @@ impl<'p> Claims<'p> {
                 locations.extend(directory.linked_files().unwrap_or_default());
             }
             for location in locations {
-                self.claims
+                self.by_location
                     .entry(location)
                     .or_default()
                     .push(Claim { subject, job, only });
@@ -275,7 +275,7 @@ impl<'p> Claims<'p> {
     /// Returns the jobs that would notice the change to `file`, the most specific first.
     fn jobs_for(&self, file: &ChangedSchema<'_>) -> impl Iterator<Item = Claim<'p>> {
         file.location.ancestors().flat_map(move |place| {
-            let claims = self.claims.get(place).into_iter().flatten().copied();
+            let claims = self.by_location.get(place).into_iter().flatten().copied();
             claims.filter(move |Claim { job, only, .. }| {
                 let is_omitted = !job.omitted.new.is_empty()
                     && file

@@ -46,13 +46,13 @@ class Report(unittest.TestCase):
         self.open([f"optional {type} id = 1;" for type in ["int32", "string", "string", "double", "double"]])
         expect(self.page.locator("h1")).to_contain_text(self.folder.name)
         expect(self.page.get_by_text("compatible since v4.proto")).to_be_in_viewport()
-        expect(self.panel).to_contain_text("Writer v3.proto, reader v4.proto: cannot read")
+        expect(self.panel).to_contain_text("Writer v3.proto, reader v4.proto: loses or misreads a value")
         expect(self.page.locator(".timeline > li > [open] .name")).to_have_text(["v4.proto"])
 
     def test_a_cell_shows_its_findings(self):
         self.open(ROOT / "examples/histories")
         self.cell(1, 4).click()
-        expect(self.panel).to_contain_text("Writer v1.proto, reader v4.proto: cannot read")
+        expect(self.panel).to_contain_text("Writer v1.proto, reader v4.proto: loses or misreads a value")
         expect(self.panel.get_by_text("v3.proto: oneof shop.Parcel.contact")).to_be_visible()
         expect(self.panel.get_by_text('reads as {"email": "abc"}')).to_be_visible()
         self.cell(4, 1).click()
@@ -69,7 +69,7 @@ class Report(unittest.TestCase):
         self.open([f"optional {'int32' if number < 60 else 'string'} id = 1;" for number in range(1, 101)])
         self.page.keyboard.press("Tab")
         expect(self.cell(59, 60)).to_be_focused()
-        expect(self.panel).to_contain_text("Writer v59.proto, reader v60.proto: cannot read")
+        expect(self.panel).to_contain_text("Writer v59.proto, reader v60.proto: loses or misreads a value")
         for key in ["End", "PageDown", "ArrowLeft", "ArrowUp"]:
             self.page.keyboard.press(key)
         expect(self.panel).to_have_text("Writer v68.proto, reader v99.proto: can read")
@@ -81,7 +81,7 @@ class Report(unittest.TestCase):
 
     def test_cells_differ_without_colors_and_in_both_modes(self):
         self.open(["optional int32 id = 1;", "optional int64 id = 1;"])
-        self.assertEqual(self.page.locator("[role=grid] td").all_text_contents(), ["·", "~", "X", "·"])
+        self.assertEqual(self.page.locator("[role=grid] td").all_text_contents(), ["·", "~", "L", "·"])
         backgrounds = set()
         for scheme in ["light", "dark"]:
             self.page.emulate_media(color_scheme=scheme)

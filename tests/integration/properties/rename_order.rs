@@ -64,7 +64,7 @@ fn the_verdict_does_not_depend_on_the_order_of_names() {
 fn plugin(random: &mut Random) -> Plugin {
     let count = 1 + random.below(FIELDS.len());
     Plugin {
-        name: *random.pick(&["Config", "Config", "Options"]),
+        name: random.pick::<&str>(&["Config", "Config", "Options"]),
         types: (0..count)
             .map(|_| *random.pick(&["string", "string", "repeated string", "repeated double"]))
             .collect(),
