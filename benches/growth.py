@@ -61,6 +61,13 @@ CURVES = {
     ),
     "moved": Curve("histories that move", (100, 200, 400), histories.moved_histories, backward()),
     "copies": Curve("identical copies that move", (500, 1000, 2000), histories.moved_copies, backward()),
+    "links": Curve(
+        "symlinks among 10, 20 and 40 directories, `check` of one edit",
+        (10, 20, 40),
+        histories.linked_directories,
+        lambda repository: ["check", repository, "--no-config"],
+        lambda directories: directories * (directories - 1),
+    ),
     "imports": Curve(
         "versions that import 5,000 messages; `audit` stops at the size limit",
         (50, 100, 1000),

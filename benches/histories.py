@@ -109,6 +109,24 @@ def schema_commits(commits, files=50):
     return (str(directory),)
 
 
+def linked_directories(count):
+    """A repository whose directories all link to each other. Each has a schema, and one has an uncommitted edit."""
+    directory = fresh("links")
+    for at in range(count):
+        package = directory / f"lib{at}x"
+        (package / "deps").mkdir(parents=True)
+        (package / "a.proto").write_text(head(message(f"M{at}", 10, 0)))
+        for other in range(count):
+            if other != at:
+                (package / "deps" / f"lib{other}x").symlink_to(f"../../lib{other}x")
+
+    git = ["git", "-C", directory, "-c", "user.name=a", "-c", "user.email=a@example.com"]
+    for command in (["init", "-q", "-b", "main"], ["add", "-A"], ["commit", "-qm", "link"]):
+        subprocess.run([*git, *command], check=True)
+    (directory / "lib0x" / "a.proto").write_text(head(message("M0", 10, 1)))
+    return (str(directory),)
+
+
 def moved_copies(count):
     """Identical copies of one file, which all move."""
     directory = fresh("copies")

@@ -28,7 +28,7 @@ pub struct ChangedFiles {
     paths: BTreeMap<PathBuf, FileChange>,
     /// Those paths that only repeat, through a symlink, the change at another one.
     mirrored: BTreeSet<PathBuf>,
-    /// Details for those paths that are a symlink or submodule in either version, sorted by path.
+    /// Details for those paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }
 
@@ -47,9 +47,6 @@ impl ChangedFiles {
                 changes.links.push(changed);
             }
         }
-        changes
-            .links
-            .sort_by(|one, other| one.path.cmp(&other.path));
         if new.is_some() {
             return Ok(changes);
         }
@@ -127,12 +124,6 @@ impl ChangedFiles {
 
     pub fn contains(&self, path: &Path) -> bool {
         self.paths.contains_key(path)
-    }
-
-    /// Whether `path` is among the [`links`](Self::links).
-    pub fn has_link(&self, path: &str) -> bool {
-        let found = self.links.binary_search_by(|link| (*link.path).cmp(path));
-        found.is_ok()
     }
 
     /// Returns the changes at or below `path`, in sorted order.

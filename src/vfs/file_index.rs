@@ -16,7 +16,7 @@ use crate::parallel::lock;
 pub struct FileIndex {
     /// The regular files, sorted by path.
     files: Vec<String>,
-    /// Indices into `files`, sorted by reversed path so that files with the same name are adjacent.
+    /// Indices for [`Self::entry`], sorted by reversed path so that files with the same name are adjacent.
     by_ending: OnceLock<Vec<usize>>,
     /// The symlinks to files, and the files behind symlinks to directories. Sorted by path.
     symlinks: Vec<IndexedSymlink>,
@@ -96,8 +96,9 @@ impl FileIndex {
         &self.symlinks
     }
 
-    pub fn directory_symlinks(&self) -> &[IndexedSymlink] {
-        &self.directory_symlinks
+    /// Returns the symlinks to files and to directories.
+    pub fn all_symlinks(&self) -> impl Iterator<Item = &IndexedSymlink> {
+        self.symlinks.iter().chain(&self.directory_symlinks)
     }
 
     /// Whether a path is a source or a symlink to one.
@@ -121,8 +122,8 @@ impl FileIndex {
         find_symlink(&self.symlinks, path)
     }
 
-    pub fn directory_symlink(&self, path: &str) -> Option<&IndexedSymlink> {
-        find_symlink(&self.directory_symlinks, path)
+    pub fn any_symlink(&self, path: &str) -> Option<&IndexedSymlink> {
+        find_symlink(&self.directory_symlinks, path).or_else(|| self.symlink(path))
     }
 
     /// Returns the files under `directory`, sorted by name. A symlink is a copy of its target.
@@ -140,7 +141,7 @@ impl FileIndex {
         found
     }
 
-    /// Resolves `import` to a file whose path ends with it.
+    /// Resolves `import` to a file whose path ends with it, or to the target of such a symlink.
     ///
     /// Prefers the file sharing the most directories with `importer`, then the shallowest, then the
     /// first by name. Test fixtures are a last resort unless `importer` is in the same test
@@ -168,18 +169,20 @@ impl FileIndex {
         let best_in = |directory: &str| {
             let indices = known[import].get(directory).into_iter().flatten();
             indices
-                .map(|&index| &*self.files[index])
-                .filter(|path| *path != importer)
+                .map(|&index| self.entry(index))
+                .filter(|file| file.path != importer)
         };
 
         for directory in directories(importer) {
             let mut best = best_in(directory);
-            let Some(path) = best.next() else {
+            let Some(IndexedFile { name, path }) = best.next() else {
                 continue;
             };
             let certainty = match best.next() {
-                Some(second) if rank(second, import) == rank(path, import) => MatchCertainty::Tied,
-                _ if best_in("").any(|other| other != path) => MatchCertainty::Nearest,
+                Some(second) if rank(second.name, import) == rank(name, import) => {
+                    MatchCertainty::Tied
+                }
+                _ if best_in("").any(|other| other.path != path) => MatchCertainty::Nearest,
                 _ => MatchCertainty::Only,
             };
             return Some(ImportMatch { path, certainty });
@@ -198,18 +201,19 @@ impl FileIndex {
     /// Returns the indices of the files whose trailing path components match `import`.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {
         let by_ending = self.by_ending.get_or_init(|| {
-            (0..self.files.len())
+            (0..self.files.len() + self.symlinks.len())
+                .filter(|&index| index < self.files.len() || self.contains(self.entry(index).path))
                 .sorted_unstable_by(|&one, &other| {
-                    compare_ends(&self.files[one], &self.files[other])
+                    compare_ends(self.entry(one).name, self.entry(other).name)
                 })
                 .collect()
         });
-        let first =
-            by_ending.partition_point(|&index| compare_ends(&self.files[index], import).is_lt());
+        let first = by_ending
+            .partition_point(|&index| compare_ends(self.entry(index).name, import).is_lt());
 
         let mut indices = Vec::new();
         for &index in &by_ending[first..] {
-            let Some(start) = self.files[index].strip_suffix(import) else {
+            let Some(start) = self.entry(index).name.strip_suffix(import) else {
                 break;
             };
             if start.is_empty() || start.ends_with('/') {
@@ -225,26 +229,36 @@ impl FileIndex {
     fn nearest_files(&self, import: &str) -> NearestFiles {
         let mut candidates = self.files_ending_with(import);
         candidates.sort_by_key(|&index| {
-            let path = &self.files[index];
+            let path = self.entry(index).name;
             (rank(path, import), path)
         });
 
         let mut nearest = NearestFiles::default();
         for index in candidates {
-            let path = &self.files[index];
-            for directory in directories(path) {
+            let IndexedFile { name, path } = self.entry(index);
+            for directory in directories(name) {
                 // Register a test fixture only under test directories and the repository root, so
                 // that other importers use it as a last resort.
-                if is_fixture(path, import) && !is_for_tests(directory) && !directory.is_empty() {
+                if is_fixture(name, import) && !is_for_tests(directory) && !directory.is_empty() {
                     continue;
                 }
                 let best = nearest.entry(directory.to_owned()).or_default();
-                if best.len() < 2 {
+                if best.len() < 2 && best.iter().all(|&other| self.entry(other).path != path) {
                     best.push(index);
                 }
             }
         }
         nearest
+    }
+
+    /// Numbers the files, and then the symlinks. A symlink without a target has an empty real path.
+    fn entry(&self, index: usize) -> IndexedFile<'_> {
+        if let Some(path) = self.files.get(index) {
+            return IndexedFile { name: path, path };
+        }
+        let IndexedSymlink { path: name, target } = &self.symlinks[index - self.files.len()];
+        let path = target.as_deref().unwrap_or_default();
+        IndexedFile { name, path }
     }
 
     fn file(&self, path: &str) -> Option<&str> {
@@ -259,7 +273,7 @@ fn find_symlink<'s>(sorted: &'s [IndexedSymlink], path: &str) -> Option<&'s Inde
 }
 
 /// Returns the `items` under `directory`, each with its path from there. They must be sorted by `path_of`.
-pub(super) fn sorted_below<'i, T>(
+fn sorted_below<'i, T>(
     items: &'i [T],
     path_of: fn(&T) -> &str,
     directory: &str,

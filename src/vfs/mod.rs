@@ -31,7 +31,7 @@ pub use cache::{Cache, cached};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
-pub use file_index::{FileIndex, IndexedSymlink, MatchCertainty, directories};
+pub use file_index::{FileIndex, MatchCertainty, directories};
 pub use git::{
     ChangedFile, ChangedPath, LocatedPath, RenamedFile, Repository, Snapshot, is_commit_id,
     shell_quote, short_id,

@@ -4,21 +4,18 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{json_files, submodules};
+use super::{json_files, links};
 use crate::history::{Baseline, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{
-    ErrorKind, FileViolation, Incomplete, InputError, MissingData, OldNew, Origin, Result,
-    Strategy, Version,
+    ErrorKind, Incomplete, InputError, MissingData, OldNew, Origin, Result, Strategy, Version,
 };
 use crate::parallel::lock;
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
-use crate::source::plan::{
-    ChangeScope, Job, PlannedVersion, VersionRole, VersionSource, uncompared_symlinks,
-};
+use crate::source::plan::{Job, PlannedVersion, VersionRole, VersionSource};
 use crate::vfs::{Cache, TreePath};
 use crate::{client, parallel};
 
@@ -149,7 +146,7 @@ impl<'a> JobLoader<'a> {
 
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
-                match self.uncompared_links(changes, last) {
+                match links::uncompared(self.context, changes, last) {
                     Ok(found) => history.remarks.violations.extend(
                         found
                             .into_iter()
@@ -263,17 +260,6 @@ impl<'a> JobLoader<'a> {
         history
     }
 
-    /// Reports the submodules and symlinks among `changes` whose schemas cannot be compared.
-    pub(super) fn uncompared_links(
-        &self,
-        changes: &ChangeScope,
-        loaded: &LoadedVersion,
-    ) -> Result<Vec<FileViolation>> {
-        let mut violations = submodules::changed(self.context, changes, loaded)?;
-        violations.extend(uncompared_symlinks(self.context, changes)?);
-        Ok(violations)
-    }
-
     /// Reports the changes that may concern schemas, but that `proposed` does not include.
     fn report_uncovered(
         &self,
@@ -288,7 +274,7 @@ impl<'a> JobLoader<'a> {
             history
                 .remarks
                 .violations
-                .extend(self.uncompared_links(changes, proposed)?);
+                .extend(links::uncompared(self.context, changes, proposed)?);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files

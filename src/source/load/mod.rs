@@ -5,12 +5,12 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `submodules`, `json_files` | report changes that the loaded schemas do not cover |
+//! | `links`, `json_files` | report changes that the loaded schemas do not cover |
 //! | `job` | turns a job into a history |
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
 
-mod submodules;
+mod links;
 mod json_files;
 mod job;
 mod loaded;

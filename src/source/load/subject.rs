@@ -7,6 +7,7 @@ use itertools::Itertools;
 
 use super::accept_files;
 use super::job::JobLoader;
+use super::links;
 use super::loaded::Loaded;
 use crate::history::{History, LoadedVersion, Remarks};
 use crate::lang::Mode;
@@ -49,7 +50,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         }
     }
     if mode == Mode::Check {
-        loaded.outside_jobs = outside_jobs(plan, index, &job_loader);
+        loaded.outside_jobs = outside_jobs(plan, index, &context);
     }
     // Jobs can share their existing versions.
     loaded.log = loaded.log.into_iter().unique().collect();
@@ -66,7 +67,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
 }
 
 /// Collects what a subject reports besides its jobs. The first one also reports on the whole branch.
-fn outside_jobs(plan: &Plan, index: usize, loader: &JobLoader<'_>) -> Option<History> {
+fn outside_jobs(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<History> {
     let subject = &plan.subjects[index];
     let no_schemas = LoadedVersion::empty(Path::new(".").into());
 
@@ -79,7 +80,7 @@ fn outside_jobs(plan: &Plan, index: usize, loader: &JobLoader<'_>) -> Option<His
         .violations
         .extend(subject.violations.iter().cloned());
     for changes in &subject.outer_changes {
-        match loader.uncompared_links(changes, &no_schemas) {
+        match links::uncompared(context, changes, &no_schemas) {
             Ok(found) => remarks.violations.extend(found),
             Err(error) => remarks.diagnostics.push(error),
         }

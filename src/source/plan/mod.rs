@@ -22,7 +22,6 @@ mod planner;
 mod status;
 
 pub use directories::layout::{are_versions_of_one_schema, holds_histories, in_version_order};
-pub(super) use git::symlinks::uncompared_symlinks;
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
 pub use status::{BranchChanges, Plan};

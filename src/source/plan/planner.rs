@@ -11,7 +11,7 @@
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::audits::audit_jobs;
@@ -19,14 +19,14 @@ use super::defaults::{Against, Operands};
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
-use super::git::{symlinks, transitive};
+use super::git::transitive;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::lang::SearchScope;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
-use crate::vfs::{ChangedPath, Snapshot, TreeDiff, TreePath, absolute_path};
+use crate::vfs::{Snapshot, TrackedPath, TreeDiff, TreePath, absolute_path};
 
 /// The jobs of one subject.
 #[derive(Debug, Default)]
@@ -37,7 +37,7 @@ pub struct SubjectPlan {
     pub jobs: Vec<Job>,
     /// The violations that belong to no job, such as an edit to an old version of a history.
     pub violations: Vec<FileViolation>,
-    /// For each checked path that is a symlink into a submodule, the changes of the repository that has it.
+    /// For each checked path that leads into a submodule, the changes of the repository that has it.
     pub outer_changes: Vec<ChangeScope>,
     pub diagnostics: Diagnostics,
     /// The latest commit that any proposed schema is compared with.
@@ -116,7 +116,7 @@ impl Planner<'_> {
                 for against in &baselines {
                     self.add_jobs(source, against)?;
                 }
-                let outer_changes = self.changes_around_symlink(source, operands)?;
+                let outer_changes = self.changes_around_link(source, operands)?;
                 self.plan.outer_changes.extend(outer_changes);
                 return Ok(());
             }
@@ -146,29 +146,36 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// If `source` leads through a symlink into a submodule, returns the changes of the repository that has
-    /// the symlink. Only that records where the symlink led before.
-    fn changes_around_symlink(
+    /// If `source` leads into a submodule, returns the changes of the repository that has
+    /// the link. Only that records where the link led before.
+    fn changes_around_link(
         &self,
         source: &Source,
         operands: &Operands,
     ) -> Result<Vec<ChangeScope>> {
-        let Some(symlink) = symlinks::into_other_repository(self.context, source)? else {
+        let Some((link, target)) = link_into_other_repository(self.context, source)? else {
             return Ok(Vec::new());
         };
-        let mut directory = Source::Path(symlink.top().path);
+        let mut directory = Source::Path(link.top().path);
         if let Source::Git { revision, .. } = source {
             directory = directory.at_revision(revision);
         }
 
+        let head = target.commit_id()?;
         let mut scopes = Vec::new();
         for against in operands.baselines(self.context, &directory)? {
             if let Some(scope) = self
                 .follow(&directory, &against)?
                 .and_then(|top| top.changes)
             {
-                let checked = symlink.path.clone();
-                scopes.push(ChangeScope { checked, ..scope });
+                // The jobs compare the edits on top of a submodule's old commit.
+                let mut links = scope.diff.files.links.iter();
+                if !links.any(|changed| {
+                    link.path == Path::new(&changed.path) && head.as_ref() == Some(&changed.ids.old)
+                }) {
+                    let checked = link.path.clone();
+                    scopes.push(ChangeScope { checked, ..scope });
+                }
             }
         }
         Ok(scopes)
@@ -189,9 +196,6 @@ impl Planner<'_> {
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
-        if let Some(scope) = followed.as_ref().and_then(|path| path.changes.as_ref()) {
-            symlinks::ensure_targets_exist(self.context, scope)?;
-        }
         let mut whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.provenance.base);
         let changes = whole.changes();
@@ -309,14 +313,11 @@ impl Planner<'_> {
         if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
             followed.ensure_exact_case()?;
             let inputs = self.context.inputs;
-            let mut links = only
-                .changes
-                .iter()
-                .flat_map(|changes| &changes.diff.files.links);
+            let diff = only.changes.as_ref().map(|changes| &changes.diff);
             match only.absence(self.context).map(|error| error.kind) {
                 None => followed.ensure_not_ignored()?,
-                // The schemas may all be in submodules.
-                Some(ErrorKind::NoSchema) if links.any(ChangedPath::was_submodule) => {
+                // The schemas may all be behind links.
+                Some(ErrorKind::NoSchema) if diff.is_some_and(TreeDiff::changes_unknown_link) => {
                     only.source = VersionSource::Emptied(followed.new.place());
                 }
                 // A hook must not block commits in a repository without schemas.
@@ -366,6 +367,36 @@ impl Planner<'_> {
             .skipped
             .extend(locations.map(|location| (location, reason)));
     }
+}
+
+/// Finds a tracked symlink or submodule in the path of `source` that leads out of its repository, and its target.
+fn link_into_other_repository(
+    context: &LoadContext<'_>,
+    source: &Source,
+) -> Result<Option<(TrackedPath, TrackedPath)>> {
+    let disk = context.workspace().disk();
+    let Some(path) = place_of(source) else {
+        return Ok(None);
+    };
+    let here = disk.absolute(Path::new("."));
+    for link in disk.absolute(&path).ancestors() {
+        // Working in a submodule, or naming a baseline for it, asks about its own commits.
+        let may_be_submodule = context.inputs.against.is_empty()
+            && !here.starts_with(link)
+            && disk.exists(&link.join(".git"))?;
+        if (may_be_submodule || disk.is_symlink(link)?)
+            && let (Some(parent), Some(name)) = (link.parent(), link.file_name())
+            && let (Some(mut outer), Some(inner)) = (disk.track(parent)?, disk.track(link)?)
+            && !Arc::ptr_eq(&outer.repository, &inner.repository)
+        {
+            outer.path.push(name);
+            return Ok(outer
+                .repository
+                .is_tracked(&outer.path)?
+                .then_some((outer, inner)));
+        }
+    }
+    Ok(None)
 }
 
 /// Whether git has neither an earlier state of a job's path nor any new files there, as if it is ignored.

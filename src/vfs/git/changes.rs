@@ -49,6 +49,10 @@ impl ChangedPath {
         self.kinds.old == Some(EntryKind::Submodule)
     }
 
+    pub fn is_submodule(&self) -> bool {
+        self.kinds.new == Some(EntryKind::Submodule)
+    }
+
     /// Whether either side is a symlink or submodule.
     pub fn involves_symlink_or_submodule(&self) -> bool {
         let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));

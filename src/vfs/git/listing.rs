@@ -30,6 +30,8 @@ const FILE_MODE_PREFIX: &str = "100";
 
 const SYMLINK_MODE_PREFIX: &str = "120";
 
+const SUBMODULE_MODE_PREFIX: &str = "160";
+
 const READ_SYMLINK_SETTING: &[&str] = &["config", "--type=bool", "core.symlinks"];
 
 /// The minimum number of files for looking up file types in parallel.
@@ -97,6 +99,17 @@ impl Listing {
         self.paths()
             .filter(move |path| path.starts_with(first_part))
             .filter(move |path| Path::new(path).starts_with(ancestor))
+    }
+
+    pub fn symlinks(&self) -> impl Iterator<Item = &str> {
+        let symlinks = self.files().filter(ListedFile::is_tracked_symlink);
+        symlinks.map(|file| file.path)
+    }
+
+    pub fn submodules(&self) -> impl Iterator<Item = &Path> {
+        self.files()
+            .filter(|file| file.details.starts_with(SUBMODULE_MODE_PREFIX))
+            .map(|file| Path::new(file.path))
     }
 
     /// Returns the untracked files of a working tree.

@@ -8,7 +8,7 @@ use super::{FileTree, Storage, Tree, TreePath, Workspace};
 use crate::model::{Incomplete, MissingData, OldNew, Origin, Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::ChangedFiles;
-use crate::vfs::git::{Listing, LocatedPath, RenamedFile, Repository, Snapshot};
+use crate::vfs::git::{ChangedPath, Listing, LocatedPath, RenamedFile, Repository, Snapshot};
 use crate::vfs::history_search::Archive;
 use crate::vfs::paths::repository_top;
 use crate::vfs::revision::GitPath;
@@ -137,20 +137,24 @@ impl TrackedPath {
         old.renames(self.tree.snapshot(), &suffixes)
     }
 
-    /// Opens the submodule at `path`, for which git records `commit`. A working tree uses the files
-    /// on disk instead. Returns `None` if they are unavailable.
-    pub fn submodule(&self, path: &str, commit: &str) -> Result<Option<Self>> {
-        let top = self.repository.directory().join(path);
+    /// Opens the new state of a submodule. A working tree uses the files on disk. Returns `None` if
+    /// it is gone, or if either state is unavailable.
+    pub fn submodule(&self, changed: &ChangedPath) -> Result<Option<Self>> {
+        if !changed.is_submodule() {
+            return Ok(None);
+        }
+        let top = self.repository.directory().join(&changed.path);
         let Some(repository) = self.tree.repositories().open_at_top(&top)? else {
             return Ok(None);
         };
+        let OldNew { old, new } = &changed.ids;
+        if changed.was_submodule() && repository.commit_id(old)?.is_none() {
+            return Ok(None);
+        }
         let tree = match self.tree.snapshot() {
             None => self.tree.clone(),
-            Some(_) if repository.commit_id(commit)?.is_none() => return Ok(None),
-            Some(_) => self
-                .tree
-                .workspace()
-                .snapshot(&repository.snapshot(commit)?),
+            Some(_) if repository.commit_id(new)?.is_none() => return Ok(None),
+            Some(_) => self.tree.workspace().snapshot(&repository.snapshot(new)?),
         };
         Ok(Some(Self {
             repository,

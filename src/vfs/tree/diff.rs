@@ -83,6 +83,18 @@ impl TreeDiff {
             .filter(|(file, change)| *change != FileChange::Edited || self.differs(file))
     }
 
+    /// Whether a submodule changed, or a symlink that led to no schema in git.
+    pub fn changes_unknown_link(&self) -> bool {
+        let TreePath { tree, path } = &self.roots.old;
+        let had_schemas = |link: &str| {
+            tree.index(path).is_ok_and(|old| {
+                old.files.real_file(link).is_some() || old.files.has_any_below(link)
+            })
+        };
+        let mut links = self.files.links.iter();
+        links.any(|link| link.kinds.old.is_some() && !had_schemas(&link.path))
+    }
+
     /// Whether the contents of any schema source differ.
     pub fn changes_schemas(&self) -> bool {
         let file_types = self.roots.new.tree.repositories().file_types;

@@ -6,7 +6,7 @@ use super::FileTree;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::parallel;
 use crate::vfs::disk;
-use crate::vfs::linked_files::{self, is_installed};
+use crate::vfs::linked_files::is_installed;
 use crate::vfs::paths::{Child, FileFilter, is_in_git_directory};
 
 /// The maximum directory depth within one schema.
@@ -14,10 +14,6 @@ const MAX_DEPTH: usize = 64;
 
 /// The maximum number of directory entries visited for one schema.
 const MAX_NAMES: usize = 1_000_000;
-
-/// The maximum number of symlinks to directories to follow. Directories that link to each other have
-/// exponentially many paths.
-const MAX_FOLLOWED_SYMLINKS: usize = 10_000;
 
 /// The number of directories to list before checking the limits.
 const BATCH_SIZE: usize = 64;
@@ -31,8 +27,7 @@ struct PendingDirectory {
     /// The path relative to the walk's root, with a trailing `/`. Empty for the root itself.
     prefix: String,
     depth: usize,
-    /// The real paths of the directories in which the walk followed a symlink to get here.
-    linked_from: Vec<PathBuf>,
+    is_behind_symlink: bool,
 }
 
 /// What stays the same during a walk.
@@ -58,12 +53,11 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
 
     let mut found = Vec::new();
     let mut name_count = 0;
-    let mut symlink_count = 0;
     let mut pending = vec![PendingDirectory {
         path: start.to_owned(),
         prefix: String::new(),
         depth: 0,
-        linked_from: Vec::new(),
+        is_behind_symlink: false,
     }];
 
     while !pending.is_empty() {
@@ -74,14 +68,10 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         }) {
             let contents = contents?;
             name_count += contents.name_count;
-            symlink_count += contents.symlink_count;
             found.extend(contents.files);
             pending.extend(contents.directories);
         }
 
-        if symlink_count > MAX_FOLLOWED_SYMLINKS {
-            return Err(linked_files::too_many(&tree.origin(start)));
-        }
         if is_too_deep || name_count > MAX_NAMES {
             let message = format!(
                 "contains more than {MAX_NAMES} entries or more than {MAX_DEPTH} nested \
@@ -105,8 +95,6 @@ struct DirectoryContents {
     directories: Vec<PendingDirectory>,
     /// Includes the skipped entries.
     name_count: usize,
-    /// The number of `directories` that are symlinks.
-    symlink_count: usize,
 }
 
 impl DirectoryWalk<'_> {
@@ -121,19 +109,17 @@ impl DirectoryWalk<'_> {
 
             let relative = [&*directory.prefix, &name].concat();
             if is_dir {
-                let mut linked_from = directory.linked_from.clone();
-                if tree.is_symlink(&path)? {
-                    linked_from.extend(tree.real_path(&directory.path.join("."))?);
-                    if is_installed(relative.as_ref()) || !self.follows(&path, &linked_from)? {
-                        continue;
-                    }
-                    contents.symlink_count += 1;
+                let is_symlink = tree.is_symlink(&path)?;
+                if is_symlink
+                    && (is_installed(relative.as_ref()) || !self.follows(&path, directory)?)
+                {
+                    continue;
                 }
                 contents.directories.push(PendingDirectory {
                     path,
                     prefix: relative + "/",
                     depth: directory.depth + 1,
-                    linked_from,
+                    is_behind_symlink: is_symlink || directory.is_behind_symlink,
                 });
             } else if filter(&path) {
                 // If `path` doesn't end with the listed name, that name was not valid UTF-8 and was
@@ -147,12 +133,16 @@ impl DirectoryWalk<'_> {
         Ok(contents)
     }
 
-    /// Whether the target of `symlink` is within bounds, and does not contain the way to itself.
-    fn follows(&self, symlink: &Path, linked_from: &[PathBuf]) -> Result<bool> {
+    /// Whether `symlink` is behind no other one, and its target is within bounds and does not contain it.
+    fn follows(&self, symlink: &Path, parent: &PendingDirectory) -> Result<bool> {
+        if parent.is_behind_symlink {
+            return Ok(false);
+        }
         let Some(target) = self.tree.real_path(symlink)? else {
             return Ok(false);
         };
-        let is_loop = linked_from.iter().any(|outer| outer.starts_with(&target));
+        let parent = self.tree.real_path(&parent.path.join("."))?;
+        let is_loop = parent.is_some_and(|parent| parent.starts_with(&target));
         let is_within_bounds = self.bounds.iter().any(|bound| target.starts_with(bound));
         Ok(is_within_bounds && !is_loop && !is_in_git_directory(&target))
     }

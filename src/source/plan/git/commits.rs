@@ -184,8 +184,8 @@ impl CommitPlanner<'_> {
         }
     }
 
-    /// Compares `snapshot` with the preceding version, if that is a commit and a submodule or a symlink to a
-    /// directory may have changed.
+    /// Compares `snapshot` with the preceding version, if that is a commit and a submodule or a symlink
+    /// may have changed.
     fn changes_to_links(&self, snapshot: &Snapshot, path: &Path) -> Result<Option<ChangeScope>> {
         let previous = self
             .job
@@ -200,9 +200,10 @@ impl CommitPlanner<'_> {
         let new = self.tracked.in_snapshot(snapshot);
         let has_other_symlinks = || -> Result<bool> {
             let [old, new] = [new.in_snapshot(old).index()?.files, new.index()?.files];
-            Ok(old.directory_symlinks() != new.directory_symlinks())
+            Ok(old.all_symlinks().ne(new.all_symlinks()))
         };
         if old.exists(Path::new(".gitmodules"))?
+            || snapshot.exists(Path::new(".gitmodules"))?
             || (snapshot.is_dir(path)? && has_other_symlinks()?)
         {
             let diff = new.diff_since(old)?;

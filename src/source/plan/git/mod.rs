@@ -1,11 +1,10 @@
 //! Plans the versions that come from git.
 //!
-//! `followed` tracks a proposed path, with the help of `renames`, `moves` and `symlinks`. `commits`
+//! `followed` tracks a proposed path, with the help of `renames` and `moves`. `commits`
 //! turns each commit of a baseline into a version, and `transitive` finds the versions before it.
 
 mod renames;
 mod moves;
-pub mod symlinks;
 pub mod followed;
 pub mod commits;
 pub mod transitive;

@@ -15,7 +15,7 @@ use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party};
 use crate::parallel;
-use crate::vfs::{ChangedPath, DirectoryFile, MaxSize, TreeDiff, TreePath};
+use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
 
 /// The number of files to scan before resolving their imports and dropping their contents.
 const BATCH_SIZE: usize = 512;
@@ -70,7 +70,8 @@ impl ImportGraph {
             || package.is_some_and(|package| exclusions.has_namespace(package))
     }
 
-    /// Scans two directories. Returns `None` if either has no source files or a submodule changed.
+    /// Scans two directories. Returns `None` if either has no source files, or if a link with
+    /// unknown contents changed.
     ///
     /// Fails if the files cannot be listed or exceed the input size limit.
     pub(super) fn new(
@@ -109,13 +110,9 @@ impl ImportGraph {
             builder.add_file(Some(name), places);
         }
 
-        // Determining the impact of a changed submodule requires the imports of every file.
+        // Determining the impact of such a link requires the imports of every file.
         let git_changes = TreeDiff::of_repository(directories)?;
-        if git_changes
-            .iter()
-            .flat_map(|diff| &diff.files.links)
-            .any(ChangedPath::was_submodule)
-        {
+        if git_changes.iter().any(TreeDiff::changes_unknown_link) {
             return Ok(None);
         }
         let origin = directories.new.tree.origin(&directories.new.path);
