@@ -1,5 +1,6 @@
 //! Options and caches for loading schema files.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -56,6 +57,25 @@ pub enum SearchScope {
     Directory,
     /// The versions come from the same repository, so a type may have moved anywhere within it.
     Repository,
+}
+
+/// The types in new versions of a history that may have a counterpart outside it, by file. Paths are
+/// relative to the directory. The history reports on the other types in these files, and on all additions.
+#[derive(Clone, Debug, Default)]
+pub struct SharedTypes(pub BTreeMap<PathBuf, BTreeSet<String>>);
+
+impl SharedTypes {
+    pub fn is_in_version(&self, file: impl AsRef<Path>) -> bool {
+        self.0.contains_key(file.as_ref())
+    }
+
+    /// Whether only the history compares a type. A nested name follows its parent.
+    pub fn leaves_out(&self, file: impl AsRef<Path>, name: &str) -> bool {
+        self.0.get(file.as_ref()).is_some_and(|shared| {
+            let parents = name.match_indices('.').map(|(dot, _)| &name[..dot]);
+            !parents.chain([name]).any(|name| shared.contains(name))
+        })
+    }
 }
 
 /// The unparsed files in a directory.

@@ -20,7 +20,9 @@ use std::sync::Arc;
 
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
-pub use loader::{DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope};
+pub use loader::{
+    DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope, SharedTypes,
+};
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;
 pub use result::{ComparisonResult, Rollout};
@@ -221,6 +223,7 @@ pub struct LoadSelection {
     pub move_candidates: Vec<PathBuf>,
     /// Files that are checked separately, relative to the directory. They can still be imported.
     pub omitted: BTreeSet<PathBuf>,
+    pub shared_types: SharedTypes,
     /// The files not covered by `affected`, if the directory has already been listed.
     pub listing: Option<DirectoryListing>,
     /// The Protobuf files that the change can affect. `None` loads all files.

@@ -25,6 +25,8 @@ pub struct FileIndex {
 
     /// Cached results of [`Self::nearest_files`], keyed by import.
     nearest: Cache<String, NearestFiles>,
+    /// The hidden directories whose files are not indexed.
+    pub(super) hidden: Vec<String>,
 }
 
 /// A path that is a symlink or leads through one.
@@ -72,6 +74,7 @@ impl FileIndex {
             directory_symlinks: Vec::new(),
             by_ending: OnceLock::new(),
             nearest: Cache::default(),
+            hidden: Vec::new(),
         }
     }
 

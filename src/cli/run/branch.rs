@@ -1,18 +1,25 @@
 //! Finds changes on the current branch that no subject covers: settings files, and schemas outside
 //! all subjects. Either could let a break go unnoticed.
 
+use std::cell::LazyCell;
+
 use super::setup::named_inputs;
 use crate::check::Subject;
+use crate::cli::args::Denial;
 use crate::model::rules::settings_changed;
-use crate::model::{InputError, Level};
+use crate::model::{FileViolation, InputError, Level, Strategy};
 use crate::settings::{FILE_NAME, Selection};
-use crate::source::{Branch, BranchChanges, BranchSearch, SettingsFile, SettingsScope, Source};
+use crate::source::{
+    Branch, BranchChanges, BranchSearch, SettingsFile, SettingsScope, Source, holds_histories,
+};
+use crate::vfs::FileChange;
 
 /// Compares the branch with its base, if that can matter to the check of `subjects`.
 pub(super) fn branch_changes(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
+    denials: &[Denial],
 ) -> Result<BranchChanges, InputError> {
     let inputs = named_inputs(&selection.command_line, &selection.template);
     let mut changes = BranchChanges::default();
@@ -20,7 +27,8 @@ pub(super) fn branch_changes(
     // Even if no settings file was found, the branch may have deleted it or added one elsewhere.
     // Finding out requires git, so only check with `--deny SETTINGS_CHANGED` or if git runs anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
-    let runs_git_anyway = Source::are_bare_revisions(&inputs.against);
+    let denies_accepted = denials.contains(&Denial::Accepted);
+    let runs_git_anyway = denies_accepted || Source::are_bare_revisions(&inputs.against);
     if !settings_matter && !runs_git_anyway {
         return Ok(changes);
     }
@@ -29,6 +37,15 @@ pub(super) fn branch_changes(
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
             changes.violations = branch.changed_settings(settings_file, FILE_NAME, scope)?;
+            if denies_accepted {
+                changes.violations.extend(branch.changed_accept_files()?);
+            }
+            // Users know the state of a baseline that they type, unless the branch is someone else's.
+            if inputs.against.is_empty() || denies_changed_settings(selection) {
+                changes
+                    .violations
+                    .extend(changed_baselines(&branch, subjects)?);
+            }
             // Settings shared between repositories are not expected to cover every schema.
             let repository = &branch.base.repository;
             if may_miss_schemas(selection, subjects)
@@ -47,6 +64,26 @@ pub(super) fn branch_changes(
         BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
     }
     Ok(changes)
+}
+
+fn changed_baselines(
+    branch: &Branch,
+    subjects: &[Subject],
+) -> Result<Vec<FileViolation>, InputError> {
+    let mut violations = Vec::new();
+    for subject in subjects {
+        let inputs = &subject.inputs;
+        for baseline in &inputs.against {
+            // A new version displaces the latest one, unless the strategy compares with all of them.
+            let keeps_versions = LazyCell::new(|| {
+                subject.strategy.is_some_and(Strategy::is_transitive)
+                    && holds_histories(inputs, &branch.on_target(baseline)) == Ok(true)
+            });
+            let counts = |change| change != FileChange::Added || !*keeps_versions;
+            violations.extend(branch.changed_baseline(baseline, &inputs.proposed, counts)?);
+        }
+    }
+    Ok(violations)
 }
 
 /// Whether `--deny SETTINGS_CHANGED` was passed.

@@ -164,7 +164,12 @@ impl ProjectChecker<'_> {
 
         let mut branch = BranchChanges::default();
         if !self.args.comparison.no_config {
-            match branch_changes(selection, settings_file, &subjects) {
+            match branch_changes(
+                selection,
+                settings_file,
+                &subjects,
+                &self.args.comparison.deny,
+            ) {
                 Ok(changes) => branch = changes,
                 // The subjects can still be checked.
                 Err(error) => branch.diagnostics.push(error),

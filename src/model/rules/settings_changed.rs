@@ -55,10 +55,39 @@ pub fn compare(
     Some(violation)
 }
 
+/// Reports a saved baseline that changed since `commit`. `contents` identifies the edit.
+pub fn baseline(path: &Origin, commit: &str, contents: OldNew<String>) -> FileViolation {
+    let message = format!(
+        "the baseline `{path}` changed since {commit}, and this check already uses the new one"
+    );
+    let description = Description::new(
+        message,
+        "review it: a break that is on both sides goes unnoticed",
+    );
+    FileViolation::file_level(&RULE, path.path(), description)
+        .in_file(path)
+        .with_content(contents)
+}
+
+/// Reports an accept file that was added or edited since `commit`.
+pub fn accept_file(path: &Origin, commit: &str, contents: OldNew<String>) -> FileViolation {
+    let message = format!("`{path}` was added or edited since {commit}");
+    let description = Description::new(
+        message,
+        "review it: once merged, it can accept a later break",
+    );
+    FileViolation::file_level(&RULE, path.path(), description)
+        .in_file(path)
+        .with_content(contents)
+}
+
 /// Hashes the lines of a file, so that accepting one edit does not accept any other.
-fn fingerprint(text: Option<&[u8]>) -> String {
+pub fn fingerprint(text: Option<&[u8]>) -> String {
     match text {
-        Some(text) => wording::short_hash(&String::from_utf8_lossy(text).lines().join("\n")),
+        Some(bytes) => wording::short_hash(&match str::from_utf8(bytes) {
+            Ok(text) => text.lines().join("\n"),
+            Err(_) => bytes.escape_ascii().to_string(),
+        }),
         None => "none".to_owned(),
     }
 }

@@ -31,9 +31,17 @@ pub struct ModuleSubject {
 }
 
 /// Renders the settings for `subjects`. `outside` lists paths with schemas but no module.
-pub fn write(subjects: &[ModuleSubject], outside: &BTreeSet<PathBuf>) -> String {
+pub fn write(
+    subjects: &[ModuleSubject],
+    outside: &BTreeSet<PathBuf>,
+    import_paths: &BTreeSet<PathBuf>,
+) -> String {
     let repository = RepoPaths::here(&Environment::default());
     let mut document = DocumentMut::new();
+    if !import_paths.is_empty() {
+        let paths = import_paths.iter().map(|path| source_text(path));
+        document["proto-path"] = value(array(paths.collect()));
+    }
 
     // If all modules share a policy, write it once at the top level.
     let mut policies = subjects.iter().map(|subject| &subject.policy);

@@ -66,6 +66,7 @@ impl Translation {
         let BufWorkspace {
             files,
             modules,
+            import_paths,
             mut notes,
         } = workspace;
 
@@ -81,7 +82,7 @@ impl Translation {
             text.extend(["# ", line, "\n"]);
         }
         text.push('\n');
-        text.push_str(document::write(&subjects, &outside).trim_start());
+        text.push_str(document::write(&subjects, &outside, &import_paths).trim_start());
         Self { files, notes, text }
     }
 }

@@ -12,7 +12,7 @@ use serde::de::IgnoredAny;
 use super::notes::TranslationNotes;
 use super::rules::BufVersion;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::{SettingsFile, proto_files_in};
+use crate::source::{Inputs, SettingsFile, proto_files_in};
 
 const MODULE_FILE: &str = "buf.yaml";
 const WORKSPACE_FILE: &str = "buf.work.yaml";
@@ -35,6 +35,8 @@ pub struct BufWorkspace {
     /// The files that were read.
     pub files: Vec<PathBuf>,
     pub modules: Vec<BufModule>,
+    /// The modules that git ignores. They have no baseline, and only provide imports.
+    pub import_paths: BTreeSet<PathBuf>,
     /// Notes about settings that cannot be translated.
     pub notes: TranslationNotes,
 }
@@ -111,23 +113,32 @@ impl BufWorkspace {
     pub fn find() -> Result<Self> {
         let mut workspace = Self::default();
         for file in SettingsFile::below(Path::new(""), &[WORKSPACE_FILE, MODULE_FILE], MAX_DEPTH)? {
-            workspace.add_file(&file.path, &file.bytes)?;
+            if !is_ignored(&file.path.with_file_name(""))? {
+                workspace.add_file(&file.path, &file.bytes)?;
+            }
         }
         Ok(workspace)
     }
 
-    /// Drops directories that are missing or contain no schemas, since checking them would fail. If
+    /// Drops directories that are ignored, missing or without schemas, since checking them would fail. If
     /// no module remains, applies the first module's rules to the working directory.
     pub fn drop_empty_directories(&mut self) -> Result<()> {
         let mut empty = BTreeSet::new();
-        for path in self.modules.iter().flat_map(BufModule::directories) {
-            let is_working_directory = path.as_os_str().is_empty();
-            if !is_working_directory && (!path.is_dir() || proto_files_in(path)?.is_empty()) {
-                self.notes.add(&format!(
-                    "skipped `{}`: it contains no schemas",
-                    path.display()
-                ));
-                empty.insert(path.clone());
+        for module in &self.modules {
+            for path in module.directories() {
+                let is_working_directory = path.as_os_str().is_empty();
+                if is_ignored(path)? {
+                    self.import_paths.insert(module.path.clone());
+                    empty.insert(path.clone());
+                } else if !is_working_directory
+                    && (!path.is_dir() || proto_files_in(path)?.is_empty())
+                {
+                    self.notes.add(&format!(
+                        "skipped `{}`: it contains no schemas",
+                        path.display()
+                    ));
+                    empty.insert(path.clone());
+                }
             }
         }
 
@@ -161,12 +172,12 @@ impl BufWorkspace {
         for directory in &file.directories {
             let directory = resolve(path, directory)?;
             match SettingsFile::below(&directory, &[MODULE_FILE], 0)?.pop() {
-                Some(SettingsFile { path, bytes, .. }) => {
+                Some(SettingsFile { path, bytes, .. }) if !is_ignored(&directory)? => {
                     let file = self.read(&path, &bytes)?;
                     self.add_modules(&path, file)?;
                 }
                 // A workspace module does not need its own `buf.yaml`.
-                None => self.modules.push(BufModule {
+                _ => self.modules.push(BufModule {
                     path: directory,
                     version: BufVersion::V1,
                     ..BufModule::default()
@@ -291,6 +302,15 @@ impl BuildSection {
         }
         modules
     }
+}
+
+/// Whether git ignores a subdirectory. Its contents differ between machines, so they must not affect the settings.
+fn is_ignored(directory: &Path) -> Result<bool> {
+    let here = Path::new("");
+    Ok(directory != here
+        && Inputs::default()
+            .workspace()
+            .ignores_schemas_in(directory, here)?)
 }
 
 /// Converts a path relative to `file` to a path relative to the working directory.

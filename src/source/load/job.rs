@@ -103,6 +103,7 @@ impl<'a> JobLoader<'a> {
         }
         selection.old.omitted.clone_from(&job.omitted.old);
         selection.new.omitted.clone_from(&job.omitted.new);
+        selection.new.shared_types.clone_from(&job.shared_types);
         selection
     }
 

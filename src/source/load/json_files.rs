@@ -1,7 +1,8 @@
 //! Reports changed schemas in `.json` files. Directories are loaded by file extension, so these
 //! schemas would otherwise pass unchecked.
 
-use std::path::Path;
+use std::cell::LazyCell;
+use std::path::{Path, PathBuf};
 
 use crate::history::LoadedVersion;
 use crate::lang::Schemas;
@@ -11,7 +12,7 @@ use crate::model::{FileViolation, OldNew, Origin, Profile, Result, SourceFile, w
 use crate::source::context::LoadContext;
 use crate::source::formats::is_json_schema;
 use crate::source::plan::ChangeScope;
-use crate::vfs::{TreePath, has_suffix, walk_files};
+use crate::vfs::{TreeDiff, TreePath, has_suffix};
 
 /// Reports changed files that contain a named Avro schema, if the project has other Avro files. The
 /// `confluent` profile also reports JSON Schemas.
@@ -31,8 +32,17 @@ pub(super) fn skipped(
         return Ok(Vec::new());
     }
 
+    let scope = match changes {
+        Some(scope) => scope.clone(),
+        None => ChangeScope {
+            diff: TreeDiff::of_matching(directories.clone(), is_json)?,
+            checked: PathBuf::new(),
+        },
+    };
+    let moved = LazyCell::new(|| scope.diff.moved_files(is_json));
+
     let mut violations = Vec::new();
-    for name in candidates(context, &directories.new, changes)? {
+    for name in candidates(context, &scope) {
         // Skip deleted and otherwise unreadable files.
         let files = directories.as_ref().map(|directory| directory.join(&name));
         let texts = files
@@ -61,29 +71,28 @@ pub(super) fn skipped(
         } else {
             continue;
         };
-        violations.push(violation.affecting([SourceFile::new(name, outline.namespace())]));
+        if !moved.contains(&*scope.checked.join(&name)) {
+            violations.push(violation.affecting([SourceFile::new(name, outline.namespace())]));
+        }
     }
     Ok(violations)
+}
+
+fn is_json(path: &Path) -> bool {
+    has_suffix(path, ".json")
 }
 
 /// Lists the `.json` files in a directory that may have changed and are not excluded.
 fn candidates(
     context: &LoadContext<'_>,
-    directory: &TreePath,
-    changes: Option<&ChangeScope>,
-) -> Result<Vec<String>> {
-    let is_json = |path: &Path| has_suffix(path, ".json");
-    let Some(ChangeScope { diff, checked }) = changes else {
-        let mut names = walk_files(&directory.tree, &directory.path, is_json)?;
-        names.retain(|name| !context.exclusions().has_path(name));
-        return Ok(names);
-    };
+    ChangeScope { diff, checked }: &ChangeScope,
+) -> Vec<String> {
     let files = diff.files.below(checked).map(|(file, _)| file);
-    Ok(files
+    files
         .filter(|file| is_json(file) && !context.exclusions().has_file(file, checked))
         .filter_map(|file| file.strip_prefix(checked).ok())
         .map(with_slashes)
-        .collect())
+        .collect()
 }
 
 /// Whether `file` is compared anyway, because it is imported or passed as an argument.

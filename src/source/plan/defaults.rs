@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
-    repository_top,
+    absolute_path, repository_top,
 };
 
 /// The sources of a check, with all defaults filled in.
@@ -38,6 +39,13 @@ impl Operands {
         };
         if operands.proposed.is_empty() {
             operands.proposed.push(whole_repository(context)?);
+        }
+        let reads_checkout = operands
+            .proposed
+            .iter()
+            .any(|source| source.path().is_some());
+        if inputs.proposed.is_empty() || (inputs.covers_branch && reads_checkout) {
+            ensure_start_is_not_ignored(context)?;
         }
         if inputs.staged {
             operands.read_from_index(context)?;
@@ -201,6 +209,35 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
         return Err(bare_repository_error(&Source::Path(home)));
     };
     Ok(Source::Path(top))
+}
+
+/// Fails in an ignored directory with schemas, such as a second workspace. A report on the enclosing
+/// checkout would seem to be about them.
+fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
+    let here = Path::new(".");
+    if repository_top(here).is_none_or(|top| Some(top) == absolute_path(here)) {
+        return Ok(());
+    }
+    let Some(start) = context.workspace().disk().track(here)? else {
+        return Ok(());
+    };
+    let files = start.all_files()?;
+    let is_unknown = |path: &&Path| path.parent().is_some() && files.below(path).next().is_none();
+    let Some(directory) = start.path.ancestors().take_while(is_unknown).last() else {
+        return Ok(());
+    };
+
+    let repository = &start.repository;
+    let project = repository.path_from_top(&context.inputs.base);
+    let has_own_subjects = !context.inputs.proposed.is_empty()
+        && project.is_some_and(|path| path.starts_with(directory));
+    let ignored = repository.ignored_files(directory)?;
+    if has_own_subjects || !ignored.paths().map(Path::new).any(is_schema) {
+        return Ok(());
+    }
+    let message = "git ignores the working directory, so its schemas have no baseline";
+    let help = "run the check in a directory that git tracks, or pass `NEW --against OLD`";
+    Err(InputError::new(ErrorKind::NothingToCompare, &here.into(), message).help(help))
 }
 
 /// Returns a directory in the repository to check. Prefers the working directory, since several

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::history::{Provenance, Remarks, no_sources};
-use crate::lang::{Language, SearchScope, is_schema};
+use crate::lang::{Language, SearchScope, SharedTypes, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
@@ -23,6 +23,7 @@ pub struct Job {
     /// The files of the existing and the last version that are accounted for as versions of a history,
     /// relative to the directory.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
+    pub shared_types: SharedTypes,
     /// The files whose contents may differ, if the job compares two directories other than a path and its past.
     pub directory_diff: Option<TreeDiff>,
     pub scope: SearchScope,

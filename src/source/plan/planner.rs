@@ -11,6 +11,7 @@
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -21,12 +22,13 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::{symlinks, transitive};
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use crate::lang::SearchScope;
-use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, Result};
+use crate::lang::{SearchScope, is_schema};
+use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, OldNew, Result};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
 use crate::vfs::{ChangedPath, Snapshot, TreeDiff, TreePath, absolute_path};
+use crate::wording;
 
 /// The jobs of one subject.
 #[derive(Debug, Default)]
@@ -213,6 +215,7 @@ impl Planner<'_> {
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         if needs_whole {
             whole.omitted = histories.omitted;
+            whole.shared_types = histories.shared_types;
             whole.remarks.violations.extend(histories.violations);
             self.push(source, whole, followed.as_ref())?;
         } else {
@@ -286,6 +289,9 @@ impl Planner<'_> {
             ..proposed
         });
 
+        if let (None, Some(directories)) = (followed, job.directories()) {
+            job.remarks.diagnostics.extend(note_on_hidden(directories)?);
+        }
         if let Some(directories) = job.directories()
             && job.versions.len() == 2
             && options.extent == Extent::Files
@@ -372,4 +378,18 @@ impl Planner<'_> {
 fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
     job.versions.len() == 1
         && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())
+}
+
+/// Names the hidden directories with schemas that a comparison of `directories` skips.
+fn note_on_hidden(directories: OldNew<TreePath>) -> Result<Option<Diagnostic>> {
+    let mut names = BTreeSet::new();
+    for directory in [directories.old, directories.new] {
+        let skipped = directory.skipped_directories(is_schema)?;
+        names.extend(skipped.iter().map(|hidden| hidden.origin().to_string()));
+    }
+    let note = format!(
+        "skipped the schemas in hidden directories: {}",
+        wording::list(&names)
+    );
+    Ok((!names.is_empty()).then_some(Diagnostic::Note(note)))
 }

@@ -3,7 +3,7 @@
 //! Statuses are derived from the finished jobs, not recorded while planning. If planning drops a
 //! file, the file therefore has no status, and the check is undecided.
 
-use std::cell::OnceCell;
+use std::cell::{LazyCell, OnceCell};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -62,9 +62,14 @@ impl Plan {
     /// Returns the violations that belong to no job: edited settings, and files that nothing checks.
     pub fn violations(&self) -> Vec<FileViolation> {
         let claims = Claims::new(self);
+        let moved = LazyCell::new(|| self.harmless_moves(&claims));
         let unchecked = self.candidates().filter(|file| {
             claims.jobs_for(file).next().is_none()
-                && claims.skip_reason(file) != Some(SkipReason::NotSelected)
+                && match claims.skip_reason(file) {
+                    Some(SkipReason::NotSelected) => false,
+                    Some(SkipReason::NoSubject) => !moved.contains(file.path),
+                    _ => true,
+                }
         });
 
         let mut violations = self.branch.violations.clone();
@@ -88,6 +93,20 @@ impl Plan {
             }
         }
         violations
+    }
+
+    /// Returns both paths of each schema that only moved, unless it left a subject and is no longer checked.
+    fn harmless_moves(&self, claims: &Claims<'_>) -> HashSet<&Path> {
+        let Some(diff) = &self.branch.diff else {
+            return HashSet::default();
+        };
+        let was_checked: HashSet<_> = ChangedSchema::list(diff, None)
+            .filter(|file| {
+                file.change == FileChange::Deleted && claims.jobs_for(file).next().is_some()
+            })
+            .map(|file| file.path)
+            .collect();
+        diff.moved_files(|file| is_schema(file) && !was_checked.contains(file))
     }
 
     /// Lists the schemas that may have changed: those of each subject since its own baseline, and

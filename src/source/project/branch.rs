@@ -7,15 +7,18 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
+use crate::lang::Language;
 use crate::model::rules::settings_changed::{self, SettingsRole};
 use crate::model::{
-    ErrorKind, Exclusions, FileViolation, Incomplete, MissingData, OldNew, Result, with_slashes,
+    AcceptFile, ErrorKind, Exclusions, FileViolation, Incomplete, MissingData, OldNew, Result,
+    with_slashes,
 };
-use crate::source::arguments::{Inputs, Source};
+use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, GitPath, MaxSize, NamedCommits, Repository, Revision,
-    Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
+    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, MaxSize, NamedCommits,
+    Repository, Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
 };
+use crate::wording;
 
 /// The working tree or index, paired with its base commit.
 pub struct Branch {
@@ -140,6 +143,102 @@ impl Branch {
         }
         Ok(violations)
     }
+
+    /// Reports the files that the branch adds or edits in any `.protoward/` directory.
+    pub fn changed_accept_files(&self) -> Result<Vec<FileViolation>> {
+        let is_accept_file = |file: &Path, change| {
+            change != FileChange::Deleted && file.iter().any(|name| name == AcceptFile::DIRECTORY)
+        };
+        let edits = self.tracked_edits(is_accept_file)?.into_iter();
+        let violations = edits.map(|(file, contents)| {
+            let origin = self.project.repository.origin_on_disk(file);
+            settings_changed::accept_file(&origin, &self.base.name, contents)
+        });
+        Ok(violations.collect())
+    }
+
+    /// Reports a `baseline` on disk if it has a change that `counts`, other than to a `proposed` version in it.
+    pub fn changed_baseline(
+        &self,
+        baseline: &Source,
+        proposed: &[Source],
+        counts: impl Fn(FileChange) -> bool,
+    ) -> Result<Option<FileViolation>> {
+        let repository = &self.project.repository;
+        let from_top = |source: &Source| repository.path_from_top(source.path()?);
+        let Some(path) = from_top(baseline) else {
+            return Ok(None);
+        };
+        let real = self.project.real_path(&path)?.unwrap_or(path.clone());
+        let mut own_versions: Vec<_> = proposed.iter().filter_map(from_top).collect();
+        own_versions.retain(|version| version.starts_with(&path));
+
+        let edits = self.tracked_edits(|file, change| {
+            let is_input = is_input_name(file) || self.diff.files.has_link(&with_slashes(file));
+            let concerns =
+                |top: &Path| top.starts_with(file) || (is_input && file.starts_with(top));
+            (concerns(&path) || concerns(&real))
+                && !own_versions.iter().any(|own| file.starts_with(own))
+                && counts(change)
+        })?;
+        if edits.is_empty() {
+            return Ok(None);
+        }
+
+        let (old, new): (String, String) = edits
+            .into_iter()
+            .map(|(_, edit)| (edit.old, edit.new))
+            .unzip();
+        let contents = OldNew { old, new }.map(|all| wording::short_hash(&all));
+        let origin = repository.origin_on_disk(&path);
+        Ok(Some(settings_changed::baseline(
+            &origin,
+            &self.base.name,
+            contents,
+        )))
+    }
+
+    /// Returns the tracked files that differ and are wanted, with fingerprints of their contents.
+    fn tracked_edits(
+        &self,
+        is_wanted: impl Fn(&Path, FileChange) -> bool,
+    ) -> Result<Vec<(&Path, OldNew<String>)>> {
+        let TreeDiff { roots, files } = &self.diff;
+        let tracked = LazyCell::new(|| self.project.repository.tracked_paths());
+        let mut edits = Vec::new();
+        for (file, change) in files
+            .all()
+            .filter(|&(file, change)| is_wanted(file, change))
+        {
+            let name = with_slashes(file);
+            if change == FileChange::Added
+                && !tracked.as_ref().map_err(Clone::clone)?.contains(&name)
+            {
+                continue;
+            }
+            let contents = OldNew {
+                old: fingerprint(&roots.old.join(file))?,
+                new: fingerprint(&roots.new.join(file))?,
+            };
+            if contents.old != contents.new {
+                edits.push((file, contents));
+            }
+        }
+        Ok(edits)
+    }
+}
+
+/// Identifies the contents of a file, or the target of a symlink that leads to none.
+fn fingerprint(file: &TreePath) -> Result<String> {
+    let mut contents = read_settings(file)?;
+    // Comments do not count. The essence of an Avro file differs between runs.
+    if Language::Protobuf.owns(&file.path) {
+        contents = contents.map(|text| Language::Protobuf.scan_essence(&file.path, &text));
+    }
+    if contents.is_none() && file.tree.is_symlink(&file.path)? {
+        contents = file.tree.symlink_text(&file.path)?.map(String::into_bytes);
+    }
+    Ok(settings_changed::fingerprint(contents.as_deref()))
 }
 
 fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<Snapshot>> {

@@ -173,6 +173,34 @@ impl Repository {
         })
     }
 
+    /// Whether git has no schemas in a directory, and would ignore new ones. It need not exist.
+    pub fn ignores_schemas_in(&self, directory: &Path) -> Result<bool> {
+        let files = self.work_tree_files()?;
+        // A listed path above the directory is a symlink or a submodule.
+        let provides_schemas = |file: &Path| {
+            directory.starts_with(file)
+                || (file.starts_with(directory) && self.file_types.is_schema(file))
+        };
+        if files.paths().map(Path::new).any(provides_schemas) {
+            return Ok(false);
+        }
+
+        // Git rejects a path behind a symlink.
+        let sample = directory.join(format!("schema{}", self.file_types.schema_suffixes[0]));
+        let symlinks = directory
+            .ancestors()
+            .filter(|path| self.directory().join(path).is_symlink());
+        let path = format!("./{}", with_slashes(symlinks.last().unwrap_or(&sample)));
+        let args = [
+            "--no-literal-pathspecs",
+            "check-ignore",
+            "--no-index",
+            "--",
+            &path,
+        ];
+        Ok(self.query(&args)?.is_some())
+    }
+
     /// Returns the paths in the index.
     pub fn tracked_paths(&self) -> Result<HashSet<String>> {
         let listing = Listing {

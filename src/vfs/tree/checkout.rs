@@ -37,6 +37,17 @@ impl Workspace {
         })
     }
 
+    /// Whether the repository around `project` ignores the schemas in a directory on disk.
+    pub fn ignores_schemas_in(&self, directory: &Path, project: &Path) -> Result<bool> {
+        if let Some(TrackedPath { repository, .. }) =
+            self.disk().locate(Path::new(".").join(project))?
+            && let Some(path) = repository.path_from_top(directory)
+        {
+            return repository.ignores_schemas_in(&path);
+        }
+        Ok(false)
+    }
+
     /// Returns the paths that can differ between two states of a repository.
     pub(super) fn changes(&self, old: &Snapshot, new: &FileTree) -> Result<Arc<ChangedFiles>> {
         let key = (old.clone(), new.0.storage.clone());

@@ -1,18 +1,23 @@
 //! Compares two trees by path.
 
+use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use foldhash::{HashMap, HashSet};
+
 use super::TreePath;
 use super::checkout::TrackedPath;
+use super::walk::walk_files;
 use crate::model::{OldNew, Result};
 use crate::vfs::baseline::{BaseCommit, CheckedRevision};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
 use crate::vfs::git::Snapshot;
 use crate::vfs::max_size::MaxSize;
+use crate::vfs::paths::FileFilter;
 
 /// The changes between two directories or two states of a repository. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -53,6 +58,16 @@ impl TreeDiff {
         Ok(Self { roots, files })
     }
 
+    /// Like [`Self::of_names`], but for all files that match `filter`. Those on both sides count as edited.
+    pub fn of_matching(roots: OldNew<TreePath>, filter: FileFilter) -> Result<Self> {
+        let names = OldNew {
+            old: walk_files(&roots.old.tree, &roots.old.path, filter)?,
+            new: walk_files(&roots.new.tree, &roots.new.path, filter)?,
+        };
+        let files = Arc::new(ChangedFiles::between(&names, |_| false));
+        Ok(Self { roots, files })
+    }
+
     /// Compares the whole repository, if two paths are in different states of the same one.
     pub fn of_repository(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
         if let Some(old) = paths.old.tree.snapshot()
@@ -81,6 +96,35 @@ impl TreeDiff {
         self.files
             .below(path)
             .filter(|(file, change)| *change != FileChange::Edited || self.differs(file))
+    }
+
+    /// Returns the old and new paths of the matching files that moved without a change.
+    pub fn moved_files(&self, filter: impl Fn(&Path) -> bool) -> HashSet<&Path> {
+        let hasher = RandomState::new();
+        let mut by_contents: HashMap<_, OldNew<Vec<_>>> = HashMap::default();
+        for (file, change) in self.files.all().filter(|(file, _)| filter(file)) {
+            let digest = |root: &TreePath| {
+                Some(hasher.hash_one(root.join(file).read(MaxSize::default()).ok()?))
+            };
+            match change {
+                FileChange::Deleted => by_contents
+                    .entry(digest(&self.roots.old))
+                    .or_default()
+                    .old
+                    .push(file),
+                FileChange::Added => by_contents
+                    .entry(digest(&self.roots.new))
+                    .or_default()
+                    .new
+                    .push(file),
+                FileChange::Edited => {}
+            }
+        }
+        by_contents.remove(&None);
+        let moves = by_contents
+            .into_values()
+            .flat_map(|files| files.old.into_iter().zip(files.new));
+        moves.flat_map(<[_; 2]>::from).collect()
     }
 
     /// Whether the contents of any schema source differ.

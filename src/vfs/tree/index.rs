@@ -6,11 +6,12 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::checkout::TrackedPath;
-use super::walk::walk_files;
+use super::walk::{walk_directory, walk_files};
 use super::{FileTree, TreePath};
 use crate::model::{Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::file_index::FileIndex;
+use crate::vfs::paths::FileFilter;
 
 /// The files among which the imports of a directory are searched.
 #[derive(Clone)]
@@ -65,8 +66,10 @@ impl FileTree {
 
         let top = self.at(self.absolute(directory));
         let files = cached_index(&top, || {
-            let names = walk_files(self, directory, self.repositories().file_types.is_input)?;
-            Ok(FileIndex::new(names, Vec::new()))
+            let found = walk_directory(self, directory, self.repositories().file_types.is_input)?;
+            let mut index = FileIndex::new(found.files, Vec::new());
+            index.hidden = found.hidden;
+            Ok(index)
         })?;
         Ok(TreeIndex {
             top,
@@ -105,6 +108,16 @@ impl FileTree {
 }
 
 impl TreePath {
+    /// Returns the hidden directories below this one that are not indexed, but may have files that match `filter`.
+    pub fn skipped_directories(&self, filter: FileFilter) -> Result<Vec<Self>> {
+        let index = self.tree.index(&self.path)?.files;
+        let is_empty = |hidden: &Self| {
+            walk_files(&self.tree, &hidden.path, filter).is_ok_and(|files| files.is_empty())
+        };
+        let hidden = index.hidden.iter().map(|name| self.join(name));
+        Ok(hidden.filter(|hidden| !is_empty(hidden)).collect())
+    }
+
     /// Returns the locations of the files elsewhere in the repository that symlinks bring into this directory.
     pub fn linked_files(&self) -> Result<Vec<PathBuf>> {
         let TreeIndex {

@@ -48,6 +48,21 @@ struct DirectoryWalk<'a> {
 /// Symlinks to directories are followed within `start` and the repository or, without one, the working
 /// directory. Others, such as `bazel-out`, do not lead to the project's files.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
+    Ok(walk_directory(tree, start, filter)?.files)
+}
+
+/// The result of a walk. Paths are relative to its start.
+pub(super) struct WalkedPaths {
+    pub(super) files: Vec<String>,
+    /// The directories that were skipped because they are hidden.
+    pub(super) hidden: Vec<String>,
+}
+
+pub(super) fn walk_directory(
+    tree: &FileTree,
+    start: &Path,
+    filter: FileFilter,
+) -> Result<WalkedPaths> {
     let project = tree.root_around(start).unwrap_or_else(|| ".".into());
     let bounds = [tree.real_path(start)?, tree.real_path(&project)?];
     let walk = DirectoryWalk {
@@ -56,6 +71,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         bounds: bounds.into_iter().flatten().collect(),
     };
 
+    let mut hidden = Vec::new();
     let mut found = Vec::new();
     let mut name_count = 0;
     let mut symlink_count = 0;
@@ -76,6 +92,7 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
             name_count += contents.name_count;
             symlink_count += contents.symlink_count;
             found.extend(contents.files);
+            hidden.extend(contents.hidden);
             pending.extend(contents.directories);
         }
 
@@ -95,12 +112,16 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
         }
     }
     found.sort_unstable();
-    Ok(found)
+    Ok(WalkedPaths {
+        files: found,
+        hidden,
+    })
 }
 
 /// What one directory contributes to the walk.
 #[derive(Default)]
 struct DirectoryContents {
+    hidden: Vec<String>,
     files: Vec<String>,
     directories: Vec<PendingDirectory>,
     /// Includes the skipped entries.
@@ -116,6 +137,9 @@ impl DirectoryWalk<'_> {
         for Child { name, path, is_dir } in tree.list(&directory.path)? {
             contents.name_count += 1;
             if name.starts_with('.') {
+                if is_dir && name != ".git" && !tree.is_symlink(&path)? {
+                    contents.hidden.push([&*directory.prefix, &name].concat());
+                }
                 continue;
             }
 

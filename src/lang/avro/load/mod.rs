@@ -115,6 +115,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     let mut set = AvroFiles::new(importer, version, checked, Some(scope));
     if let Some(selection) = directory.selection {
         set.omitted.clone_from(&selection.omitted);
+        set.shared_types.clone_from(&selection.shared_types);
         set.move_candidates.clone_from(&selection.move_candidates);
     }
     Ok(AvroSet::Directory(set))

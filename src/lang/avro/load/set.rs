@@ -14,7 +14,7 @@ use super::document::{AvroDocument, AvroRoot};
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
 use crate::lang::avro::compiler::namespace_of;
-use crate::lang::loader::SearchScope;
+use crate::lang::loader::{SearchScope, SharedTypes};
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::parallel::lock;
@@ -48,6 +48,7 @@ pub struct AvroFiles {
     pub checked: PathBuf,
     /// Files that are not part of this version, relative to `checked`.
     pub omitted: BTreeSet<PathBuf>,
+    pub shared_types: SharedTypes,
     /// See [`LoadSelection::move_candidates`](crate::lang::LoadSelection::move_candidates).
     pub move_candidates: Vec<PathBuf>,
     /// Where to look for other versions of the checked types. `None` for a collection, whose index
@@ -145,6 +146,7 @@ impl AvroFiles {
             version: Arc::clone(version),
             checked,
             omitted: BTreeSet::new(),
+            shared_types: SharedTypes::default(),
             move_candidates: Vec::new(),
             scope,
             documents: Mutex::default(),

@@ -1,9 +1,11 @@
 //! Finds invalid files and unresolved types.
 
+use std::cell::LazyCell;
 use std::ops::Range;
 use std::sync::Arc;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::{ProtobufEngine, missing_types};
 use crate::compiler::FileHeader;
@@ -27,6 +29,7 @@ pub(super) fn validate(
         return validation;
     };
 
+    let test_only = test_only_broken_files(new);
     let mut unchanged = HashSet::default();
     for index in existing {
         let Some(old) = engine.files(index) else {
@@ -36,16 +39,32 @@ pub(super) fn validate(
             validation.diagnostics.extend(old.errors());
             continue;
         }
+        let added = new
+            .texts
+            .keys()
+            .filter(|name| !old.texts.contains_key(*name));
+        let added_by_text = LazyCell::new(|| added.into_group_map_by(|name| new.text(name)));
+        let was_test_only = LazyCell::new(|| test_only_broken_files(old));
         for file in old.broken() {
             if old.text(&file.name) == new.text(&file.name) {
                 unchanged.insert(&file.name);
+            } else if !new.texts.contains_key(&file.name)
+                && let Some(moved) = added_by_text.get(&old.text(&file.name))
+            {
+                // The errors of a test file start to matter when it moves into production.
+                let was_production = !was_test_only.contains(&*file.name);
+                unchanged.extend(
+                    moved
+                        .iter()
+                        .copied()
+                        .filter(|&name| was_production || test_only.contains(&**name)),
+                );
             } else if !new.is_broken(&file.name) {
                 validation.invalid_files.push(invalid_file(index, file));
             }
         }
     }
 
-    let test_only = test_only_broken_files(new);
     for file in new
         .broken()
         .iter()

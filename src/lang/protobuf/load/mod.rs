@@ -96,7 +96,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     resolver.prepare_to_read(&files)?;
 
     let selection = chosen.map(|chosen| chosen.selection);
-    let files = loader::load(
+    let mut files = loader::load(
         InputSources::Files {
             directory: resolver.place_of_directory(directory.path)?,
             files,
@@ -111,6 +111,9 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         &resolver,
         &directory.version.origin,
     )?;
+    if let Some(selection) = directory.selection {
+        files.shared_types.clone_from(&selection.shared_types);
+    }
     Ok(Arc::new(files.excluding(&loader.options.exclusions)))
 }
 

@@ -270,6 +270,13 @@ impl<'a> ImportResolver<'a> {
     fn add_import_directory(&mut self, on_disk: &Path) -> Result<()> {
         let input = self.input_tree();
         let Some(TreePath { tree, path }) = input.files.import_directory(on_disk)? else {
+            // Downloaded dependencies are missing from a fresh clone.
+            let Loader {
+                workspace, options, ..
+            } = self.loader;
+            if workspace.ignores_schemas_in(on_disk, &options.base)? {
+                return Ok(());
+            }
             let message = format!(
                 "the import directory `{}` does not exist",
                 with_slashes(on_disk)

@@ -1,7 +1,7 @@
 //! Decides whether a directory in `--against` is one version, or holds the history of the proposed schema.
 
 use foldhash::HashSet;
-use itertools::Itertools;
+use itertools::{Itertools, iproduct};
 
 use super::entries::{note_on_other_files, notes_on_unnumbered, plan_entry};
 use super::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
@@ -183,10 +183,9 @@ impl BaselineDirectory<'_> {
             .locations();
         let directories = series.directory.locations();
         series.entries.iter().position(|entry| {
-            proposed
-                .iter()
-                .cartesian_product(&directories)
-                .any(|(proposed, directory)| proposed.starts_with(directory.join(&entry.label)))
+            iproduct!(entry.forms(), &proposed, &directories).any(|(form, proposed, directory)| {
+                proposed.starts_with(directory.join(&form.label))
+            })
         })
     }
 }

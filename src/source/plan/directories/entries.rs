@@ -54,7 +54,8 @@ pub fn notes_on_unnumbered(
     }
 
     let versions = histories.iter().flat_map(|history| &history.entries);
-    let known = versions.map(|entry| &entry.place).chain(proposed);
+    let forms = versions.flat_map(VersionEntry::forms);
+    let known = forms.map(|form| &form.place).chain(proposed);
     let mut notes = Vec::new();
     for child in other_entries(directory, known)? {
         let place = directory.tree.at(&child.path);

@@ -8,8 +8,9 @@ use itertools::Itertools;
 
 use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
+use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use crate::lang::is_schema;
+use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{ErrorKind, FileViolation, OldNew, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
@@ -38,6 +39,7 @@ pub struct HistoryJobs {
     pub notes: Vec<String>,
     /// The files that these jobs and violations account for, relative to the source.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
+    pub shared_types: SharedTypes,
     /// Set if the source cannot be compared as one schema.
     pub separate: Option<SeparateSchemas>,
 }
@@ -125,7 +127,7 @@ impl<'a> HistoryPlanner<'a> {
     /// Checks the changed versions, and the latest ones directly in a named directory.
     pub fn plan_changes(mut self, scope: &ChangeScope) -> Result<HistoryJobs> {
         let changes = VersionChanges::find(self.context, scope, self.intent)?;
-        self.add_changes(scope, &changes.list()?);
+        self.add_changes(scope, &changes.list()?)?;
 
         if let Some(directory) = self.directory.take()
             && self.intent == Intent::Named
@@ -174,7 +176,7 @@ impl<'a> HistoryPlanner<'a> {
         Ok(())
     }
 
-    fn add_changes(&mut self, scope: &ChangeScope, changes: &[VersionChange<'_>]) {
+    fn add_changes(&mut self, scope: &ChangeScope, changes: &[VersionChange<'_>]) -> Result<()> {
         // A version that takes the place of the latest one is also compared with that, like a moved file.
         let mut lost_latest: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for change in changes {
@@ -188,6 +190,7 @@ impl<'a> HistoryPlanner<'a> {
             }
         }
 
+        let mut added = Vec::new();
         for change in changes {
             match change {
                 VersionChange::Added(new)
@@ -199,6 +202,7 @@ impl<'a> HistoryPlanner<'a> {
                     let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
                     if !lost.any(|old| new.history.overlaps(&old.types)) {
                         self.planned.omitted.new.extend(scope.files_in(&new.path));
+                        added.push(new);
                     }
                 }
                 VersionChange::Edited { old, new } if new.history.declares(self.options.roots) => {
@@ -215,6 +219,12 @@ impl<'a> HistoryPlanner<'a> {
                 _ => {}
             }
         }
+
+        let omitted = &mut self.planned.omitted;
+        let shared = shared_types::find(self.context, scope, &added, omitted)?;
+        omitted.new.retain(|file| !shared.is_in_version(file));
+        self.planned.shared_types = shared;
+        Ok(())
     }
 
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
@@ -332,7 +342,8 @@ impl<'a> HistoryPlanner<'a> {
 /// Returns the paths of the versions in a directory, and of its other schemas and subdirectories.
 fn top_level_entries(directory: &TreePath, histories: &[Series]) -> Result<Vec<PathBuf>> {
     let versions = histories.iter().flat_map(|history| &history.entries);
-    let mut entries = versions.map(|entry| entry.place.path.clone()).collect_vec();
+    let forms = versions.flat_map(VersionEntry::forms);
+    let mut entries = forms.map(|form| form.place.path.clone()).collect_vec();
     for child in directory.tree.list(&directory.path)? {
         let holds_version = entries.iter().any(|entry| entry.starts_with(&child.path));
         if (child.is_dir || is_schema(&child.path)) && !holds_version {

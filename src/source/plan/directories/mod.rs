@@ -7,4 +7,5 @@ pub mod layout;
 pub mod entries;
 pub mod baseline_directory;
 pub mod version_changes;
+mod shared_types;
 pub mod histories;

@@ -149,7 +149,8 @@ impl CommitPlanner<'_> {
                 self.job
                     .remarks
                     .skipped(origin.argument(), "has no schemas");
-                if role == VersionRole::LatestCommit {
+                let proposed = || PlannedVersion::at(&self.tracked.place(), None);
+                if role == VersionRole::LatestCommit && proposed().absence(self.context).is_none() {
                     self.job.remarks.diagnostics.note(format!(
                         "all schemas are new: there are none in `{}`",
                         self.source

@@ -4,7 +4,7 @@
 //! turns each commit of a baseline into a version, and `transitive` finds the versions before it.
 
 mod renames;
-mod moves;
+pub mod moves;
 pub mod symlinks;
 pub mod followed;
 pub mod commits;

@@ -160,9 +160,9 @@ pub fn rival_imports(diff: &TreeDiff, checked: &Path) -> Vec<PathBuf> {
 
 /// The names that files declare but did not declare before, and the reverse.
 #[derive(Default)]
-struct TypeFlow {
-    gained: BTreeSet<String>,
-    lost: BTreeSet<String>,
+pub struct TypeFlow {
+    pub gained: BTreeSet<String>,
+    pub lost: BTreeSet<String>,
 }
 
 impl TypeFlow {
@@ -172,7 +172,7 @@ impl TypeFlow {
         feeds(self, other) || feeds(other, self) || !self.lost.is_disjoint(&other.lost)
     }
 
-    fn scan(
+    pub fn scan(
         context: &LoadContext<'_>,
         diff: &TreeDiff,
         file: &Path,

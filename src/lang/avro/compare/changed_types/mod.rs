@@ -46,6 +46,7 @@ impl<'a> TypeChanges<'a> {
         for unpaired in [&mut left.old, &mut left.new] {
             unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested());
         }
+        left.new.retain(|added| !added.is_in_version);
 
         Ok(Self {
             ambiguities,

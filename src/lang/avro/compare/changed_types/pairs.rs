@@ -168,6 +168,9 @@ impl<'a> AvroPairing<'a> {
                     .unwrap_or(file),
             ))
         });
+
+        // Only its contents identify a file that is invalid or has no name.
+        self.pair_anywhere(|avro_type| avro_type.name.is_none().then(|| avro_type.digest()));
         self.drop_paired();
     }
 

@@ -9,7 +9,7 @@ use crate::lang::avro::compiler::{FieldKey, namespace_of};
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
 use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};
-use crate::lang::loader::SearchScope;
+use crate::lang::loader::{SearchScope, SharedTypes};
 use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
 use crate::wording::simple_name;
 
@@ -29,6 +29,8 @@ pub struct VersionedType<'a> {
     /// See [`PairedFile::checked_path`].
     checked_path: Option<&'a Path>,
     is_excluded: bool,
+    /// Whether the file is in a new version of a history, which reports its additions.
+    pub(super) is_in_version: bool,
 }
 
 /// Where in its file a type is defined.
@@ -183,6 +185,7 @@ pub struct PairedFile<'a> {
     pub checked_path: Option<&'a Path>,
     is_named_by_user: bool,
     has_excluded_path: bool,
+    shared_types: &'a SharedTypes,
 }
 
 impl<'a> PairedFile<'a> {
@@ -239,6 +242,7 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
             text: &entry.text,
             checked_path,
             is_named_by_user,
+            shared_types: &set.shared_types,
             has_excluded_path: !is_named_by_user
                 && (is_excluded(file) || checked_path.is_some_and(is_excluded)),
         });
@@ -330,6 +334,7 @@ fn whole_version(name: Option<&str>) -> VersionedType<'_> {
         has_copies: false,
         checked_path: Some(Path::new("")),
         is_excluded: false,
+        is_in_version: false,
     }
 }
 
@@ -341,6 +346,8 @@ fn add_file<'a>(
     whole_paths: &HashSet<&Path>,
 ) {
     let outline = file.outline();
+    let shared = file.shared_types;
+    let version_file = file.checked_path.filter(|path| shared.is_in_version(path));
     let new_type = |name, shape| VersionedType {
         id: 0,
         name,
@@ -354,6 +361,7 @@ fn add_file<'a>(
         has_copies: false,
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
+        is_in_version: version_file.is_some(),
     };
 
     let is_list = outline.form.is_collection() || outline.is_union;
@@ -373,6 +381,9 @@ fn add_file<'a>(
     let outermost: HashSet<&String> = outline.names.defined.iter().collect();
 
     for (name, shape) in &outline.types {
+        if version_file.is_some_and(|path| shared.leaves_out(path, name)) {
+            continue;
+        }
         let nesting = if outermost.contains(name) {
             outer_nesting
         } else {

@@ -19,6 +19,7 @@ use super::source_text::SourceText;
 use crate::compiler::schema::{
     DescriptorPath, ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
+use crate::lang::loader::SharedTypes;
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
     is_test_or_third_party, with_slashes,
@@ -55,6 +56,7 @@ pub struct FileSet {
     pub prefix: String,
     /// Set if only the files affected by a change were read.
     pub selection: Option<FileSelection>,
+    pub shared_types: SharedTypes,
 }
 
 /// File counts from scanning a directory before parsing.

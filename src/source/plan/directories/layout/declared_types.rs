@@ -90,6 +90,13 @@ impl DeclaredTypes {
         self.names.intersection(&other.names).count()
     }
 
+    pub fn has_full_name(&self, name: &str) -> bool {
+        Language::all().any(|language| {
+            let name = name.to_owned();
+            self.names.contains(&TypeName { language, name })
+        })
+    }
+
     /// Whether a type has this full or simple name.
     pub fn contains(&self, wanted: &str) -> bool {
         let mut names = self.names.iter().map(|declared| declared.name.as_str());

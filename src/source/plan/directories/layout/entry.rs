@@ -22,6 +22,8 @@ pub struct VersionEntry {
     pub is_dir: bool,
     /// Empty until the entry's series is scanned.
     pub types: DeclaredTypes,
+    /// The same version in other formats, such as `v2.desc` for `v2.proto`.
+    pub other_forms: Vec<Self>,
 }
 
 impl VersionEntry {
@@ -40,6 +42,7 @@ impl VersionEntry {
                     label: child.name,
                     name,
                     is_dir: child.is_dir,
+                    other_forms: Vec::new(),
                     types: DeclaredTypes::default(),
                 });
             }
@@ -67,6 +70,7 @@ impl VersionEntry {
                         label: format!("{}/{}", self.label, child.name),
                         name,
                         is_dir: true,
+                        other_forms: Vec::new(),
                         types: DeclaredTypes::default(),
                     });
                 }
@@ -80,6 +84,10 @@ impl VersionEntry {
         } else {
             minors
         })
+    }
+
+    pub fn forms(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(&self.other_forms)
     }
 
     /// Returns the version if it is a single number.

@@ -73,7 +73,7 @@ impl Series {
             .filter(|entries| entries.iter().any(&is_wanted))
         {
             let entries = scan(context, entries, intent)?;
-            for entries in split_by_package(entries)
+            for entries in split_by_package(merge_forms(entries))
                 .into_iter()
                 .flat_map(split_by_suffix)
             {
@@ -320,6 +320,34 @@ fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEn
     entries
 }
 
+/// Makes one entry of `v2.proto` and `v2.desc`. The source with the most types represents the version.
+fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
+    let rank = |entry: &VersionEntry| (entry.types.has_sources, entry.types.names.len());
+    let mut merged: Vec<VersionEntry> = Vec::new();
+    let mut by_name: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for mut entry in entries {
+        let namesakes = by_name
+            .entry((entry.name.order(), entry.name.suffix.clone()))
+            .or_default();
+        let is_form = |other: &VersionEntry| {
+            other.extension() != entry.extension() && other.types.overlaps(&entry.types)
+        };
+        let Some(&index) = namesakes.iter().find(|&&index| is_form(&merged[index])) else {
+            namesakes.push(merged.len());
+            merged.push(entry);
+            continue;
+        };
+
+        let kept = &mut merged[index];
+        if rank(&entry) > rank(kept) {
+            std::mem::swap(kept, &mut entry);
+        }
+        kept.other_forms.append(&mut entry.other_forms);
+        kept.other_forms.push(entry);
+    }
+    merged
+}
+
 /// Starts a new series at each entry that introduces a package with its own version, unless it also
 /// continues such a package.
 fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
@@ -360,7 +388,7 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     groups
 }
 
-/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.binpb`. Only applies if a version occurs twice.
+/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`. Only applies if a version occurs twice.
 fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
         one.extension() != other.extension() || !one.types.overlaps(&other.types)
@@ -376,14 +404,14 @@ fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     groups.entries
 }
 
-/// Entries grouped by their file type, and then by the text after their version.
+/// Entries grouped by the text after their version, or else by their types.
 #[derive(Default)]
 struct SuffixGroups {
     entries: Vec<Vec<VersionEntry>>,
     /// The index of the latest group with each extension and suffix.
     by_suffix: HashMap<(String, String), usize>,
-    /// The index of the latest group with each extension and declared type.
-    by_type: HashMap<(String, TypeName), usize>,
+    /// The index of the latest group with each declared type.
+    by_type: HashMap<TypeName, usize>,
 }
 
 impl SuffixGroups {
@@ -398,8 +426,7 @@ impl SuffixGroups {
         self.by_suffix
             .insert((extension.to_owned(), entry.name.suffix.clone()), index);
         for name in &entry.types.names {
-            self.by_type
-                .insert((extension.to_owned(), name.clone()), index);
+            self.by_type.insert(name.clone(), index);
         }
         self.entries[index].push(entry);
     }
@@ -418,11 +445,7 @@ impl SuffixGroups {
         let is_older = |last: &VersionEntry| last.name.order() < entry.name.order();
         let names = entry.types.names.iter();
         names
-            .filter_map(|name| {
-                self.by_type
-                    .get(&(extension.to_owned(), name.clone()))
-                    .copied()
-            })
+            .filter_map(|name| self.by_type.get(name).copied())
             .find(|&index| self.entries[index].last().is_some_and(is_older))
     }
 }

@@ -65,7 +65,7 @@ impl<'p> Candidate<'p> {
     }
 
     /// Creates a candidate. Returns `None` if its file has errors, since the file's declarations
-    /// are then incomplete.
+    /// are then incomplete, or if only a history compares it.
     pub(super) fn new(
         files: &'p FileSet,
         id: ElementId,
@@ -73,7 +73,8 @@ impl<'p> Candidate<'p> {
         file_id: FileId,
     ) -> Option<Self> {
         let file = &files.pool()[file_id];
-        if file.is_broken {
+        let is_extension = matches!(id, ElementId::Field(..));
+        if file.is_broken || (!is_extension && files.shared_types.leaves_out(&*file.name, name)) {
             return None;
         }
         Some(Self {

@@ -26,6 +26,9 @@ impl Leftovers {
     ) -> Self {
         let mut removed = only_in(files.old, files.new, unmatched.old);
         let mut added = only_in(files.new, files.old, unmatched.new);
+        let pool = files.new.pool();
+        let shared = &files.new.shared_types;
+        added.retain(|&id| !shared.is_in_version(&*pool[pool.file(id)].name));
 
         // Added and removed files can only be detected when both inputs are trees.
         if files.old.is_tree && files.new.is_tree {
