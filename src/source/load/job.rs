@@ -92,19 +92,35 @@ impl<'a> JobLoader<'a> {
 
     /// Selects the files that the change can affect. The findings are the same as with all files.
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
+        let mut omitted = job.omitted.clone();
+        if let Some(changes) = job.changes() {
+            // The search for uncompared links reports the same error.
+            omitted
+                .old
+                .extend(links::replaced_files(&changes).unwrap_or_default());
+        }
+
         // On error, fall back to reading every file, which attributes the error to the right version.
-        let mut selection = self.affected_files(job).ok().flatten().unwrap_or_default();
+        let mut selection = self
+            .affected_files(job, &omitted)
+            .ok()
+            .flatten()
+            .unwrap_or_default();
         for side in [&mut selection.old, &mut selection.new] {
             side.scope = job.scope;
             side.move_candidates.clone_from(&job.move_candidates);
         }
-        selection.old.omitted.clone_from(&job.omitted.old);
-        selection.new.omitted.clone_from(&job.omitted.new);
+        selection.old.omitted.clone_from(&omitted.old);
+        selection.new.omitted.clone_from(&omitted.new);
         selection.new.shared_types.clone_from(&job.shared_types);
         selection
     }
 
-    fn affected_files(&self, job: &Job) -> Result<Option<OldNew<LoadSelection>>> {
+    fn affected_files(
+        &self,
+        job: &Job,
+        omitted: &OldNew<BTreeSet<PathBuf>>,
+    ) -> Result<Option<OldNew<LoadSelection>>> {
         let compares_two = job.versions.len() == 2 && self.options.extent == Extent::Files;
         let Some(directories) = job.directories().filter(|_| compares_two) else {
             return Ok(None);
@@ -120,8 +136,8 @@ impl<'a> JobLoader<'a> {
             })
         };
         let listings = OldNew {
-            old: list(&directories.old, &job.omitted.old)?,
-            new: list(&directories.new, &job.omitted.new)?,
+            old: list(&directories.old, &omitted.old)?,
+            new: list(&directories.new, &omitted.new)?,
         };
         LoadSelection::affected(loader, directories, listings, job.directory_diff.as_ref())
     }

@@ -65,6 +65,24 @@ pub(super) fn uncompared(
     Ok(violations)
 }
 
+/// Returns the old files whose place a link took, relative to the checked path. They are not known to be
+/// removed. If the change adds schemas, they may have moved there instead, and are compared as usual.
+pub(super) fn replaced_files(changes: &ChangeScope) -> Result<Vec<PathBuf>> {
+    let TreeDiff { roots, files } = &changes.diff;
+    let is_new_schema = |(file, change)| change == FileChange::Added && is_schema(file);
+    if files.links.is_empty() || files.all().any(is_new_schema) {
+        return Ok(Vec::new());
+    }
+    let (Some(old), Some(new)) = (State::at(&roots.old)?, State::at(&roots.new)?) else {
+        return Ok(Vec::new());
+    };
+    let links = changed_links(&changes.diff, &old, &new)?;
+    Ok(links
+        .iter()
+        .flat_map(|link| changes.files_in(&link.path))
+        .collect())
+}
+
 /// Spells a path as a directory, so that a link named `vendor` counts as vendored, too.
 fn affected(path: &Path, checked: &Path) -> SourceFile {
     let relative = path.strip_prefix(checked).unwrap_or(path);

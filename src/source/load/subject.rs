@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::accept_files;
 use super::job::JobLoader;
-use super::links;
 use super::loaded::Loaded;
+use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Remarks};
 use crate::lang::Mode;
 use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};

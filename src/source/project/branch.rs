@@ -174,7 +174,13 @@ impl Branch {
         own_versions.retain(|version| version.starts_with(&path));
 
         let edits = self.tracked_edits(|file, change| {
-            let is_input = is_input_name(file) || self.diff.files.has_link(&with_slashes(file));
+            let is_input = is_input_name(file)
+                || self
+                    .diff
+                    .files
+                    .links
+                    .iter()
+                    .any(|link| file == Path::new(&link.path));
             let concerns =
                 |top: &Path| top.starts_with(file) || (is_input && file.starts_with(top));
             (concerns(&path) || concerns(&real))
