@@ -39,7 +39,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         }
         'protoward;check' {
             [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: a revision, path or registry')
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar (PIP-246) or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'BACKWARD, FORWARD or FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message, and the types it uses')
@@ -74,7 +74,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         'protoward;accept' {
             [CompletionResult]::new('--reason', '--reason', [CompletionResultType]::ParameterName, 'Why the breaks are intended, for reviewers')
             [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: a revision, path or registry')
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar (PIP-246) or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'BACKWARD, FORWARD or FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message, and the types it uses')
@@ -108,7 +108,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         }
         'protoward;diff' {
             [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format')
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar (PIP-246) or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'BACKWARD, FORWARD or FULL (default)')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message, and the types it uses')
             [CompletionResult]::new('--exclude', '--exclude', [CompletionResultType]::ParameterName, 'Exclude packages or paths: ''acme.*.v1alpha1'', drafts/, @unstable')
@@ -134,7 +134,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             break
         }
         'protoward;audit' {
-            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar (PIP-246) or confluent')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'wire, standard, json, api, pulsar or confluent')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'BACKWARD, FORWARD or FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, `warnings` or `accepted`')
             [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message, and the types it uses')

@@ -35,7 +35,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         }
         &'protoward;check'= {
             cand --against 'Earlier versions: a revision, path or registry'
-            cand --profile 'wire, standard, json, api, pulsar (PIP-246) or confluent'
+            cand --profile 'wire, standard, json, api, pulsar or confluent'
             cand --strategy 'BACKWARD, FORWARD or FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message, and the types it uses'
@@ -69,7 +69,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         &'protoward;accept'= {
             cand --reason 'Why the breaks are intended, for reviewers'
             cand --against 'Earlier versions: a revision, path or registry'
-            cand --profile 'wire, standard, json, api, pulsar (PIP-246) or confluent'
+            cand --profile 'wire, standard, json, api, pulsar or confluent'
             cand --strategy 'BACKWARD, FORWARD or FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message, and the types it uses'
@@ -102,7 +102,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         }
         &'protoward;diff'= {
             cand --format 'Output format'
-            cand --profile 'wire, standard, json, api, pulsar (PIP-246) or confluent'
+            cand --profile 'wire, standard, json, api, pulsar or confluent'
             cand --strategy 'BACKWARD, FORWARD or FULL (default)'
             cand --root 'Check only this message, and the types it uses'
             cand --exclude 'Exclude packages or paths: ''acme.*.v1alpha1'', drafts/, @unstable'
@@ -127,7 +127,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand --help 'Print help (see more with ''--help'')'
         }
         &'protoward;audit'= {
-            cand --profile 'wire, standard, json, api, pulsar (PIP-246) or confluent'
+            cand --profile 'wire, standard, json, api, pulsar or confluent'
             cand --strategy 'BACKWARD, FORWARD or FULL (default)'
             cand --deny 'Fail on a rule, `warnings` or `accepted`'
             cand --root 'Check only this message, and the types it uses'

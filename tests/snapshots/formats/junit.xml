@@ -13,8 +13,8 @@ help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
             <failure message="`shop.Order.customer` must now be valid UTF-8" type="UTF8_VALIDATION_ADDED">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
 refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
-help: check that all stored text is valid UTF-8, then accept the change
-help: or turn off UTF-8 validation (editions only)
+help: stay on proto2 to keep the old behavior
+help: or check that all stored text is valid UTF-8, then accept the change
 help: or accept it: it was introduced in v2.proto</failure>
         </testcase>
         <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
@@ -59,8 +59,8 @@ help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
 existing: history/v1.proto:6:12
 refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: check that all stored text is valid UTF-8, then accept the change
-help: or turn off UTF-8 validation (editions only)
+help: stay on proto2 to keep the old behavior
+help: or check that all stored text is valid UTF-8, then accept the change
 help: or use a strategy without `_TRANSITIVE`: it was introduced in v2.proto</failure>
         </testcase>
         <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
@@ -90,7 +90,7 @@ NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3
 help: add `reserved 6; reserved &quot;old&quot;;`
 
-note: this assumes a broker with PIP-246, which is not on by default: without it, only the names of root messages are compared</system-out>
+note: this assumes a broker with PIP-246, which is not on by default: without it, only the names of root messages are compared, as with `--checker root-name`</system-out>
     </testsuite>
     <testsuite name="broken" tests="1" skipped="0" errors="1" failures="0">
         <testcase name="invalid-schema: broken.proto" classname="broken" file="broken.proto">
