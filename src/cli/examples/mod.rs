@@ -11,7 +11,6 @@ pub const OVERVIEW: &str = "\
 Examples:
   protoward check                                # does this branch break?
   protoward check new.proto --against old.proto  # is the new file compatible?
-  protoward diff v1.3.0 v1.4.0                   # what changed in a release?
   protoward explain PIP-246                      # what are the core rules?";
 
 /// The sections after the options in a command's help and man page.

@@ -18,7 +18,8 @@ use crate::model::{FileViolation, OldNew, Result, SourceFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
 use crate::vfs::{
-    ChangedPath, FileChange, FileIndex, TrackedPath, TreeDiff, TreePath, short_id, without_dots,
+    ChangedPath, FileChange, FileIndex, TrackedPath, TreeDiff, TreePath, shell_quote, short_id,
+    without_dots,
 };
 
 /// Reports the links among `changes` that may affect the `loaded` version.
@@ -209,9 +210,15 @@ fn changed_submodule(changed: &ChangedPath, parent: &TrackedPath) -> Result<Opti
         let message = format!("schemas may have moved into the new submodule `{path}`");
         let help = "compare its schemas with the former ones, then accept this change";
         not_compared::change(path, message, help)
+    } else if !changed.is_submodule() {
+        let message = format!("the removed submodule `{path}` may have held schemas");
+        let help = "confirm that its schemas are unused or unchanged, then accept this change";
+        not_compared::change(path, message, help)
     } else if schemas.is_incomplete {
         let message = format!("schemas may have changed in submodule `{path}`");
-        let help = format!("check out the submodule with its history, or pass `--exclude {path}/`");
+        let pattern = shell_quote(&format!("{path}/"));
+        let help =
+            format!("check out the submodule with its history, or pass `--exclude {pattern}`");
         not_compared::change(path, message, help)
     } else {
         let command = format!("protoward check --against git:{}", commits.old);

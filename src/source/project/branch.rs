@@ -45,6 +45,13 @@ pub enum BranchSearch {
     Nothing,
 }
 
+/// A tracked file that the branch changed.
+struct TrackedEdit<'a> {
+    file: &'a Path,
+    /// See [`fingerprint`].
+    contents: OldNew<String>,
+}
+
 impl Branch {
     /// Resolves the current branch and its base commit.
     ///
@@ -144,13 +151,16 @@ impl Branch {
         Ok(violations)
     }
 
-    /// Reports the files that the branch adds or edits in any `.protoward/` directory.
+    /// Reports the accept files that the branch adds or edits in any `.protoward/` directory.
     pub fn changed_accept_files(&self) -> Result<Vec<FileViolation>> {
         let is_accept_file = |file: &Path, change| {
-            change != FileChange::Deleted && file.iter().any(|name| name == AcceptFile::DIRECTORY)
+            // Without an extension, it may be a symlink to a directory of them.
+            change != FileChange::Deleted
+                && file.extension().is_none_or(|end| end == "toml")
+                && file.iter().any(|name| name == AcceptFile::DIRECTORY)
         };
         let edits = self.tracked_edits(is_accept_file)?.into_iter();
-        let violations = edits.map(|(file, contents)| {
+        let violations = edits.map(|TrackedEdit { file, contents }| {
             let origin = self.project.repository.origin_on_disk(file);
             settings_changed::accept_file(&origin, &self.base.name, contents)
         });
@@ -184,7 +194,7 @@ impl Branch {
             let concerns =
                 |top: &Path| top.starts_with(file) || (is_input && file.starts_with(top));
             (concerns(&path) || concerns(&real))
-                && !own_versions.iter().any(|own| file.starts_with(own))
+                && !own_versions.iter().any(|version| file.starts_with(version))
                 && counts(change)
         })?;
         if edits.is_empty() {
@@ -193,7 +203,7 @@ impl Branch {
 
         let (old, new): (String, String) = edits
             .into_iter()
-            .map(|(_, edit)| (edit.old, edit.new))
+            .map(|edit| (edit.contents.old, edit.contents.new))
             .unzip();
         let contents = OldNew { old, new }.map(|all| wording::short_hash(&all));
         let origin = repository.origin_on_disk(&path);
@@ -204,11 +214,11 @@ impl Branch {
         )))
     }
 
-    /// Returns the tracked files that differ and are wanted, with fingerprints of their contents.
+    /// Returns the tracked files that differ and are wanted.
     fn tracked_edits(
         &self,
         is_wanted: impl Fn(&Path, FileChange) -> bool,
-    ) -> Result<Vec<(&Path, OldNew<String>)>> {
+    ) -> Result<Vec<TrackedEdit<'_>>> {
         let TreeDiff { roots, files } = &self.diff;
         let tracked = LazyCell::new(|| self.project.repository.tracked_paths());
         let mut edits = Vec::new();
@@ -227,7 +237,7 @@ impl Branch {
                 new: fingerprint(&roots.new.join(file))?,
             };
             if contents.old != contents.new {
-                edits.push((file, contents));
+                edits.push(TrackedEdit { file, contents });
             }
         }
         Ok(edits)
@@ -236,7 +246,11 @@ impl Branch {
 
 /// Identifies the contents of a file, or the target of a symlink that leads to none.
 fn fingerprint(file: &TreePath) -> Result<String> {
-    let mut contents = read_settings(file)?;
+    let mut contents = match read_settings(file) {
+        // A partial clone lacks the old file, which is not needed to report the edit.
+        Err(_) if file.tree.may_be_unfetched(&file.path)? => Some(Vec::new()),
+        contents => contents?,
+    };
     // Comments do not count. The essence of an Avro file differs between runs.
     if Language::Protobuf.owns(&file.path) {
         contents = contents.map(|text| Language::Protobuf.scan_essence(&file.path, &text));

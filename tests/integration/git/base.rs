@@ -129,12 +129,10 @@ GitHub: schedule                        | m5    | fail | all | github schedule h
 GitHub: started by hand on a branch     | t3    | m3   | all | github workflow_dispatch heads/topic
 
 GitLab: merge request                   | t3    | m3   | all | merge_request
-GitLab: merge request, only its branch  | t3    | fail | only origin/topic 20 | merge_request
-  this clone has no `origin/main`
+GitLab: merge request, only its branch  | t3    | m3   | only origin/topic 20 | merge_request
 GitLab: merge request, main fetched     | t3    | m3   | only origin/topic 20; fetch_main | merge_request
 # Here `git merge-base` prints m1 and reports no error.
-GitLab: merge request, depth 3          | t3    | fail | all --depth=3 | merge_request
-  this clone is shallow
+GitLab: merge request, depth 3          | t3    | m3   | all --depth=3 | merge_request
 GitLab: merged results                  | merge | m4   | all | merge_request
 GitLab: push to a branch                | t3    | m3   | all | gitlab CI_COMMIT_BRANCH=topic CI_COMMIT_BEFORE_SHA=$t2
 GitLab: default branch develop          | t3    | m2   | all | gitlab CI_COMMIT_BRANCH=topic CI_DEFAULT_BRANCH=develop

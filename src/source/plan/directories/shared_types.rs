@@ -114,7 +114,7 @@ fn names_outside(
 fn scan(
     context: &LoadContext<'_>,
     file: &TreePath,
-    list: fn(Language, &Path, &[u8]) -> Vec<String>,
+    list: impl Fn(Language, &Path, &[u8]) -> Vec<String> + Sync,
 ) -> Vec<String> {
     if let Some(language) = Language::of(&file.path)
         && let Ok(text) = file.read(context.inputs.max_size)

@@ -321,8 +321,8 @@ fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEn
 }
 
 /// Makes one entry of `v2.proto` and `v2.desc`. The source with the most types represents the version.
+/// Among equals, it is the one in the format of the version before.
 fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
-    let rank = |entry: &VersionEntry| (entry.types.has_sources, entry.types.names.len());
     let mut merged: Vec<VersionEntry> = Vec::new();
     let mut by_name: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for mut entry in entries {
@@ -338,7 +338,13 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
             continue;
         };
 
-        let kept = &mut merged[index];
+        let (earlier, rest) = merged.split_at_mut(index);
+        let usual_extension = earlier.last().map(VersionEntry::extension);
+        let rank = |form: &VersionEntry| {
+            let is_usual = usual_extension == Some(form.extension());
+            (form.types.has_sources, form.types.names.len(), is_usual)
+        };
+        let kept = &mut rest[0];
         if rank(&entry) > rank(kept) {
             std::mem::swap(kept, &mut entry);
         }
