@@ -32,6 +32,18 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedCo
     }
 }
 
+/// Like [`compare`], but adds the rejections of a registry in which no version can be reused.
+pub fn compare_with_rejections(
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+) -> Vec<ComparisonResult> {
+    let mut request = request.clone();
+    request.broker.operation = None;
+    let mut results = compare(context, &request).results;
+    results.extend(context.registry.rejections(context.versions(), &request));
+    results
+}
+
 /// Compares two versions in all of their languages.
 fn compare_files(engines: &Engines, request: &CheckRequest, existing: usize) -> ComparisonResult {
     let comparison = request.comparison(&engines.options.levels, existing);

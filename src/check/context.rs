@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::subject::Subject;
-use crate::history::{AcceptFiles, History, ResolvedHistory, RootOptions};
+use crate::history::{AcceptFiles, History, HistoryBeforeBranch, ResolvedHistory};
 use crate::lang::{AnyViolation, ComparisonResult, EngineOptions, Mode, Schemas};
 use crate::model::{
     ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy,
@@ -19,7 +19,8 @@ pub struct CheckContext<'a> {
     pub accept_files: &'a AcceptFiles,
     loaded: &'a Loaded,
     pub options: Arc<EngineOptions>,
-    pub roots: RootOptions<'a>,
+    /// The root that the user named.
+    pub root: Option<String>,
     pub resolved: ResolvedHistory,
     pub registry: Box<dyn Registry + 'a>,
 }
@@ -30,7 +31,7 @@ impl<'a> CheckContext<'a> {
         subject: &'a Subject,
         loaded: &'a Loaded,
         history: &'a History,
-        root: Option<&'a str>,
+        root: Option<&str>,
         mode: Mode,
     ) -> Self {
         let roots = subject.root_options(root);
@@ -38,11 +39,14 @@ impl<'a> CheckContext<'a> {
         let strategy = subject.strategy.or(history.live.strategy);
 
         let levels = LevelPolicy {
-            gates_deployment: mode == Mode::Check && subject.is_deployment(),
+            gates_deployment: mode == Mode::Check
+                && subject.is_deployment()
+                && history.provenance.is_named,
             ..subject.level_policy(profile)
         };
-        let live = roots
-            .live
+        let live = subject
+            .inputs
+            .live()
             .filter(|_| levels.gates_deployment)
             .map(|locator| history.live.registry(locator));
         let options = Arc::new(EngineOptions {
@@ -50,6 +54,11 @@ impl<'a> CheckContext<'a> {
                 .versions
                 .iter()
                 .map(|input| Arc::clone(&input.version))
+                .collect(),
+            found: history
+                .versions
+                .iter()
+                .map_while(|input| input.found.clone())
                 .collect(),
             levels,
             strategy: strategy.unwrap_or(profile.default_strategy()),
@@ -69,22 +78,35 @@ impl<'a> CheckContext<'a> {
             history,
             accept_files: &loaded.accept_files,
             loaded,
-            roots,
+            root: root.map(str::to_owned),
             resolved: roots.resolve(history, &options),
             registry: select_registry(profile, subject.broker.unwrap_or_default(), live),
             options,
         }
     }
 
-    /// Returns the context for another history with the same settings.
-    pub fn with_history<'h>(&'h self, history: &'h History) -> CheckContext<'h> {
+    /// Returns the context for the history `before` the branch, whose root may have had another name.
+    pub fn before_branch<'h>(&'h self, before: &'h HistoryBeforeBranch) -> CheckContext<'h> {
+        let former_root = before
+            .baseline
+            .and_then(|index| self.resolved.root_in(index));
+        let root = self
+            .root
+            .as_ref()
+            .map(|root| former_root.as_ref().unwrap_or(root));
+        let root = root.map(String::as_str);
         CheckContext::new(
             self.subject,
             self.loaded,
-            history,
-            self.roots.name,
+            &before.history,
+            root,
             self.options.mode,
         )
+    }
+
+    /// Whether the versions can stand for those in a registry, so that it has a verdict.
+    pub fn is_named(&self) -> bool {
+        self.options.mode == Mode::Audit || self.history.provenance.is_named
     }
 
     pub fn levels(&self) -> &LevelPolicy {
@@ -116,11 +138,15 @@ impl<'a> CheckContext<'a> {
         self.is_readable(indices.old) && self.is_readable(indices.new)
     }
 
-    /// Returns the request to check a version against all earlier ones.
+    /// Returns the request to check a version against all earlier ones, except those found in git.
     pub fn request(&self, proposed: usize) -> CheckRequest {
         let mut broker = self.subject.broker.unwrap_or_default();
         broker.no_auto_update |= self.history.live.no_auto_update;
-        CheckRequest::new(self.options.strategy, broker, proposed)
+        broker.operation = broker.operation.filter(|_| self.is_named());
+        CheckRequest {
+            existing: self.options.full_versions_before(proposed),
+            ..CheckRequest::new(self.options.strategy, broker, proposed)
+        }
     }
 
     /// Returns the live registry's strategy, unless the user overrides it.
@@ -156,7 +182,7 @@ impl<'a> CheckContext<'a> {
         let has_removal = findings
             .iter()
             .any(|finding| finding.kind() == ChangeKind::Removal);
-        match &self.history.versions[..] {
+        match self.history.full_versions() {
             [.., old, new] if self.subject.is_changelog || has_removal => {
                 OldNew { old, new }.map(|input| {
                     input

@@ -7,7 +7,7 @@
 //! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
-//! | select | `old_breaks` | leaves out the breaks that predate the branch |
+//! | select | `old_breaks`, `found_versions` | leaves out the breaks that predate the branch, and adds those with earlier commits |
 //! | validate | `validate` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress` | decides which breaks are accepted or allowed |
@@ -22,6 +22,7 @@ mod compare;
 mod merge;
 mod violation_key;
 mod old_breaks;
+mod found_versions;
 mod suppress;
 mod describe;
 mod audit;

@@ -1,113 +1,105 @@
 //! Leaves out the violations that a schema already had before the branch.
 //!
-//! A branch cannot undo a break between two earlier versions, so that must not fail its check. The
-//! registry's verdict still includes it.
+//! A branch cannot undo a break between two earlier versions, so that must not fail its check.
 
+use std::cell::OnceCell;
 use std::mem;
 
-use foldhash::HashSet;
+use foldhash::HashMap;
 
-use super::compare::compare;
+use super::compare::compare_with_rejections;
 use super::context::CheckContext;
-use crate::history::LoadedVersion;
-use crate::lang::{AnyViolation, ComparisonResult};
-use crate::model::{Change, Component, Direction, Level};
+use crate::history::HistoryBeforeBranch;
+use crate::lang::{AnyViolation, ComparisonResult, Language, Rollout};
+use crate::model::{Component, Direction, Level};
+use crate::registry::CheckRequest;
 
-/// The breaks that were left out.
-#[derive(Default)]
-pub struct OldBreaks {
-    /// The index of the latest version that one of them affects.
-    latest: Option<usize>,
+/// Repeats comparisons with the history as it was before the branch.
+pub struct OldBreaks<'a> {
+    context: &'a CheckContext<'a>,
+    /// `None` if every break counts.
+    before: Option<&'a HistoryBeforeBranch>,
+    context_before: OnceCell<CheckContext<'a>>,
 }
 
-impl OldBreaks {
-    pub fn is_empty(&self) -> bool {
-        self.latest.is_none()
-    }
-
-    /// Qualifies the summary, which would otherwise claim compatibility with the whole history.
-    pub fn note(&self, context: &CheckContext<'_>) -> Option<String> {
-        let baseline = context.history.provenance.compared_with.as_ref()?.name()?;
-        let affected = context.version(self.latest?).name();
-        Some(format!(
-            "{baseline} already fails the check against {affected}: to see why, add `--against git:{affected}`"
-        ))
-    }
-}
-
-/// Identifies a violation by its existing side, which a rename on the branch does not affect.
+/// Identifies a break, whatever its old and new values.
 #[derive(PartialEq, Eq, Hash)]
 struct BreakKey {
     existing: Option<usize>,
+    language: Option<Language>,
     component: Option<Component>,
     direction: Option<Direction>,
     rule: &'static str,
     element: String,
-    first_change: Option<Change>,
-    level: Level,
 }
 
-impl BreakKey {
-    fn new(
-        context: &CheckContext<'_>,
-        result: &ComparisonResult,
-        violation: &AnyViolation,
-    ) -> Self {
-        let old_name = violation.node.element().old_name;
+impl<'a> OldBreaks<'a> {
+    pub fn new(context: &'a CheckContext<'a>, before: Option<&'a HistoryBeforeBranch>) -> Self {
         Self {
-            existing: result.existing,
-            component: result.component,
-            direction: violation.direction,
-            rule: violation.rule.id,
-            element: old_name.unwrap_or_else(|| violation.element.clone()),
-            first_change: violation.changes.first().cloned(),
-            level: result.level(context.levels(), violation),
+            context,
+            before,
+            context_before: OnceCell::new(),
         }
     }
-}
 
-/// Removes the violations that predate the branch, unless they block a deployment.
-pub fn remove(context: &CheckContext<'_>, results: &mut [ComparisonResult]) -> OldBreaks {
-    let mut old_breaks = OldBreaks::default();
-    let has_violations = results.iter().any(|result| !result.violations.is_empty());
-    let Some(before) = context.history.before_branch().filter(|_| has_violations) else {
-        return old_breaks;
-    };
+    /// Removes the old breaks from the `results` of a `request`, unless they block a deployment.
+    pub fn remove(&self, request: &CheckRequest, results: &mut [ComparisonResult]) {
+        let Some(before) = self.before else {
+            return;
+        };
+        let levels = self.context.levels();
+        let known = OnceCell::new();
 
-    let known = violations_of(context, before);
-    let levels = context.levels();
-    for result in results {
-        for violation in mem::take(&mut result.violations) {
-            let key = BreakKey::new(context, result, &violation);
-            if !known.contains(&key) || levels.blocks_deployment(&violation, result.directions()) {
-                result.violations.push(violation);
-            } else if key.level == Level::Error {
-                old_breaks.latest = old_breaks.latest.max(result.existing);
+        for result in results {
+            if !before.has_compared(result.existing) {
+                continue;
+            }
+            let mut lists = [&mut result.violations, &mut result.opposite].map(mem::take);
+            for violations in &mut lists {
+                violations.retain(|violation| {
+                    let known = known.get_or_init(|| self.levels_before(before, request));
+                    let levels_before = keys(result, violation).filter_map(|key| known.get(&key));
+                    levels_before.max() < Some(&result.level(levels, violation))
+                        || levels.blocks_deployment(violation, result.directions())
+                });
+            }
+            [result.violations, result.opposite] = lists;
+            result.rollout = Rollout::default();
+        }
+    }
+
+    /// Returns the highest level of each break that `request` found before the branch.
+    fn levels_before(
+        &self,
+        before: &'a HistoryBeforeBranch,
+        request: &CheckRequest,
+    ) -> HashMap<BreakKey, Level> {
+        let context = self
+            .context_before
+            .get_or_init(|| self.context.before_branch(before));
+
+        let mut levels = HashMap::default();
+        for result in compare_with_rejections(context, request) {
+            for violation in result.violations.iter().chain(&result.opposite) {
+                let level = result.level(context.levels(), violation);
+                for key in keys(&result, violation) {
+                    let highest = levels.entry(key).or_insert(level);
+                    *highest = level.max(*highest);
+                }
             }
         }
+        levels
     }
-    old_breaks
 }
 
-/// Checks `before` in place of the proposed version.
-fn violations_of(context: &CheckContext<'_>, before: &LoadedVersion) -> HashSet<BreakKey> {
-    let mut history = context.history.clone();
-    history.versions[context.last()] = before.clone();
-    let context = context.with_history(&history);
-
-    // A registry would reuse the version instead of comparing it.
-    let mut request = context.request(context.last());
-    request.broker.operation = None;
-    let compared = compare(&context, &request);
-    let registry = context
-        .registry
-        .evaluate(context.versions(), &request, &compared);
-
-    let mut keys = HashSet::default();
-    for result in compared.results.iter().chain(&registry.rejections) {
-        for violation in &result.violations {
-            keys.insert(BreakKey::new(&context, result, violation));
-        }
-    }
-    keys
+fn keys(result: &ComparisonResult, violation: &AnyViolation) -> impl Iterator<Item = BreakKey> {
+    let names = violation.node.stable_names(violation).into_iter();
+    names.map(|element| BreakKey {
+        existing: result.existing,
+        language: violation.node.language(),
+        component: result.component,
+        direction: violation.direction,
+        rule: violation.rule.id,
+        element,
+    })
 }

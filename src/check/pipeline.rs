@@ -12,8 +12,10 @@ use super::compare::{compare, summarize};
 use super::context::CheckContext;
 use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
+use super::old_breaks::OldBreaks;
 use super::subject::Subject;
-use super::{old_breaks, summary, validate};
+use super::{found_versions, summary, validate};
+use crate::history::BeforeBranch;
 use crate::lang::{ComparisonResult, Mode};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
@@ -172,15 +174,23 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let mut registry = context
         .registry
         .evaluate(context.versions(), &request, &compared);
+    if !context.is_named() {
+        registry = registry.without_verdict();
+    }
     let SelectedComparisons {
         mut results,
         reused,
     } = compared;
     results.append(&mut registry.rejections);
     results.append(&mut registry.warnings);
-    let broker_line = summary::broker_line(context, &results);
-    let old_breaks = old_breaks::remove(context, &mut results);
-    diagnostics.extend(old_breaks.note(context).map(Diagnostic::Note));
+
+    let before_branch = context.history.before_branch();
+    let old_breaks = OldBreaks::new(context, before_branch.as_ref());
+    old_breaks.remove(&request, &mut results);
+    let found = found_versions::compare(context, &old_breaks);
+    results.splice(..0, found.results);
+    let is_complete = found.stop.is_none();
+    diagnostics.extend(found.stop.map(Diagnostic::Note));
     results.extend(validate::missing_history(context, &results));
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
@@ -191,7 +201,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let diagnostics = enforce_denied_rules(context, diagnostics);
 
     let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics)
-        .filter(|_| old_breaks.is_empty());
+        .filter(|_| is_complete);
     let comparisons = results
         .iter()
         .flat_map(|result| summarize(context, result))
@@ -207,15 +217,23 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
-        first_version: Arc::clone(context.version(0)),
-        has_old_breaks: !old_breaks.is_empty(),
+        omits_old_breaks: omits_old_breaks(context),
         is_new: context.history.is_new(),
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),
-        broker_line,
+        broker_line: summary::broker_line(context, &results),
         assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
+    }
+}
+
+/// Whether a check may have passed in spite of breaks that predate the branch.
+fn omits_old_breaks(context: &CheckContext<'_>) -> bool {
+    match context.history.before_branch {
+        Some(BeforeBranch::Baseline(_)) => context.options.strategy.is_transitive(),
+        Some(BeforeBranch::Unedited(_) | BeforeBranch::Predecessor(_)) => true,
+        None => !context.options.found.is_empty(),
     }
 }
 

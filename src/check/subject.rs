@@ -90,6 +90,13 @@ impl Subject {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 
+    /// Returns the option, if any, that asks what a broker does with the versions that it has.
+    pub(super) fn option_for_registry(&self) -> Option<&'static str> {
+        let broker = self.broker?;
+        let operation = broker.operation.map(|_| "--as");
+        operation.or(broker.no_auto_update.then_some("--no-auto-update"))
+    }
+
     /// Returns the inputs to check. Deployments ignore exclusions, which must not hide a schema
     /// from the registry. The exception is a topic with an explicit root, which is found even in
     /// excluded files.
@@ -114,6 +121,7 @@ impl Subject {
             roots: &self.roots,
             strategy: self.strategy,
             profile: self.profile,
+            option_for_registry: self.option_for_registry(),
             find_rule: Rule::named,
         }
     }

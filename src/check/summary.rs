@@ -4,6 +4,7 @@
 //! compared, nothing was removed, and nothing needs attention.
 
 use super::context::CheckContext;
+use crate::history::BeforeBranch;
 use crate::lang::{ComparisonResult, Rollout};
 use crate::model::{
     Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder, Verdict,
@@ -18,10 +19,12 @@ pub fn for_check(
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    // The check of an edited version leaves out the breaks that it already had.
-    if Verdict::of(findings, diagnostics) != Verdict::Compatible
-        || context.history.before_edit.is_some()
-    {
+    // A version that is edited or inserted says nothing about the upgrade to the latest one.
+    let is_rewrite = matches!(
+        context.history.before_branch,
+        Some(BeforeBranch::Unedited(_) | BeforeBranch::Predecessor(_))
+    );
+    if Verdict::of(findings, diagnostics) != Verdict::Compatible || is_rewrite {
         return None;
     }
 
@@ -30,7 +33,7 @@ pub fn for_check(
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
-    if broker_line(context, results).is_some() {
+    if context.is_named() && broker_line(context, results).is_some() {
         return Some(Summary::BrokerRejects);
     }
     if registry.verdict == RegistryVerdict::Rejected {
@@ -57,7 +60,7 @@ fn for_clean_check(
     results: &[ComparisonResult],
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    let broker = context.subject.broker.unwrap_or_default();
+    let broker = context.request(context.last()).broker;
     let operation = broker.operation.unwrap_or(Operation::Test);
     if results.iter().all(|result| result.strategy.is_none()) {
         return match operation {
@@ -74,7 +77,8 @@ fn for_clean_check(
         return None;
     }
     // An incomplete check may have missed a break, so it cannot promise an upgrade order.
-    if diagnostics.is_incomplete() {
+    let lacks_versions = !context.is_named() && context.history.provenance.gap.is_some();
+    if diagnostics.is_incomplete() || lacks_versions {
         return None;
     }
 

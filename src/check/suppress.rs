@@ -12,7 +12,7 @@ use super::context::CheckContext;
 use super::merge::{LeveledViolation, ViolationGroup};
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
-use crate::lang::AnyViolation;
+use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ChangeClass, ElementKind, Level, Location,
@@ -233,7 +233,20 @@ impl<'a> Suppressor<'a> {
         let paths: Vec<String> = origins
             .filter_map(|origin| path_from_directory(directory, &origin))
             .collect();
-        paths.is_empty() || paths.contains(file)
+        if paths.is_empty() || paths.contains(file) {
+            return true;
+        }
+
+        // In a directory of versions, the later ones inherit the break from the one that made it.
+        let ComparisonResult {
+            existing, proposed, ..
+        } = *leveled.result;
+        let since = existing.map_or(proposed, |existing| existing + 1);
+        let between = self.history.versions[since..proposed].iter();
+        between
+            .filter(|version| version.commit.is_none())
+            .filter_map(|version| path_from_directory(directory, &version.version.origin))
+            .any(|version| Path::new(file).starts_with(version))
     }
 
     /// Returns the first allow entry that matches `group`.

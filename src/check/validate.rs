@@ -16,7 +16,7 @@ use crate::model::{
     LevelPolicy, MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
-use crate::vfs::{is_commit_id, repository_top, shell_quote};
+use crate::vfs::{repository_top, shell_quote};
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
@@ -24,7 +24,8 @@ const MAX_AUDIT_ERRORS: usize = 100;
 /// Returns the load diagnostics. Versions before `first_compared` need not contain the root.
 pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnostics {
     // If no version contains the root, report a single error.
-    let has_readable = (0..context.version_count()).any(|index| context.is_readable(index));
+    let has_readable = (context.options.found.len()..context.version_count())
+        .any(|index| context.is_readable(index));
     let first_needed = if has_readable {
         first_compared
     } else {
@@ -32,7 +33,8 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
     };
 
     let mut diagnostics = Diagnostics::default();
-    for (index, input) in context.history.versions.iter().enumerate() {
+    let versions = context.history.versions.iter().enumerate();
+    for (index, input) in versions.skip(context.options.found.len()) {
         let errors = if index >= first_needed {
             &context.resolved.errors[index]
         } else {
@@ -45,7 +47,8 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
         diagnostics.extend(topic.notes().into_iter().map(Diagnostic::Note));
     }
 
-    if context.roots.is_redundant(context.history) {
+    let roots = context.subject.root_options(context.root.as_deref());
+    if roots.is_redundant(context.history) {
         let error = error(
             context,
             ErrorKind::Usage,
@@ -76,7 +79,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             if request.strategy.is_transitive()
                 && only.commit.is_some()
                 && context.history.is_partial()
-                && !context.subject.inputs.against.is_empty() =>
+                && context.is_named()
+                && context.subject.option_for_registry().is_none() =>
         {
             let name = only.version.name();
             diagnostics.note(format!(
@@ -144,9 +148,7 @@ pub fn uncompared(
     let mut results = changes_around_schemas(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
-        let is_inferred = |index: usize| context.history.versions[index].is_inferred;
-        let found = validation.results.into_iter();
-        results.extend(found.filter(|result| !result.existing.is_some_and(is_inferred)));
+        results.extend(validation.results);
         diagnostics.extend(validation.diagnostics);
 
         for InvalidFile {
@@ -156,11 +158,7 @@ pub fn uncompared(
             is_test_only,
         } in validation.invalid_files
         {
-            if is_inferred(version) {
-                diagnostics.note(format!(
-                    "skipped the earlier versions of `{name}` that have errors"
-                ));
-            } else if version != proposed {
+            if version != proposed {
                 // Failing on an invalid baseline would prevent the fix from being merged.
                 let skipped = file_skipped::had_errors(&name, &errors[0]);
                 results.push(ComparisonResult::file_level(
@@ -180,17 +178,13 @@ pub fn uncompared(
     results
 }
 
-/// Reports a change that a transitive strategy could not compare with the whole history.
+/// Reports a change that a transitive strategy could not compare, because the clone lacks its history.
 pub fn missing_history(
     context: &CheckContext<'_>,
     results: &[ComparisonResult],
 ) -> Option<ComparisonResult> {
-    let (problem, help) = match context.history.provenance.gap.as_ref()? {
-        HistoryGap::LeftOut => return None,
-        HistoryGap::NotFetched(missing) => {
-            ("this shallow or partial clone lacks them", missing.help())
-        }
-        HistoryGap::TooLong => ("the history is too long", shorter_history(context)),
+    let Some(HistoryGap::NotFetched(missing)) = &context.history.provenance.gap else {
+        return None;
     };
     let is_changed = |result: &ComparisonResult| {
         result.is_latest() && !result.is_identical && !result.is_unchanged()
@@ -200,25 +194,11 @@ pub fn missing_history(
     }
 
     let strategy = context.options.strategy;
-    let message = format!("{strategy} needs all earlier versions, but {problem}");
-    let violation = not_compared::change(strategy.to_string(), message, help);
+    let message = format!(
+        "{strategy} needs all earlier versions, but this shallow or partial clone lacks them"
+    );
+    let violation = not_compared::change(strategy.to_string(), message, missing.help());
     Some(ComparisonResult::of_version(context.last(), violation))
-}
-
-/// Advises naming the versions that fit within the limits.
-fn shorter_history(context: &CheckContext<'_>) -> String {
-    let oldest = context.version(0).name();
-    let end = if is_commit_id(&oldest) {
-        let baseline = context.history.provenance.compared_with.as_ref();
-        baseline
-            .and_then(|baseline| baseline.commit.clone())
-            .unwrap_or_default()
-    } else {
-        let series = oldest.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
-        format!("{series}*")
-    };
-    let range = shell_quote(&format!("git:{oldest}..{end}"));
-    format!("pass a shorter range: `--against {range}`")
 }
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing
@@ -266,7 +246,7 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
         return None;
     }
     let mut excluded = 0;
-    for index in 0..context.version_count() {
+    for index in context.options.found.len()..context.version_count() {
         excluded += context.size(index).filter(|size| size.files == 0)?.excluded;
     }
     if excluded == 0 {

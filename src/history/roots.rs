@@ -8,14 +8,13 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::sequence::{History, HistoryGap, NewSchema};
+use super::sequence::{History, NewSchema};
 use super::version::{LoadedVersion, no_sources};
 use crate::lang::avro::AvroRoot;
-use crate::lang::{EngineOptions, Engines, protobuf};
+use crate::lang::{EngineOptions, Engines, FoundTypes, protobuf};
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
 use crate::registry::{ComparedVersions, Locator, TopicHistory};
-use crate::wording;
 
 /// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
@@ -39,6 +38,13 @@ pub struct ResolvedHistory {
     pub root: Option<String>,
 }
 
+impl ResolvedHistory {
+    /// Returns the full name of the root in one version of a topic.
+    pub fn root_in(&self, index: usize) -> Option<String> {
+        self.versions.topic()?.stored(index, None)?.root_name()
+    }
+}
+
 impl RootOptions<'_> {
     /// Returns the configured profile, or infers it from the registry. A root selects no profile.
     pub fn profile(self, history: &History) -> Profile {
@@ -55,29 +61,19 @@ impl RootOptions<'_> {
         }
     }
 
-    /// Leaves out the commits that predate the root, and the inferred versions that do not load.
+    /// Leaves out the commits that predate the root.
     pub fn usable_part(self, history: &History) -> History {
+        let inputs = history.full_versions();
         let root = match self.name {
-            None if self.broker.is_some() => implied_root(&history.versions),
+            None if self.broker.is_some() => implied_root(inputs),
             name => name.map(str::to_owned),
         };
         let mut usable = history.clone();
-        let first = root
-            .as_deref()
-            .map_or(0, |root| first_version_of(root, history));
-        if first > 0 {
-            usable.versions.drain(..first);
+        let count = root.map_or(0, |root| versions_before(&root, inputs));
+        if count > 0 {
+            let first = history.found_versions().len();
+            usable.versions.drain(first..first + count);
             usable.provenance.why_new = Some(NewSchema::NotInGit);
-        }
-
-        let is_skipped =
-            |input: &mut LoadedVersion| input.is_inferred && is_invalid(input, root.as_deref());
-        let skipped = usable.versions.extract_if(.., is_skipped).collect_vec();
-        if !skipped.is_empty() {
-            let names = wording::list(skipped.iter().map(|input| input.version.name()));
-            let note = format!("skipped earlier versions that do not load: {names}");
-            usable.remarks.diagnostics.note(note);
-            usable.provenance.gap.get_or_insert(HistoryGap::LeftOut);
         }
         usable
     }
@@ -86,7 +82,7 @@ impl RootOptions<'_> {
     pub fn is_redundant(self, history: &History) -> bool {
         let has_own_root =
             |input: &LoadedVersion| input.names_root() && !input.is_avro_collection();
-        self.name.is_some() && history.versions.iter().all(has_own_root)
+        self.name.is_some() && history.full_versions().iter().all(has_own_root)
     }
 
     pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
@@ -96,11 +92,11 @@ impl RootOptions<'_> {
         // topic's schema.
         let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
         if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
+            let full = schemas(&inputs, self.name, options.levels.profile).collect_vec();
+            let found = found_schemas(history.found_versions(), &full);
             let (schemas, errors): (Vec<_>, _) =
-                schemas(&inputs, self.name, options.levels.profile)
-                    .map(split_errors)
-                    .unzip();
-            let root = schemas
+                found.into_iter().chain(full).map(split_errors).unzip();
+            let root = schemas[history.found_versions().len()..]
                 .iter()
                 .flatten()
                 .next_back()
@@ -114,7 +110,8 @@ impl RootOptions<'_> {
             };
         }
 
-        let versions = inputs.iter().map(|input| match input.schemas() {
+        let versions = history.found_versions().iter().chain(&*inputs);
+        let versions = versions.map(|input| match input.schemas() {
             Some(_) if has_one_avro_schema && input.is_empty() => {
                 Err(no_sources(&input.version.origin).into())
             }
@@ -135,7 +132,7 @@ impl RootOptions<'_> {
 
     /// Whether the inputs or options imply a topic history, regardless of the profile.
     fn implies_topic(self, history: &History) -> bool {
-        let inputs = &history.versions;
+        let inputs = history.full_versions();
         if inputs.iter().any(|input| input.stored().is_some()) {
             return true;
         }
@@ -157,7 +154,7 @@ impl RootOptions<'_> {
     /// Narrows multi-type Avro versions to the matching type when comparing against a single schema
     /// or a registry. Without a registry, the engine pairs up a directory's types itself.
     fn with_avro_roots(self, history: &History) -> Cow<'_, [LoadedVersion]> {
-        let inputs = &history.versions;
+        let inputs = history.full_versions();
         let has_registry = self.live.is_some()
             || self.broker.is_some()
             || inputs.iter().any(|input| input.stored().is_some());
@@ -187,34 +184,21 @@ impl RootOptions<'_> {
     }
 }
 
-/// Returns the number of commits at the start of `history` that predate `root`.
-fn first_version_of(root: &str, history: &History) -> usize {
+/// Returns the number of commits at the start of `inputs` that predate `root`.
+fn versions_before(root: &str, inputs: &[LoadedVersion]) -> usize {
     let lacks_root = |input: &&LoadedVersion| {
+        let errors = || input.topic(Some(root)).err().unwrap_or_default();
         input.commit.is_some()
             && input.is_valid()
-            && error_kind(input, Some(root)) == Some(ErrorKind::UnknownRoot)
+            && errors()
+                .first()
+                .is_some_and(|error| error.kind == ErrorKind::UnknownRoot)
     };
-    let count = history.versions.iter().take_while(lacks_root).count();
-    match history.versions.split_at(count) {
+    let count = inputs.iter().take_while(lacks_root).count();
+    match inputs.split_at(count) {
         ([.., before], [first, ..]) if keeps_all_types(before, first) => count,
         // A type that was removed may have been the root under another name.
-        (earlier, _) => earlier.iter().take_while(|input| input.is_inferred).count(),
-    }
-}
-
-/// Whether a version's own contents keep it from being compared, as opposed to a failure to read them.
-fn is_invalid(input: &LoadedVersion, root: Option<&str>) -> bool {
-    use ErrorKind::{InvalidInput, InvalidSchema, NoRoot, UnknownRoot};
-    matches!(
-        error_kind(input, root),
-        Some(InvalidSchema | InvalidInput | NoRoot | UnknownRoot)
-    )
-}
-
-fn error_kind(input: &LoadedVersion, root: Option<&str>) -> Option<ErrorKind> {
-    match root {
-        Some(_) => Some(input.topic(root).err()?.first()?.kind),
-        None => Some(input.errors().first()?.kind),
+        _ => 0,
     }
 }
 
@@ -269,6 +253,28 @@ fn schemas(
             None => Ok(schema),
         }
     })
+}
+
+/// Finds the root of the `full` versions in each `found` one. No other type takes its place there.
+fn found_schemas(found: &[LoadedVersion], full: &[StoredOrErrors]) -> Vec<StoredOrErrors> {
+    let roots = full.iter().flatten();
+    let roots = roots.map(|schema| schema.root_name().unwrap_or_default());
+    let roots = roots.collect_vec();
+
+    let find_in = |input: &LoadedVersion| {
+        let mut roots = roots.iter();
+        let name = match &input.found {
+            Some(FoundTypes::Followed(types)) => roots.find_map(|root| {
+                types
+                    .iter()
+                    .find_map(|followed| followed.name_in_found(root))
+            }),
+            _ => roots.next().cloned(),
+        };
+        let name = name.ok_or_else(|| no_sources(&input.version.origin))?;
+        input.topic(Some(&*name).filter(|name| !name.is_empty()))
+    };
+    found.iter().map(find_in).collect()
 }
 
 /// The root message to look for in each version.

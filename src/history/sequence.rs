@@ -15,8 +15,8 @@ use crate::vfs::Snapshot;
 pub struct History {
     /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<LoadedVersion>,
-    /// The last version before the branch edited it. The problems that it already had are not reported.
-    pub before_edit: Option<LoadedVersion>,
+    /// Set if the breaks that predate the branch are left out.
+    pub before_branch: Option<BeforeBranch<LoadedVersion>>,
     pub provenance: Provenance,
     pub remarks: Remarks,
     pub live: LiveAnswers,
@@ -26,9 +26,48 @@ pub struct History {
     pub is_from_confluent: bool,
 }
 
+/// The version `V` that stood for one of a history's versions before the branch.
+#[derive(Clone, Debug)]
+pub enum BeforeBranch<V> {
+    /// The branch adds the last version, and maybe others, after the one with this origin.
+    Baseline(Origin),
+    /// The branch edits the last version.
+    Unedited(V),
+    /// The branch inserts the existing version, so the last one had another predecessor.
+    Predecessor(V),
+}
+
+impl<V> BeforeBranch<V> {
+    pub fn map<W>(&self, convert: impl FnOnce(&V) -> W) -> BeforeBranch<W> {
+        match self {
+            Self::Baseline(origin) => BeforeBranch::Baseline(origin.clone()),
+            Self::Unedited(version) => BeforeBranch::Unedited(convert(version)),
+            Self::Predecessor(version) => BeforeBranch::Predecessor(convert(version)),
+        }
+    }
+}
+
+/// A history in which one version is replaced by what stood for it before the branch.
+pub struct HistoryBeforeBranch {
+    pub history: History,
+    /// The index of the version that replaces the last one, if that is in the history itself.
+    pub baseline: Option<usize>,
+}
+
+impl HistoryBeforeBranch {
+    /// Whether the comparison with an `existing` version predates the branch.
+    pub fn has_compared(&self, existing: Option<usize>) -> bool {
+        self.baseline
+            .is_none_or(|baseline| existing.is_some_and(|existing| existing < baseline))
+    }
+}
+
 /// Where the versions of a history come from.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
+    /// Whether the user named the versions. Only then can they stand for those in a registry: git does
+    /// not know what was deployed, rolled back or refused.
+    pub is_named: bool,
     /// The name of the history, if the arguments stand for several.
     pub title: Option<String>,
     /// The latest commit in which the checked path was looked up. `None` if a later version came
@@ -38,19 +77,26 @@ pub struct Provenance {
     pub compared_with: Option<GitBaseline>,
     /// The reason why there are no existing versions, if known.
     pub why_new: Option<NewSchema>,
-    /// Set if a registry could hold versions that the history lacks.
+    /// Set if there may be earlier versions that the history lacks.
     pub gap: Option<HistoryGap>,
 }
 
 /// Why a history lacks some of its earlier versions.
 #[derive(Clone, Debug)]
 pub enum HistoryGap {
-    /// They were not asked for, are not needed, or do not load.
+    /// They were not asked for, or do not load.
     LeftOut,
     /// A transitive strategy needs them, but the clone is shallow or partial.
     NotFetched(Incomplete),
     /// A transitive strategy needs them, but they exceed a limit.
     TooLong,
+}
+
+impl HistoryGap {
+    /// Explains [`Self::TooLong`], given the name of the oldest version that was compared.
+    pub fn note_on_limit(oldest: &str) -> String {
+        format!("the history is too long, so the versions before {oldest} were not compared")
+    }
 }
 
 /// What planning and loading have to report, before anything is compared.
@@ -127,21 +173,44 @@ impl LiveAnswers {
 }
 
 impl History {
+    /// Returns the versions that a transitive strategy found in git, which come first.
+    pub fn found_versions(&self) -> &[LoadedVersion] {
+        &self.versions[..self
+            .versions
+            .partition_point(|version| version.found.is_some())]
+    }
+
+    /// Returns the other versions, which are compared as if those did not exist.
+    pub fn full_versions(&self) -> &[LoadedVersion] {
+        &self.versions[self.found_versions().len()..]
+    }
+
     /// Returns the baseline of the last version.
     pub fn baseline(&self) -> Baseline<'_> {
-        match (self.versions.split_last(), self.provenance.why_new) {
+        match (self.full_versions().split_last(), self.provenance.why_new) {
             (Some((_, existing @ [_, ..])), _) => Baseline::Versions(existing),
             (_, Some(why_new)) => Baseline::New(why_new),
             (_, None) => Baseline::Missing,
         }
     }
 
-    /// Returns the state before the branch, if the breaks that it already had should not be reported.
-    pub fn before_branch(&self) -> Option<&LoadedVersion> {
-        match &self.versions[..] {
-            [first, .., baseline, _] if first.is_inferred => Some(baseline),
-            _ => self.before_edit.as_ref(),
+    /// Returns the history before the branch, if the breaks that it had should not be reported.
+    pub fn before_branch(&self) -> Option<HistoryBeforeBranch> {
+        let mut history = self.clone();
+        let (last, existing) = history.versions.split_last_mut()?;
+        let mut baseline = None;
+        match self.before_branch.as_ref()? {
+            BeforeBranch::Baseline(origin) => {
+                let index = existing
+                    .iter()
+                    .rposition(|existing| existing.version.origin == *origin)?;
+                last.clone_from(&existing[index]);
+                baseline = Some(index);
+            }
+            BeforeBranch::Unedited(unedited) => last.clone_from(unedited),
+            BeforeBranch::Predecessor(predecessor) => existing.last_mut()?.clone_from(predecessor),
         }
+        Some(HistoryBeforeBranch { history, baseline })
     }
 
     /// Whether a registry could hold earlier versions than these.
@@ -156,7 +225,8 @@ impl History {
 
     /// Whether the last version is known to have no predecessor.
     pub fn is_new(&self) -> bool {
-        matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
+        self.found_versions().is_empty()
+            && matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
     }
 
     /// Whether the only version is an empty placeholder, as for a new topic.
@@ -213,13 +283,5 @@ impl From<LoadedVersion> for History {
             versions: vec![only],
             ..Self::default()
         }
-    }
-}
-
-impl From<HistoryGap> for History {
-    fn from(gap: HistoryGap) -> Self {
-        let mut history = Self::default();
-        history.provenance.gap = Some(gap);
-        history
     }
 }

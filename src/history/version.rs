@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use crate::compiler::schema::Target;
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
 use crate::lang::protobuf::FileSet;
-use crate::lang::{SchemaSet, Schemas};
+use crate::lang::{FoundTypes, SchemaSet, Schemas, SetContents};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::registry::confluent;
 use crate::registry::pulsar::StoredSchema;
@@ -27,8 +27,8 @@ pub struct LoadedVersion {
     pub commit: Option<Snapshot>,
     /// The tree that the version was read from, if any.
     pub tree: Option<FileTree>,
-    /// Whether a transitive strategy found the version in git, before the baseline.
-    pub is_inferred: bool,
+    /// Set if a transitive strategy found the version in git, before the baseline.
+    pub found: Option<FoundTypes>,
 }
 
 /// A successfully loaded schema.
@@ -67,7 +67,7 @@ impl LoadedVersion {
             content,
             commit: None,
             tree: None,
-            is_inferred: false,
+            found: None,
         }
     }
 
@@ -98,6 +98,12 @@ impl LoadedVersion {
             Ok(Content::Schemas(schemas)) => Some(schemas),
             _ => None,
         }
+    }
+
+    /// Estimates the memory that the schemas need.
+    pub fn estimated_bytes(&self) -> u64 {
+        let sets = self.schemas().into_iter().flat_map(Schemas::contents);
+        sets.map(SetContents::estimated_bytes).sum()
     }
 
     /// Whether there is at least one schema and all are in test or vendor directories.
@@ -266,7 +272,7 @@ impl LoadedVersion {
         let pool = files.pool();
         let is_input_error = if files.has_sources() {
             // Nobody can repair an old commit, so only the files that the root needs matter there.
-            !self.is_inferred
+            self.found.is_none()
                 || pool
                     .reachable_types([root])
                     .into_iter()

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
 use crate::model::{
@@ -54,6 +55,8 @@ pub struct InvalidFile {
 pub struct EngineOptions {
     /// The versions in the history, oldest first.
     pub versions: Vec<Arc<Version>>,
+    /// What to compare in each of the first versions, which a transitive strategy found in git.
+    pub found: Vec<FoundTypes>,
     pub levels: LevelPolicy,
     pub strategy: Strategy,
     pub mode: Mode,
@@ -82,6 +85,16 @@ impl EngineOptions {
             Mode::Check => None,
             Mode::Audit => Some(Arc::clone(&self.versions[index])),
         }
+    }
+
+    pub fn is_found(&self, index: usize) -> bool {
+        index < self.found.len()
+    }
+
+    /// Returns the indices before `index`, without those of found versions. These must not affect how
+    /// the other versions are compared with each other.
+    pub fn full_versions_before(&self, index: usize) -> Range<usize> {
+        self.found.len().min(index)..index
     }
 
     pub fn trees_of(&self, indices: OldNew<usize>) -> OldNew<Option<&FileTree>> {

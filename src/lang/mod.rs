@@ -8,6 +8,7 @@ mod node;
 mod result;
 mod request;
 mod copies;
+mod found;
 mod engine;
 mod loader;
 mod schemas;
@@ -20,6 +21,7 @@ use std::sync::Arc;
 
 use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
+pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
     DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope, SharedTypes,
 };
@@ -32,7 +34,7 @@ use strum::VariantArray;
 use crate::compiler;
 use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
-    Version,
+    ScannedFile, Version,
 };
 use crate::vfs::{TreeDiff, TreePath, has_suffix};
 
@@ -57,9 +59,14 @@ impl Language {
 
     /// Whether a file has one of the language's extensions.
     pub fn owns(self, path: impl AsRef<Path>) -> bool {
+        let mut suffixes = self.suffixes().iter();
+        suffixes.any(|suffix| has_suffix(path.as_ref(), suffix))
+    }
+
+    pub fn suffixes(self) -> &'static [&'static str] {
         match self {
-            Self::Protobuf => protobuf::is_proto(path),
-            Self::Avro => avro::is_avro(path),
+            Self::Protobuf => &[".proto"],
+            Self::Avro => &[".avsc", ".avdl", ".avpr"],
         }
     }
 
@@ -67,6 +74,14 @@ impl Language {
         match self {
             Self::Protobuf => protobuf::rules::RULES,
             Self::Avro => avro::rules::RULES,
+        }
+    }
+
+    /// Summarizes a file, without loading its imports.
+    pub fn scan_file(self, path: &Path, text: &[u8]) -> ScannedFile {
+        match self {
+            Self::Protobuf => compiler::scan_file(text),
+            Self::Avro => avro::scan_file(avro::AvroForm::detect(path, text), text),
         }
     }
 
@@ -221,7 +236,7 @@ pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.
     pub move_candidates: Vec<PathBuf>,
-    /// Files that are checked separately, relative to the directory. They can still be imported.
+    /// Files that are checked separately or not at all, relative to the directory. They can still be imported.
     pub omitted: BTreeSet<PathBuf>,
     pub shared_types: SharedTypes,
     /// The files not covered by `affected`, if the directory has already been listed.

@@ -22,6 +22,12 @@ pub trait Node: Any + Send + Sync {
 
     fn element(&self) -> Element;
 
+    /// Returns names for the element that do not depend on the proposed version. If two versions break
+    /// the same element of an existing one, they have one of these in common, even across a rename.
+    fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
+        vec![violation.element.clone()]
+    }
+
     /// Returns the kind and type of the declaration, if there is one.
     fn signature(&self) -> Option<Signature> {
         None

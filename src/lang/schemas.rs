@@ -19,6 +19,12 @@ pub trait SetContents {
     /// Returns the imported paths, used to detect dependencies on submodules.
     fn dependencies(&self) -> Vec<Dependency<'_>>;
 
+    /// Estimates the memory that the set needs.
+    fn estimated_bytes(&self) -> u64;
+
+    /// Whether one of the set's files has errors, given its path in the loaded directory.
+    fn has_errors_in(&self, file: &str) -> bool;
+
     /// Returns the set's errors if it is known to contain no valid file.
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
         None

@@ -33,6 +33,15 @@ pub trait Registry: Sync {
         Evaluation::from(RegistryVerdict::Unknown)
     }
 
+    /// Returns the rejections that the comparisons do not have, if no version can be reused.
+    fn rejections(
+        &self,
+        _versions: &ComparedVersions,
+        _request: &CheckRequest,
+    ) -> Vec<ComparisonResult> {
+        Vec::new()
+    }
+
     /// Returns the rejections between two versions in an audit, in both directions, excluding any
     /// already found by the comparisons.
     fn rejections_between(

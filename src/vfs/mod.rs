@@ -33,8 +33,8 @@ pub use confinement::conceal;
 pub use environment::Environment;
 pub use file_index::{FileIndex, MatchCertainty, directories};
 pub use git::{
-    ChangedFile, ChangedPath, LocatedPath, RenamedFile, Repository, Snapshot, is_commit_id,
-    shell_quote, short_id,
+    ChangedFile, ChangedPath, LocatedPath, LoggedCommit, RenamedFile, Repository, Snapshot,
+    is_commit_id, shell_quote, short_id,
 };
 pub use history_search::{Archive, ArchivedText, Followed, Presence, ReadPurpose, Trace};
 pub use max_size::MaxSize;

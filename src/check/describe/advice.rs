@@ -149,7 +149,7 @@ fn how_to_set_strategy(context: &CheckContext<'_>, strategy: &str) -> String {
     if context.inherited_strategy().is_some() {
         return format!("set the strategy in the registry to {strategy}");
     }
-    if context.levels().gates_deployment && context.roots.live.is_some() {
+    if context.levels().gates_deployment && context.subject.inputs.live().is_some() {
         return format!("set the strategy to {strategy}, both here and in the registry");
     }
     format!("use `--strategy {strategy}`")

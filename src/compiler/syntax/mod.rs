@@ -14,6 +14,7 @@
 //! | `span`, `tag`, `outline`, `insertion` | source locations |
 //! | `header` | fast scan for a file's package and imports |
 //! | `excerpt` | fast scan for the text of selected types |
+//! | `scan` | fast scan for the types of a file, and their uses of each other |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
@@ -29,6 +30,7 @@ mod checks;
 mod statements;
 mod outline;
 mod type_names;
+mod scan;
 
 #[cfg(test)]
 pub use bundled::bundled_paths;
@@ -38,6 +40,7 @@ pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};
+pub use scan::scan_file;
 pub use span::{Span, SyntaxError};
 pub use statements::ParsedProto;
 #[cfg(any(test, fuzzing))]

@@ -29,7 +29,7 @@ mod engine;
 
 pub use compiler::{
     AvroForm, AvroHeader, AvroImport, AvroMessage, AvroNames, AvroOutline, AvroProtocol,
-    AvroSchema, AvroShape, InvalidPart, InvalidPartKind, ParseError, starts_like_idl,
+    AvroSchema, AvroShape, InvalidPart, InvalidPartKind, ParseError, scan_file, starts_like_idl,
 };
 pub use confluent_check::{AvroMismatch, AvroMismatchKind, incompatibilities};
 #[cfg(any(test, fuzzing))]

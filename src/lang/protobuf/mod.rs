@@ -20,9 +20,7 @@ pub mod rules;
 pub mod readability;
 mod engine;
 
-pub use compare::diff::{
-    Diff, Earlier, Edit, NodePair, Occasion, TypeAddress, oneof_membership, type_texts,
-};
+pub use compare::diff::{Diff, Earlier, Edit, NodePair, Occasion, oneof_membership, type_texts};
 pub use compare::impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use compare::matching::{Coverage, Matching, former_root};
 pub use engine::rule_results::RuleResults;

@@ -1,7 +1,5 @@
 //! The report of a check, which compares proposed schemas with their baselines.
 
-use std::sync::Arc;
-
 use foldhash::HashSet;
 use itertools::Itertools;
 
@@ -11,7 +9,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Level, OldNew, Version};
+use crate::model::{Finding, InputError, Level, OldNew};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -99,10 +97,8 @@ pub struct CheckResult {
     pub subject: SubjectResult,
     /// The baseline commit and why it was selected. `None` if the user specified the baseline.
     pub(crate) compared_with: Option<GitBaseline>,
-    /// Whether breaks were left out because they predate the branch.
-    pub(crate) has_old_breaks: bool,
-    /// The oldest version of the history.
-    pub(crate) first_version: Arc<Version>,
+    /// Whether breaks that predate the branch are left out, if there are any.
+    pub(crate) omits_old_breaks: bool,
     /// Whether a live broker rejects the schema only if it has PIP-246, which it does not reveal.
     pub(crate) assumes_pip_246: bool,
     /// Whether the schema is known to have no earlier version.

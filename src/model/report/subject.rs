@@ -39,8 +39,8 @@ pub struct SubjectResult {
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,
     /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
-    /// and accepted breaks. `None` if the profile models no registry and none was queried, or if
-    /// errors prevented a result.
+    /// and accepted breaks. `None` if the profile models no registry and none was queried, if the
+    /// history was not named, or if errors prevented a result.
     pub registry_accepts: Option<bool>,
     /// Additional information about a compatible verdict, such as the upgrade order.
     pub summary: Option<Summary>,

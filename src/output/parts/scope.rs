@@ -41,8 +41,7 @@ impl ComparedScope {
         match (Self::from_comparisons(&check.subject), commit) {
             (Self::One(_), Some(commit)) => Self::One(commit),
             (Self::Several(versions), Some(commit)) => {
-                let first = check.first_version.name();
-                Self::Several(format!("{versions} from {first} to {commit}"))
+                Self::Several(format!("{versions} up to {commit}"))
             }
             (Self::Nothing, _) => check.reused_version.map_or(Self::Nothing, Self::Reused),
             (compared, _) => compared,

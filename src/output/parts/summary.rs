@@ -270,10 +270,13 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 
 fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
     let conflict = describe_distant_conflict(result);
+    let omits_old_breaks = result
+        .as_check()
+        .is_some_and(|check| check.omits_old_breaks);
     let start = if conflict.is_some() {
         "each version is compatible"
-    } else if result.as_check().is_some_and(|check| check.has_old_breaks) {
-        "no new incompatibility"
+    } else if omits_old_breaks {
+        "no new breaks"
     } else {
         "compatible"
     };
@@ -285,6 +288,10 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
         {
             (": nothing was compared".to_owned(), ',')
         }
+        ComparedScope::One(name) if omits_old_breaks => {
+            (format!(" against 1 version, {name}"), ':')
+        }
+        ComparedScope::Several(name) if omits_old_breaks => (format!(" against {name}"), ':'),
         ComparedScope::One(name) | ComparedScope::Several(name) => (format!(" with {name}"), ':'),
         ComparedScope::History(versions) => (format!(" across {versions}"), ':'),
         ComparedScope::New(Some(name)) => (format!(": the schema is new since {name}"), ','),

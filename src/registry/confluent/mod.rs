@@ -103,6 +103,14 @@ impl Registry for Confluent<'_> {
         }
     }
 
+    fn rejections(
+        &self,
+        versions: &ComparedVersions,
+        request: &CheckRequest,
+    ) -> Vec<ComparisonResult> {
+        subjects::rejections(versions.engines(), request, &KnownSubjects::default())
+    }
+
     fn rejections_between(
         &self,
         versions: &ComparedVersions,

@@ -38,7 +38,7 @@ impl KnownSubjects {
             .into_group_map();
 
         let mut known = Self::default();
-        for index in (0..proposed).rev() {
+        for index in engines.options.full_versions_before(proposed).rev() {
             for (_, digest) in digests(index) {
                 if let Some(files) = unknown_files.remove(&digest) {
                     known.files.extend(files);

@@ -61,11 +61,7 @@ impl TopicHistory {
         &self.whole.options
     }
 
-    pub(super) fn stored(
-        &self,
-        index: usize,
-        component: Option<Component>,
-    ) -> Option<&StoredSchema> {
+    pub fn stored(&self, index: usize, component: Option<Component>) -> Option<&StoredSchema> {
         part(self.schemas[index].as_ref()?, component)
     }
 

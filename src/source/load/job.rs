@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::{json_files, links};
-use crate::history::{Baseline, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema};
+use super::{found, json_files, links};
+use crate::history::{
+    Baseline, BeforeBranch, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema,
+};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
-use crate::model::{
-    ErrorKind, Incomplete, InputError, MissingData, OldNew, Origin, Result, Strategy, Version,
-};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::parallel::lock;
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -21,9 +21,6 @@ use crate::{client, parallel};
 
 /// The size above which the proposed and the existing versions are worth reading in parallel.
 const LARGE_BYTES: u64 = 100_000;
-
-/// The approximate memory that a loaded declaration needs.
-const DECLARATION_BYTES: u64 = 150;
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -46,12 +43,15 @@ impl<'a> JobLoader<'a> {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);
-            let before_edit = job.before_edit.as_ref().map(|planned| {
+            let read_one = |planned: &PlannedVersion| {
                 read(self.context, planned, &selection.old, RegistryQuery::ALL)
                     .into_only(&planned.version.origin)
-            });
+            };
             return History {
-                before_edit,
+                before_branch: job
+                    .before_branch
+                    .as_ref()
+                    .map(|before| before.map(read_one)),
                 ..history
             };
         };
@@ -87,7 +87,37 @@ impl<'a> JobLoader<'a> {
         if let Baseline::New(why_new) = history.baseline() {
             history.remarks.log.push(format!("no baseline: {why_new}"));
         }
+        if job.finds_earlier_commits {
+            self.add_found_versions(job, &mut history);
+        }
         history
+    }
+
+    /// Puts the commits before the baseline in front of a history that ends with the proposed version.
+    fn add_found_versions(&self, job: &Job, history: &mut History) {
+        let baseline = match history.baseline() {
+            _ if history
+                .versions
+                .iter()
+                .any(|loaded| loaded.content.is_err()) =>
+            {
+                return;
+            }
+            // Without the baseline, nothing tells the breaks of the branch from older ones.
+            Baseline::New(NewSchema::Skipped) | Baseline::Missing => return,
+            Baseline::New(_) => None,
+            Baseline::Versions(existing) => existing.last().map(|last| last.version.origin.clone()),
+        };
+        let found = found::find(self.context, job, baseline.is_some());
+        let names = found.versions.iter().map(|found| found.version.name());
+        history
+            .remarks
+            .log
+            .extend(names.map(|name| format!("existing: {name}")));
+        history.remarks.append(found.remarks);
+        history.provenance.gap = found.provenance.gap;
+        history.versions.splice(..0, found.versions);
+        history.before_branch = baseline.map(BeforeBranch::Baseline);
     }
 
     /// Selects the files that the change can affect. The findings are the same as with all files.
@@ -218,10 +248,6 @@ impl<'a> JobLoader<'a> {
         {
             let origin = &planned.version.origin;
             if versions.len() > 1 && max_size.check(size, origin).is_err() {
-                if planned.role == VersionRole::Inferred {
-                    versions.push((planned, HistoryGap::TooLong.into()));
-                    break;
-                }
                 let message = format!(
                     "the history needs more than {max_size}, so this version and older ones were not read"
                 );
@@ -235,17 +261,12 @@ impl<'a> JobLoader<'a> {
             }
 
             let history = self.read_shared(planned, selection, query);
-            if let Some(missing) = unfetched(planned, &history) {
-                versions.push((planned, HistoryGap::NotFetched(missing).into()));
-                break;
-            }
             // The commits that the user named are exempt, because a pull request cannot add any.
-            if planned.commit.is_none() || planned.role == VersionRole::Inferred {
+            if planned.commit.is_none() {
                 size += history
                     .versions
                     .iter()
-                    .filter_map(LoadedVersion::files)
-                    .map(|files| files.pool().declaration_count() as u64 * DECLARATION_BYTES)
+                    .map(LoadedVersion::estimated_bytes)
                     .sum::<u64>();
             }
             versions.push((planned, history));
@@ -374,7 +395,6 @@ fn read(
     for loaded in &mut history.versions {
         loaded.commit.clone_from(&planned.commit);
         loaded.tree.clone_from(&tree);
-        loaded.is_inferred = planned.role == VersionRole::Inferred;
     }
     history
 }
@@ -394,8 +414,6 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             .map_or(&only.version.origin, |location| &location.file);
         let mut violation = file_skipped::had_errors(file.path(), error);
         if role == VersionRole::LatestCommit {
-            // Without the baseline, nothing tells the breaks of the branch from older ones.
-            history.versions.retain(|version| !version.is_inferred);
             history.provenance.why_new = Some(NewSchema::Skipped);
         } else {
             violation = violation.against(Some(Arc::clone(&only.version)));
@@ -405,17 +423,6 @@ fn append(history: &mut History, read: History, role: VersionRole) {
         return;
     }
     history.append(read);
-}
-
-/// Explains why an inferred version could not be `read`, if a partial clone lacks its files.
-fn unfetched(planned: &PlannedVersion, read: &History) -> Option<Incomplete> {
-    let loaded = read.versions.first().filter(|loaded| loaded.is_inferred)?;
-    loaded.error_of_kind(ErrorKind::Git)?;
-    // If this fails, the version keeps its own error.
-    let repository = &planned.commit.as_ref()?.repository;
-    repository
-        .incomplete_if_partial(MissingData::EarlierVersions)
-        .ok()?
 }
 
 fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {

@@ -6,12 +6,14 @@
 //! | module | purpose |
 //! |---|---|
 //! | `links`, `json_files` | report changes that the loaded schemas do not cover |
+//! | `found` | finds and loads the commits before the baseline, for a transitive strategy |
 //! | `job` | turns a job into a history |
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
 
 mod links;
 mod json_files;
+mod found;
 mod job;
 mod loaded;
 mod accept_files;

@@ -31,6 +31,7 @@ impl BaselinePlanner<'_> {
             Against::Base(base) => return self.add_base(base),
             Against::Named(sources) => *sources,
         };
+        self.job.provenance.is_named = true;
         if sources.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
@@ -122,7 +123,7 @@ impl BaselinePlanner<'_> {
             _ => Vec::new(),
         };
         let NamedCommits {
-            snapshots,
+            mut snapshots,
             note,
             incomplete,
         } = NamedCommits::find(
@@ -140,6 +141,14 @@ impl BaselinePlanner<'_> {
             .diagnostics
             .extend(note.map(Diagnostic::Note));
         self.job.remarks.diagnostics.extend(incomplete);
+        // The release that is being deployed is not registered yet.
+        if self.context.inputs.is_deployment && matches!(revision, Revision::Tags { .. }) {
+            while let Some(latest) = snapshots.last()
+                && self.is_checked_commit(latest)?
+            {
+                snapshots.pop();
+            }
+        }
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()
@@ -151,7 +160,7 @@ impl BaselinePlanner<'_> {
             && path.is_none()
             && self.proposed.is_some()
         {
-            self.explain_baseline(revision, latest, &tracked)?;
+            self.explain_baseline(revision, latest)?;
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
@@ -201,12 +210,7 @@ impl BaselinePlanner<'_> {
     }
 
     /// Describes the commit that `revision` resolved to, where the user may expect another one.
-    fn explain_baseline(
-        &mut self,
-        revision: &Revision,
-        latest: &Snapshot,
-        proposed: &TrackedPath,
-    ) -> Result<()> {
+    fn explain_baseline(&mut self, revision: &Revision, latest: &Snapshot) -> Result<()> {
         let Snapshot {
             repository,
             name,
@@ -216,13 +220,15 @@ impl BaselinePlanner<'_> {
         else {
             return Ok(());
         };
-        if self.may_name_checked_commit_by_accident(revision)
-            && proposed.commit_id()?.as_deref() == Some(id)
-            && !proposed.diff_since(latest)?.changes_schemas()
-        {
+        if self.may_name_checked_commit_by_accident(revision) && self.is_checked_commit(latest)? {
+            let alternative = if self.context.inputs.is_deployment {
+                ""
+            } else {
+                ", or omit `--against` in CI"
+            };
             self.job.remarks.diagnostics.note(format!(
                 "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-                 commit or release, or omit `--against` in CI"
+                 commit or release{alternative}"
             ));
         }
 
@@ -249,6 +255,17 @@ impl BaselinePlanner<'_> {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Whether the proposed schemas are those of `snapshot`, without any edits.
+    fn is_checked_commit(&self, snapshot: &Snapshot) -> Result<bool> {
+        let Some(Ok(proposed)) = self.proposed.map(|source| self.context.track(source)) else {
+            return Ok(false);
+        };
+        Ok(
+            proposed.commit_id()?.as_deref() == snapshot.commit.as_deref()
+                && !proposed.diff_since(snapshot)?.changes_schemas(),
+        )
     }
 
     /// Whether `revision` could be the checked commit without the user noticing.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::history::{Provenance, Remarks, no_sources};
+use crate::history::{BeforeBranch, Provenance, Remarks, no_sources};
 use crate::lang::{Language, SearchScope, SharedTypes, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
@@ -18,8 +18,10 @@ use crate::wording;
 pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
-    /// The last version before the branch edited it. The problems that it already had are not reported.
-    pub before_edit: Option<PlannedVersion>,
+    /// Set if the breaks that predate the branch are left out.
+    pub before_branch: Option<BeforeBranch<PlannedVersion>>,
+    /// Whether the commits before the baseline are versions, too. Only loading can tell which matter.
+    pub finds_earlier_commits: bool,
     /// The files of the existing and the last version that are accounted for as versions of a history,
     /// relative to the directory.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
@@ -74,8 +76,6 @@ pub enum VersionRole {
     LatestCommit,
     /// Like `LatestCommit`, but the warning only concerns audits and transitive strategies.
     EarlierCommit,
-    /// A transitive strategy found it in git. If it is invalid, it is skipped with a note.
-    Inferred,
     /// Only searched for reused numbers and names, and ignored if it is invalid.
     Searched,
 }

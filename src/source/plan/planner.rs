@@ -4,7 +4,7 @@
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
-//!    A transitive strategy adds the releases or commits before the default baseline.
+//!    For a transitive strategy, loading adds the commits before the default baseline.
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
 //!    A path that moved only in part can get one, too.
 //!
@@ -20,10 +20,11 @@ use super::defaults::{Against, Operands};
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
-use super::git::transitive;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::lang::{SearchScope, is_schema};
-use crate::model::{Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, OldNew, Result};
+use crate::model::{
+    Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
+};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
@@ -69,7 +70,7 @@ impl SubjectPlan {
             for source in &context.inputs.against {
                 planner.skip(source, SkipReason::IsBaseline);
             }
-            Ok(())
+            planner.ensure_named_history(&operands)
         })
     }
 
@@ -342,11 +343,24 @@ impl Planner<'_> {
         {
             self.skip(source, SkipReason::InputError);
         }
-        if self.context.inputs.against.is_empty() && self.options.is_transitive() {
-            transitive::add_history(self.context, source, &mut job)?;
-        }
+        job.finds_earlier_commits = !job.provenance.is_named && self.options.is_transitive();
         self.plan.jobs.push(job);
         Ok(())
+    }
+
+    /// Fails, and drops all jobs, if the subject asks what a broker does without saying what it has.
+    fn ensure_named_history(&mut self, operands: &Operands) -> Result<()> {
+        let jobs = &mut self.plan.jobs;
+        let is_named = jobs.iter().any(|job| job.provenance.is_named);
+        let Some(option) = self.options.option_for_registry.filter(|_| !is_named) else {
+            return Ok(());
+        };
+        jobs.clear();
+
+        let message = format!("`{option}` needs the registered versions, which git does not know");
+        let help =
+            "name them, as in `--against pulsar:TENANT/NAMESPACE/TOPIC` or `--against 'git:v*'`";
+        Err(InputError::new(ErrorKind::Usage, &operands.proposed[0].origin(), message).help(help))
     }
 
     fn add_notes(&mut self, notes: Vec<String>) {

@@ -12,7 +12,7 @@ use super::branches::Branches;
 use super::ci::{CiBuild, built_tag};
 use super::release::Release;
 use crate::model::{InputError, Result};
-use crate::vfs::git::{FetchDepth, Repository, Snapshot, shell_quote};
+use crate::vfs::git::{Repository, Snapshot, shell_quote};
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
@@ -448,17 +448,6 @@ pub(super) struct TaggedCommit {
 }
 
 impl Repository {
-    /// Returns the final releases that `revision` contains, latest first.
-    pub fn releases_in(self: &Arc<Self>, revision: &str) -> Result<Vec<Snapshot>> {
-        let head = self.require_commit(revision, FetchDepth::OneCommit)?;
-        let releases = self.releases_between(None, &head)?;
-        releases
-            .iter()
-            .unique_by(|release| &release.id)
-            .map(|release| self.snapshot_of_id(&release.tag, &release.id))
-            .collect()
-    }
-
     /// Returns the final releases that `head` contains and `start` does not, latest first. If the
     /// repository has several series of tags, only `v*` and bare versions count.
     pub(super) fn releases_between(

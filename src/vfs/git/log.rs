@@ -7,6 +7,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::changes::ChangedPath;
 use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
@@ -71,6 +73,16 @@ impl Repository {
         self.log(&["--first-parent"], start, paths)
     }
 
+    /// Like [`Self::log_of_files`], for all files whose names end with one of `suffixes`, in any case.
+    pub fn log_of_suffixes(&self, start: &str, suffixes: &[&str]) -> Result<Vec<LoggedCommit>> {
+        let patterns = suffixes.iter().map(|suffix| format!(":(icase)*{suffix}"));
+        let patterns = patterns.collect_vec();
+        let patterns = patterns.iter().map(String::as_str).collect_vec();
+        let mut args = vec!["--no-literal-pathspecs"];
+        args.extend(log_args(&["--first-parent"], start, &patterns));
+        Ok(parse_log(&self.output(&args)?))
+    }
+
     /// Lists the commits in `range` that changed `paths`. Unless `options` select the first parent, a merge
     /// is listed once for each parent that it differs from.
     pub(in crate::vfs) fn log(
@@ -79,31 +91,7 @@ impl Repository {
         range: &str,
         paths: &[&str],
     ) -> Result<Vec<LoggedCommit>> {
-        let mut args = vec![
-            "log",
-            // Print the changes of merges.
-            "-m",
-            // Print the modes and full IDs of the changed files.
-            "--raw",
-            "--no-abbrev",
-            // Override user configuration that would change the output.
-            "--root",
-            "--no-renames",
-            "--no-follow",
-            "--no-show-signature",
-            "-z",
-            // Print the commit, tree and parent IDs.
-            "--format=%H %T %P",
-        ];
-        args.extend(options);
-        args.extend(["--end-of-options", range, "--"]);
-        // Git rejects an empty path.
-        args.extend(
-            paths
-                .iter()
-                .map(|&path| if path.is_empty() { "." } else { path }),
-        );
-        Ok(parse_log(&self.output(&args)?))
+        Ok(parse_log(&self.output(&log_args(options, range, paths))?))
     }
 
     /// Returns the files that differ between two commit IDs. The result is truncated after
@@ -214,6 +202,35 @@ fn differing_ids(
         return None;
     }
     Some(ids)
+}
+
+/// Returns the arguments for a log that [`parse_log`] understands.
+fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&'a str> {
+    let mut args = vec![
+        "log",
+        // Print the changes of merges.
+        "-m",
+        // Print the modes and full IDs of the changed files.
+        "--raw",
+        "--no-abbrev",
+        // Override user configuration that would change the output.
+        "--root",
+        "--no-renames",
+        "--no-follow",
+        "--no-show-signature",
+        "-z",
+        // Print the commit, tree and parent IDs.
+        "--format=%H %T %P",
+    ];
+    args.extend(options);
+    args.extend(["--end-of-options", range, "--"]);
+    // Git rejects an empty path.
+    args.extend(
+        paths
+            .iter()
+            .map(|&path| if path.is_empty() { "." } else { path }),
+    );
+    args
 }
 
 /// Decodes a log. Each commit has a header with its id and those of its tree and parents, and then

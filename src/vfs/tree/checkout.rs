@@ -239,12 +239,13 @@ impl FileTree {
     /// Returns an equal tree that is fast at reading `count` regular files.
     pub fn for_reading(&self, count: usize) -> Result<Self> {
         let workspace = self.workspace();
-        match self.snapshot() {
+        match self.snapshot().filter(|_| self.0.listed.is_none()) {
             Some(snapshot) if count >= MANY_FILES && snapshot.repository.top.is_some() => {
                 Ok(Self(Arc::new(Tree {
                     workspace: workspace.clone(),
                     storage: self.0.storage.clone(),
                     changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
+                    listed: None,
                 })))
             }
             _ => Ok(self.clone()),

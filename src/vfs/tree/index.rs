@@ -35,10 +35,13 @@ impl TrackedPath {
     /// Indexes the schemas of the whole repository.
     pub fn index(&self) -> Result<TreeIndex> {
         let top = self.top();
-        let files = cached_index(&top, || match self.tree.snapshot() {
-            Some(snapshot) => snapshot.index_files(),
-            None => self.repository.index_files(),
-        })?;
+        let files = match &self.tree.0.listed {
+            Some(listed) => Arc::clone(listed),
+            None => cached_index(&top, || match self.tree.snapshot() {
+                Some(snapshot) => snapshot.index_files(),
+                None => self.repository.index_files(),
+            })?,
+        };
         Ok(TreeIndex {
             top,
             files,

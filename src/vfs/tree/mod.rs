@@ -79,11 +79,23 @@ impl Workspace {
         self.tree(Storage::Git(snapshot.clone()))
     }
 
+    /// Like [`Self::snapshot`], but a listing only has the given schemas. That saves listing the commit,
+    /// whose other files can still be read.
+    pub fn part_of(&self, snapshot: &Snapshot, files: Vec<String>) -> FileTree {
+        FileTree(Arc::new(Tree {
+            workspace: self.clone(),
+            storage: Storage::Git(snapshot.clone()),
+            changed_on_disk: None,
+            listed: Some(Arc::new(FileIndex::new(files, Vec::new()))),
+        }))
+    }
+
     fn tree(&self, storage: Storage) -> FileTree {
         FileTree(Arc::new(Tree {
             workspace: self.clone(),
             storage,
             changed_on_disk: None,
+            listed: None,
         }))
     }
 }
@@ -100,6 +112,8 @@ struct Tree {
     storage: Storage,
     /// If set, all other files of a snapshot are read from the working tree, which is faster.
     changed_on_disk: Option<Arc<ChangedFiles>>,
+    /// If set, this replaces the index of a snapshot.
+    listed: Option<Arc<FileIndex>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -380,7 +394,8 @@ impl FileTree {
 
 impl PartialEq for FileTree {
     fn eq(&self, other: &Self) -> bool {
-        self.0.storage == other.0.storage
+        let listed = |tree: &Self| tree.0.listed.as_ref().map(Arc::as_ptr);
+        self.0.storage == other.0.storage && listed(self) == listed(other)
     }
 }
 

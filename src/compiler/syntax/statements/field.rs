@@ -497,7 +497,7 @@ impl<'a> Parser<'a> {
 }
 
 /// Maps a type keyword such as `int32` or `group` to its `Kind`.
-fn kind_of_keyword(word: &[u8]) -> Option<Kind> {
+pub fn kind_of_keyword(word: &[u8]) -> Option<Kind> {
     // `Kind` parses case-insensitively, but `String` would be a message or enum name.
     if word.iter().any(u8::is_ascii_uppercase) {
         return None;

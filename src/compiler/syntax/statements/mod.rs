@@ -11,6 +11,7 @@ mod message;
 mod service;
 mod file;
 
+pub use field::kind_of_keyword;
 pub use file::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use file::spans;

@@ -85,7 +85,8 @@ impl AvroEngine {
             });
         }
 
-        let is_consecutive = existing == proposed.checked_sub(1);
+        let previous = self.options.full_versions_before(proposed).next_back();
+        let is_consecutive = existing == previous;
         if is_consecutive && let Some(plan) = lock(&self.plans).get(&proposed) {
             return Arc::clone(plan);
         }
@@ -100,8 +101,14 @@ impl AvroEngine {
                 set: self.set(proposed),
             },
         };
-        let previous = proposed.checked_sub(1).and_then(|index| self.set(index));
-        let plan = Arc::new(AvroPlan::new(&self.options, versions, previous));
+        let is_found = existing.is_some_and(|index| self.options.is_found(index));
+        let baseline = is_found.then(|| self.plan(previous, proposed));
+        let plan = Arc::new(AvroPlan::new(
+            &self.options,
+            versions,
+            previous.and_then(|index| self.set(index)),
+            baseline.as_deref(),
+        ));
         if is_consecutive {
             lock(&self.plans).insert(proposed, Arc::clone(&plan));
         }
@@ -202,7 +209,7 @@ impl Engine for AvroEngine {
         let mut validation = self.validate_plans(&latest, existing, proposed);
 
         // Without a comparison, nothing else reports an invalid schema or an invalid default.
-        if proposed == 0 && self.options.versions.len() == 1 {
+        if self.options.versions.len() == self.options.found.len() + 1 {
             let invalid = latest
                 .violations
                 .iter()
@@ -252,11 +259,12 @@ impl Engine for AvroEngine {
         }
 
         let is_directory = |index| matches!(self.set(index), Some(AvroSet::Directory(_)));
+        let old = self.options.found.len();
         if self.options.mode == Mode::Check
-            && index == 1
-            && (is_directory(1) || (is_directory(0) && self.set(1).is_none()))
+            && index == old + 1
+            && (is_directory(index) || (is_directory(old) && self.set(index).is_none()))
         {
-            size.changed = Some(self.plan(Some(0), 1).changed_files);
+            size.changed = Some(self.plan(Some(old), index).changed_files);
         }
         (size != SchemaSize::default()).then_some(size)
     }

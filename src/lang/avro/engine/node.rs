@@ -3,6 +3,8 @@
 use std::any::Any;
 use std::sync::Arc;
 
+use itertools::iproduct;
+
 use crate::lang::Language;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::explain::example::ExampleSource;
@@ -17,6 +19,7 @@ use crate::model::{
     Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Origin, Signature,
     SourceFile, UsedBy, UserKind, Violation,
 };
+use crate::wording::simple_name;
 
 /// A valid schema that is compared on its own.
 #[derive(Clone)]
@@ -254,6 +257,41 @@ impl Node for EngineNode {
             old_name: self.in_old_namespace(owner),
             is_file_level: false,
         }
+    }
+
+    /// Readers ignore namespaces and follow aliases, and so do these names.
+    fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
+        let Some(old) = &self.pair.old else {
+            return vec![violation.element.clone()];
+        };
+        let itself = self.pair.find_type(&self.element);
+        let Some(owner) = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)))
+        else {
+            return vec![violation.element.clone()];
+        };
+
+        let declared = owner.name.iter().flat_map(|name| &name.aliases);
+        let mut owners = vec![simple_name(owner.label())];
+        owners.extend(declared.map(|alias| simple_name(alias)));
+        if self.pair.new.schema.name() == owner.full_name() {
+            owners.extend(old.schema.name().map(simple_name));
+        }
+
+        let member = itself.map_or(simple_name(&self.element), |_| "");
+        let mut fields = owner.kind.fields().iter();
+        let field = fields.find(|field| *field.name == *member);
+        let mut members = vec![member];
+        members.extend(
+            field
+                .iter()
+                .flat_map(|field| &field.aliases)
+                .map(|alias| &**alias),
+        );
+
+        let file = old.file.as_ref().map_or("", |file| &file.path);
+        iproduct!(owners, members)
+            .map(|(owner, member)| format!("{file} {owner} {member}"))
+            .collect()
     }
 
     fn signature(&self) -> Option<Signature> {

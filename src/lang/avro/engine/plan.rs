@@ -10,9 +10,9 @@ use itertools::Itertools;
 use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
-    CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles, VersionedType,
-    VersionedTypePair, exclusive_names, has_other_statements, header_violations, list_types,
-    pair_collections, paired_files,
+    AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
+    VersionedType, VersionedTypePair, exclusive_names, has_other_statements, header_violations,
+    list_types, pair_collections, paired_files,
 };
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroSchema, AvroType};
@@ -21,6 +21,7 @@ use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
 use crate::lang::copies::{Ambiguity, Definition};
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
+use crate::lang::found::{FollowedType, FoundTypes};
 use crate::lang::loader::SearchScope;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::rules::{added, message_removed, not_compared, schema_reconstruction_failed};
@@ -44,6 +45,8 @@ pub struct AvroPlan {
     pub(super) changed_files: usize,
     /// Whether the user specified a single schema that has no matching type in the old version.
     pub(super) lacks_counterpart: bool,
+    /// Only set in the plan for the baseline, and only if there are found versions.
+    pub(super) successors: Option<AvroSuccessors>,
 }
 
 #[derive(Clone, Copy)]
@@ -61,10 +64,12 @@ impl AvroPlan {
 
     /// Plans the comparison of two versions. For the first version in a history, both sides have
     /// the same index and the old side has no set. `previous` immediately precedes the new version.
+    /// A found version also needs the plan for the `baseline`.
     pub(super) fn new(
         options: &EngineOptions,
         versions: OldNew<IndexedSet<'_>>,
         previous: Option<&AvroSet>,
+        baseline: Option<&Self>,
     ) -> Self {
         let mut planner = AvroPlanner {
             options,
@@ -79,7 +84,13 @@ impl AvroPlan {
                 .map(TypeUsers::new),
             plan: Self::default(),
         };
-        if let Err(error) = planner.run() {
+        let result = match (options.found.get(versions.old.index), baseline) {
+            (Some(FoundTypes::Followed(followed)), Some(baseline)) => {
+                planner.run_for_found(followed, baseline)
+            }
+            _ => planner.run(),
+        };
+        if let Err(error) = result {
             planner.plan.errors.push(error);
         }
         planner.plan
@@ -114,6 +125,7 @@ impl AvroPlanner<'_> {
         if let Some(OldNew { old, new }) = file_sets.both()
             && old.checked == new.checked
             && old.index().is_same(new.index())
+            && options.found.is_empty()
         {
             return Ok(());
         }
@@ -125,11 +137,14 @@ impl AvroPlanner<'_> {
             if pair.old.is_selected() || pair.new.is_selected() {
                 self.add_changed(pair);
             }
+            self.keep_successors(&types.old, &[pair]);
             return Ok(());
         }
 
         let origin = &options.versions[self.versions.new.index].origin;
-        self.add_types(TypeChanges::new(&types, origin)?, &types);
+        let changes = TypeChanges::new(&types, origin)?;
+        self.keep_successors(&types.old, &changes.paired);
+        self.add_types(changes, &types);
         if !self.proposes_one_schema() {
             let collections = pair_collections(&files, &options.exclusions);
             for pair in &collections.pairs {
@@ -138,6 +153,33 @@ impl AvroPlanner<'_> {
             self.plan
                 .violations
                 .extend(collections.deleted_copies.into_iter().map(deleted_protocol));
+        }
+        Ok(())
+    }
+
+    fn keep_successors(&mut self, old: &[VersionedType<'_>], pairs: &[VersionedTypePair<'_>]) {
+        if !self.options.found.is_empty() {
+            self.plan.successors = Some(AvroSuccessors::new(old, pairs));
+        }
+    }
+
+    fn run_for_found(&mut self, followed: &[FollowedType], baseline: &AvroPlan) -> Result<()> {
+        let options = self.options;
+        let sets = self.versions.map(|version| version.set);
+        let (Some(successors), Some(_)) = (&baseline.successors, sets.both()) else {
+            return Ok(());
+        };
+
+        let files = self.scan_files(sets.map(|set| set?.files()));
+        let unions = if self.proposes_one_schema() {
+            UnionFiles::AreSchemas
+        } else {
+            self.union_files(&files)
+        };
+        let types = list_types(sets, &files, unions, &options.exclusions);
+        let origin = &options.versions[self.versions.new.index].origin;
+        for pair in TypeChanges::of_found(&types, followed, successors, origin)?.changed {
+            self.add_changed(pair);
         }
         Ok(())
     }

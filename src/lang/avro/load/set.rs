@@ -132,6 +132,24 @@ impl SetContents for AvroSet {
             .map(|files| dependencies(files.index(), &files.checked))
             .unwrap_or_default()
     }
+
+    /// Only counts the files that have been parsed, because versions share the texts of the others.
+    fn estimated_bytes(&self) -> u64 {
+        const BYTES_PER_PARSED_BYTE: u64 = 4;
+        let Some(files) = self.files() else {
+            return 0;
+        };
+        let documents = lock(&files.documents);
+        let entries = documents.keys().map(|(file, _)| &files.index().files[file]);
+        BYTES_PER_PARSED_BYTE * entries.map(|entry| entry.text.size()).sum::<u64>()
+    }
+
+    fn has_errors_in(&self, file: &str) -> bool {
+        self.files().is_some_and(|files| {
+            let file = files.checked.join(file);
+            files.index().files.contains_key(&file) && files.parse(&file, None).is_err()
+        })
+    }
 }
 
 impl AvroFiles {

@@ -45,11 +45,13 @@ impl ProtobufEngine {
         let mut result = if files.old.pool() == files.new.pool() {
             identical
         } else {
-            let matching = Matching::of_files(files, &self.packages);
+            let matching = self.match_files(request.indices, files);
             let certain = self.compare_matched(request, &matching, checker);
             self.compare_copies(request, matching.ambiguities, checker, certain)
         };
-        result.is_incomplete |= has_changed_broken_file(files);
+        // The search for found versions has dealt with their errors.
+        result.is_incomplete |=
+            !self.options.is_found(request.indices.old) && has_changed_broken_file(files);
         result
     }
 
@@ -180,7 +182,8 @@ impl ProtobufEngine {
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
-        if node.fix.is_empty() || self.options.mode == Mode::Audit {
+        let is_found = self.options.is_found(request.indices.old);
+        if node.fix.is_empty() || self.options.mode == Mode::Audit || is_found {
             return Ok(None);
         }
         let Some(ids) = node.location.positions().both() else {

@@ -10,7 +10,8 @@ use foldhash::HashMap;
 
 use super::ProtobufEngine;
 use crate::compiler::schema::{Pool, Target};
-use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, TypeAddress};
+use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion};
 use crate::model::OldNew;
 use crate::parallel::lock;
 
@@ -47,7 +48,7 @@ impl ProtobufEngine {
 
         let mut earlier = Vec::new();
         let mut new = index;
-        for old in (0..index).rev() {
+        for old in self.options.full_versions_before(index).rev() {
             let Some(pool) = self.pool(old) else {
                 continue;
             };

@@ -11,13 +11,15 @@ mod compare;
 mod copies;
 
 use std::ops::Range;
+use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use foldhash::HashSet;
+use itertools::Itertools;
 use lineage::Lineage;
 
 use super::compare::diff::Earlier;
-use super::compare::matching::Matching;
+use super::compare::matching::{Matching, Successors};
 use super::engine::rule_results::RuleResults;
 use super::explain::fix::Fixer;
 use super::explain::users::Users;
@@ -25,6 +27,7 @@ use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
 use crate::compiler::schema::{ElementId, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
+use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::lang::schemas::Schemas;
@@ -62,6 +65,8 @@ pub struct ProtobufEngine {
     no_files: FileSet,
     packages: PackageHistory,
     lineage: Lineage,
+    /// The matching of the baseline with the proposed version, once a found version needs it.
+    successors: OnceLock<Successors>,
     /// The result of the history search, once the baseline has been compared.
     earlier_in_git: OnceLock<Vec<Earlier>>,
     /// The cached usage index for the most recently described version.
@@ -74,7 +79,8 @@ pub struct ProtobufEngine {
 
 impl ProtobufEngine {
     pub fn new(options: &Arc<EngineOptions>, versions: Vec<ProtobufVersion>) -> Arc<Self> {
-        let files = versions.iter().filter_map(|version| match version {
+        let full_versions = versions.iter().skip(options.found.len());
+        let files = full_versions.filter_map(|version| match version {
             ProtobufVersion::Files(files) => Some(&**files),
             _ => None,
         });
@@ -84,6 +90,7 @@ impl ProtobufEngine {
             versions,
             no_files: FileSet::default(),
             lineage: Lineage::default(),
+            successors: OnceLock::new(),
             earlier_in_git: OnceLock::new(),
             users: Mutex::default(),
             redirected: Mutex::default(),
@@ -126,7 +133,11 @@ impl ProtobufEngine {
     /// Pairs the checked files of two versions, or only the files of their root messages.
     pub fn matching_files(&self, indices: OldNew<usize>) -> Vec<OldNew<FileId>> {
         if let Some(sets) = self.files_of_both(indices) {
-            let mut files = Matching::of_files(sets, &self.packages).files;
+            let matching = self.match_files(indices, sets);
+            let mut files = matching.files.clone();
+            if self.options.is_found(indices.old) {
+                files.extend(files_of_types(&matching));
+            }
             files.retain(|ids| sets.new.is_own(ids.new));
             return files;
         }
@@ -135,6 +146,20 @@ impl ProtobufEngine {
             return Vec::new();
         };
         vec![roots.map(|schema| schema.pool()[schema.root()].file)]
+    }
+
+    /// Matches the declarations in the `files` of two versions.
+    fn match_files<'f>(&self, indices: OldNew<usize>, files: OldNew<&'f FileSet>) -> Matching<'f> {
+        let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) else {
+            return Matching::of_files(files, &self.packages);
+        };
+        let successors = self.successors.get_or_init(|| {
+            let baseline = self.options.full_versions_before(indices.new).next_back();
+            let old = baseline.and_then(|index| self.files(index));
+            let old = old.unwrap_or(&self.no_files);
+            Matching::successors(OldNew { old, ..files }, &self.packages)
+        });
+        Matching::of_found(files, followed, successors)
     }
 
     /// Returns the files of a version, if whole files are compared.
@@ -247,6 +272,21 @@ impl Engine for Arc<ProtobufEngine> {
             _ => None,
         }
     }
+}
+
+/// Pairs the files that declare the same type and have the same base name.
+fn files_of_types(matching: &Matching<'_>) -> impl Iterator<Item = OldNew<FileId>> {
+    let pools = matching.pools;
+    let types = matching.declared_types().iter();
+    types
+        .filter_map(move |types| Some(pools.file_ids(types.map(ElementId::from_target).both()?)))
+        .unique()
+        .filter(move |&ids| {
+            let names = pools
+                .get(ids)
+                .map(|file| Path::new(&*file.name).file_name());
+            names.old == names.new
+        })
 }
 
 fn size(files: &FileSet) -> SchemaSize {

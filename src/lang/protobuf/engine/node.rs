@@ -7,6 +7,7 @@ use super::ProtobufEngine;
 use crate::compiler::schema::{ElementId, File, Reserved};
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
+use crate::lang::protobuf::compare::matching::Member;
 use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, Suggester};
 use crate::model::{
@@ -156,6 +157,32 @@ impl Node for EngineNode {
             old_name: self.old_name(),
             is_file_level: false,
         }
+    }
+
+    /// A member that the existing version lacks is known by its number.
+    fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
+        let engine = &self.engine;
+        let (Some(pools), Some(old)) = (engine.pools(self.indices), self.declarations().old) else {
+            return vec![violation.element.clone()];
+        };
+
+        // In a directory, the file tells copies apart.
+        let in_directory = engine
+            .files(self.indices.old)
+            .is_some_and(|files| files.is_tree);
+        let file = &pools.old[pools.old.file(old)].name;
+        let file = if in_directory { file } else { "" };
+        let added = match self.node.location.declarations {
+            OldNew {
+                old: None,
+                new: Some(new),
+            } => match Member::of(&pools.new, new) {
+                Some(member) => member.number.to_string(),
+                None => pools.new.simple_name(new).to_owned(),
+            },
+            _ => String::new(),
+        };
+        vec![format!("{file} {} {added}", pools.old.full_name(old))]
     }
 
     fn signature(&self) -> Option<Signature> {

@@ -153,6 +153,16 @@ impl SetContents for FileSet {
         dependencies
     }
 
+    fn estimated_bytes(&self) -> u64 {
+        const DECLARATION_BYTES: usize = 150;
+        let texts: usize = self.texts.values().map(SourceText::kept_bytes).sum();
+        (self.pool().declaration_count() * DECLARATION_BYTES + texts) as u64
+    }
+
+    fn has_errors_in(&self, file: &str) -> bool {
+        self.is_broken(file)
+    }
+
     fn fatal_errors(&self) -> Option<Vec<InputError>> {
         // Unread files are identical in both versions, so treat them as valid files that were
         // compared successfully.

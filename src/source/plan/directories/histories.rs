@@ -4,12 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
+use crate::history::BeforeBranch;
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{ErrorKind, FileViolation, OldNew, Result};
@@ -28,6 +30,8 @@ pub struct HistoryPlanner<'a> {
     /// The source, if it is a directory that the user gave without a baseline.
     directory: Option<TreePath>,
     intent: Intent,
+    /// The location of the source, if a history directly in it counts as named.
+    named: Option<PathBuf>,
     planned: HistoryJobs,
 }
 
@@ -104,6 +108,10 @@ impl<'a> HistoryPlanner<'a> {
         Ok(Self {
             context,
             options,
+            named: directory
+                .as_ref()
+                .filter(|_| intent == Intent::Named)
+                .map(TreePath::location),
             directory: directory.filter(|_| context.inputs.against.is_empty()),
             intent,
             planned: HistoryJobs::default(),
@@ -151,7 +159,7 @@ impl<'a> HistoryPlanner<'a> {
     fn add_latest(&mut self, directory: &TreePath, histories: &[Series]) -> Result<()> {
         let latest = histories
             .iter()
-            .map(|history| self.job(&history.entries))
+            .map(|history| self.job(history, history.entries.len() - 1))
             .collect_vec();
         let target = |job: &Job| Some(job.versions.last()?.source.place()?.location());
         let targets: BTreeSet<_> = latest.iter().map(target).collect();
@@ -190,15 +198,24 @@ impl<'a> HistoryPlanner<'a> {
             }
         }
 
+        let new_versions = changes.iter().filter_map(|change| match change {
+            VersionChange::Added(new) => Some(new),
+            _ => None,
+        });
+        let new_versions = new_versions.collect_vec();
+        let new_places: HashSet<_> = new_versions.iter().map(|new| &new.entry().place).collect();
+        for new in new_versions {
+            if new.history.declares(self.options.roots) {
+                self.add_version(new, |entry| new_places.contains(&entry.place));
+            }
+        }
+
         let mut added = Vec::new();
         for change in changes {
             match change {
                 VersionChange::Added(new)
                     if new.index > 0 && new.history.declares(self.options.roots) =>
                 {
-                    self.planned
-                        .jobs
-                        .push(self.job(&new.history.entries[..=new.index]));
                     let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
                     if !lost.any(|old| new.history.overlaps(&old.types)) {
                         self.planned.omitted.new.extend(scope.files_in(&new.path));
@@ -227,6 +244,33 @@ impl<'a> HistoryPlanner<'a> {
         Ok(())
     }
 
+    /// Compares a version that the branch adds with those before it, and with those that already follow it.
+    fn add_version(&mut self, new: &HistoryVersion<'_>, is_new: impl Fn(&VersionEntry) -> bool) {
+        let (earlier, later) = new.history.entries.split_at(new.index);
+        let predecessor = earlier.iter().rfind(|entry| !is_new(entry));
+        if !earlier.is_empty() {
+            let mut job = self.job(new.history, new.index);
+            if !job.provenance.is_named {
+                let origin = predecessor.map(|entry| plan_entry(entry).version.origin.clone());
+                job.before_branch = origin.map(BeforeBranch::Baseline);
+            }
+            self.planned.jobs.push(job);
+        }
+
+        let count = if self.options.is_transitive() {
+            later.len()
+        } else {
+            1
+        };
+        for successor in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
+            self.planned.jobs.push(Job {
+                versions: vec![plan_entry(new.entry()), plan_entry(successor)],
+                before_branch: predecessor.map(plan_entry).map(BeforeBranch::Predecessor),
+                ..Job::default()
+            });
+        }
+    }
+
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
         let before = PlannedVersion::at(&scope.diff.roots.old.join(old), None);
         if old != new.path {
@@ -249,19 +293,20 @@ impl<'a> HistoryPlanner<'a> {
         }
         if new.index > 0 {
             self.planned.jobs.push(Job {
-                before_edit: Some(before),
-                ..self.job(&new.history.entries[..=new.index])
+                before_branch: Some(BeforeBranch::Unedited(before)),
+                ..self.job(new.history, new.index)
             });
         }
     }
 
-    /// Plans the last of `entries`, preceded by the earlier ones that the check may need.
-    fn job(&self, entries: &[VersionEntry]) -> Job {
+    /// Plans the version at `index`, preceded by the earlier ones that the check may need.
+    fn job(&self, history: &Series, index: usize) -> Job {
         // When comparing roots, load every earlier version, since a registry can reuse any of them
         // regardless of the strategy.
         let needs_all = self.options.extent == Extent::Roots || self.options.is_transitive();
         let mut job = Job::default();
-        for (age, entry) in entries.iter().rev().enumerate() {
+        job.provenance.is_named = self.named == Some(history.directory.location());
+        for (age, entry) in history.entries[..=index].iter().rev().enumerate() {
             let role = match age {
                 _ if needs_all => VersionRole::Required,
                 0 | 1 => VersionRole::Required,

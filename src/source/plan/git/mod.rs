@@ -1,10 +1,9 @@
 //! Plans the versions that come from git.
 //!
 //! `followed` tracks a proposed path, with the help of `renames` and `moves`. `commits`
-//! turns each commit of a baseline into a version, and `transitive` finds the versions before it.
+//! turns each commit of a baseline into a version.
 
 mod renames;
 pub mod moves;
 pub mod followed;
 pub mod commits;
-pub mod transitive;

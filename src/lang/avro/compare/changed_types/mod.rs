@@ -7,6 +7,7 @@
 mod types;
 mod renames;
 mod pairs;
+mod found;
 mod changes;
 mod collections;
 mod protocol;
@@ -14,6 +15,7 @@ mod protocol;
 use changes::AvroChanges;
 pub use changes::RedirectedUse;
 pub use collections::{CollectionPair, has_other_statements, pair_collections};
+pub use found::AvroSuccessors;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
@@ -21,11 +23,14 @@ pub use renames::{exclusive_names, keeps_most_fields};
 pub use types::{PairedFile, UnionFiles, VersionedType, list_types, paired_files};
 
 use crate::lang::copies::{Ambiguity, Definition};
+use crate::lang::found::FollowedType;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 
 /// The checked types that differ between two versions.
 #[derive(Default)]
 pub struct TypeChanges<'a> {
+    /// All pairs, including those that are the same.
+    pub paired: Vec<VersionedTypePair<'a>>,
     pub changed: Vec<VersionedTypePair<'a>>,
     pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
     pub redirected: Vec<RedirectedUse<'a>>,
@@ -54,6 +59,16 @@ impl<'a> TypeChanges<'a> {
             removed: left.old,
             ..changed_pairs(pairs, origin)?
         })
+    }
+
+    /// Like [`Self::new`], but only pairs the `followed` types of a found version.
+    pub fn of_found(
+        types: &'a OldNew<Vec<VersionedType<'a>>>,
+        followed: &[FollowedType],
+        successors: &AvroSuccessors,
+        origin: &'a Origin,
+    ) -> Result<Self> {
+        changed_pairs(successors.pairs(types, followed), origin)
     }
 }
 
@@ -84,12 +99,13 @@ fn changed_pairs<'a>(
     // A nested type is compared as part of its parent, unless it has moved out.
     pairs.sort_by_key(|pair| (is_nested(pair), pair.new.id));
     let mut changed = Vec::new();
-    for pair in pairs {
+    for &pair in &pairs {
         if outlines.find_change(pair)? {
             changed.push(pair);
         }
     }
     Ok(TypeChanges {
+        paired: pairs,
         changed,
         redirected: outlines.redirected,
         ..TypeChanges::default()

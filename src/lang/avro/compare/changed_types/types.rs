@@ -7,10 +7,10 @@ use foldhash::{HashMap, HashSet};
 
 use crate::lang::avro::compiler::{FieldKey, namespace_of};
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
-use crate::lang::avro::{AvroOutline, AvroShape};
+use crate::lang::avro::{AvroDocument, AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};
 use crate::lang::loader::{SearchScope, SharedTypes};
-use crate::model::{Exclusions, OldNew, SourceFile, with_slashes};
+use crate::model::{Exclusions, OldNew, Origin, SourceFile, with_slashes};
 use crate::wording::simple_name;
 
 /// One version of a named type, or the top level of a file that is compared as a whole.
@@ -23,6 +23,8 @@ pub struct VersionedType<'a> {
     pub path: &'a Path,
     /// `None` if the version is a single schema.
     pub definition: Option<AvroDefinition<'a>>,
+    /// The file's origin. For a symlink in git, this is the target.
+    pub origin: &'a Origin,
     nesting: Nesting,
     /// Whether the name is defined more than once in this version.
     pub(super) has_copies: bool,
@@ -275,7 +277,7 @@ pub fn list_types<'a>(
     sets.zip(files.as_ref()).map(|(set, files)| {
         let mut types = Vec::with_capacity(files.len());
         if let Some(AvroSet::Schema(document)) = set {
-            types.push(whole_version(document.name()));
+            types.push(whole_version(document));
         }
         for file in files {
             add_file(&mut types, file, &whole_paths);
@@ -324,10 +326,11 @@ fn whole_paths<'a>(files: &OldNew<Vec<PairedFile<'a>>>, unions: UnionFiles) -> H
     whole
 }
 
-fn whole_version(name: Option<&str>) -> VersionedType<'_> {
+fn whole_version(document: &AvroDocument) -> VersionedType<'_> {
     VersionedType {
         id: 0,
-        name,
+        name: document.name(),
+        origin: &document.main().origin,
         path: Path::new(""),
         definition: None,
         nesting: Nesting::TopLevel,
@@ -348,10 +351,12 @@ fn add_file<'a>(
     let outline = file.outline();
     let shared = file.shared_types;
     let version_file = file.checked_path.filter(|path| shared.is_in_version(path));
+    let origin = &file.index.files[file.file].origin;
     let new_type = |name, shape| VersionedType {
         id: 0,
         name,
         path: file.path,
+        origin,
         definition: Some(AvroDefinition {
             index: file.index,
             file: file.file,

@@ -26,7 +26,7 @@ pub use idl::starts_like_idl;
 use itertools::Itertools;
 pub use link::Linking;
 pub use names::AvroNames;
-pub use outline::{AvroOutline, AvroShape, FieldKey};
+pub use outline::{AvroOutline, AvroShape, FieldKey, scan_file};
 
 use super::error::ParseError;
 use super::json::{self, JsonNode};

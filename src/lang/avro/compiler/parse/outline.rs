@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
 use std::mem;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use foldhash::quality::FixedState;
 use itertools::Itertools;
@@ -20,6 +20,7 @@ use crate::lang::avro::compiler::json::JsonMember;
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
 };
+use crate::model::{FullName, ScannedFile, ScannedType, TypeUse};
 use crate::wording::simple_name;
 
 /// The hash key for all digests. It is random to prevent crafted collisions.
@@ -170,6 +171,65 @@ impl AvroOutline {
     }
 }
 
+/// Like [`AvroOutline::new`], but returns the summary that all languages share.
+pub fn scan_file(form: AvroForm, bytes: &[u8]) -> ScannedFile {
+    let Ok(unlinked) = parser::parse_unlinked(&[AvroText { form, bytes }]) else {
+        return ScannedFile::invalid();
+    };
+    let schema = &unlinked.schema;
+
+    let mut ids = unlinked
+        .definitions
+        .values()
+        .copied()
+        .sorted()
+        .collect_vec();
+    let is_one_schema = matches!(unlinked.header, None | Some(AvroHeader::Schema { .. }));
+    if is_one_schema && schema.types[schema.root].name.is_none() {
+        ids.push(schema.root);
+    }
+    let imports = unlinked.imports.iter().map(|import| import.path.clone());
+    ScannedFile {
+        imports: imports.collect(),
+        types: ids.into_iter().map(|id| scan_type(schema, id)).collect(),
+        ..ScannedFile::default()
+    }
+}
+
+fn scan_type(schema: &AvroSchema, id: TypeId) -> Arc<ScannedType> {
+    let AvroType { name, kind, .. } = &schema.types[id];
+    let mut definition = ShapeBuilder {
+        ignores_docs: true,
+        ..ShapeBuilder::new(schema)
+    };
+    definition.add_definition(id);
+
+    let fields = kind.fields().iter();
+    let mut members = fields
+        .map(|field| (&*field.name, field.type_id))
+        .collect_vec();
+    if name.is_none() {
+        members.push(("", id));
+    }
+    let mut uses = Vec::new();
+    for (member, type_id) in members {
+        let mut member_type = ShapeBuilder::new(schema);
+        member_type.add_use(type_id);
+        uses.extend(member_type.uses.iter().map(|name| TypeUse {
+            member: DIGEST_KEY.hash_one(member),
+            name: format!(".{name}").into(),
+        }));
+    }
+
+    let aliases = name.iter().flat_map(|name| &name.aliases);
+    Arc::new(ScannedType {
+        name: FullName::parse(name.as_ref().map_or("", |name| &name.full)),
+        digest: definition.hasher.finish(),
+        uses,
+        aliases: aliases.map(|alias| FullName::parse(alias)).collect(),
+    })
+}
+
 fn members_digest(schema: &AvroSchema, kind: &AvroKind) -> u64 {
     let mut hasher = DIGEST_KEY.build_hasher();
     kind.symbols().hash(&mut hasher);
@@ -217,6 +277,7 @@ struct ShapeBuilder<'a> {
     schema: &'a AvroSchema,
     hasher: DefaultHasher,
     uses: Vec<&'a str>,
+    ignores_docs: bool,
 }
 
 impl<'a> ShapeBuilder<'a> {
@@ -225,6 +286,7 @@ impl<'a> ShapeBuilder<'a> {
             schema,
             hasher: DIGEST_KEY.build_hasher(),
             uses: Vec::new(),
+            ignores_docs: false,
         }
     }
 
@@ -268,7 +330,7 @@ impl<'a> ShapeBuilder<'a> {
         self.add(name.as_ref().map(|name| (&name.full, &name.aliases)));
         self.add(is_error);
         self.add_members(properties);
-        self.add_members(annotations);
+        self.add_docs(annotations);
 
         self.add(kind.keyword());
         self.add(kind.fixed_size());
@@ -302,7 +364,13 @@ impl<'a> ShapeBuilder<'a> {
         self.add(default.as_ref().map(|default| default.value.to_string()));
         self.add(mem::discriminant(order));
         self.add_members(properties);
-        self.add_members(annotations);
+        self.add_docs(annotations);
+    }
+
+    fn add_docs(&mut self, annotations: &[JsonMember]) {
+        if !self.ignores_docs {
+            self.add_members(annotations);
+        }
     }
 
     fn add_members(&mut self, members: &[JsonMember]) {

@@ -78,7 +78,7 @@ fn search_listed_versions<'a>(
     reused: &mut ReusedNames,
 ) -> Vec<TrackedRecord<'a>> {
     let mut records = TrackedRecord::with_new_fields(pair);
-    for index in (0..baseline).rev() {
+    for index in engine.options.full_versions_before(baseline).rev() {
         if records.is_empty() {
             break;
         }

@@ -16,7 +16,7 @@ const IDL_TOKEN_ENDS: &[u8] = b",;=?(){}<> \t\r\n";
 /// Source text from a file or a registry subject.
 #[derive(Debug)]
 pub struct AvroFile {
-    pub(super) origin: Origin,
+    pub(in crate::lang::avro) origin: Origin,
     pub(in crate::lang::avro) form: AvroForm,
     pub(super) text: Arc<[u8]>,
     /// Whether locations must omit the source line because the file may contain secrets.

@@ -8,15 +8,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use crate::compiler::schema::{ElementId, Pool, Target};
-
-/// Where a message or enum is declared.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct TypeAddress {
-    /// The file's name in the pool.
-    pub file: Arc<str>,
-    /// The type's full name.
-    pub name: Arc<str>,
-}
+use crate::lang::found::TypeAddress;
 
 impl TypeAddress {
     /// Returns the address of a message or enum, or `None` for a scalar type.

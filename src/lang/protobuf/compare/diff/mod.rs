@@ -20,7 +20,6 @@ mod build;
 mod addresses;
 mod used_members;
 
-pub use addresses::TypeAddress;
 pub use build::changed_types;
 pub use edit::{Edit, LocatedChange, NodePair};
 pub use fields::field_changes;

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::addresses::TypeAddress;
 use super::{Diff, Edit, TypeDiff};
 use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::Property;
 

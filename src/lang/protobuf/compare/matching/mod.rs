@@ -31,6 +31,7 @@ pub use places::Coverage;
 use places::Places;
 pub use roots::former_root;
 use trees::CopiedExtensions;
+pub use trees::Successors;
 
 use crate::compiler::schema::{
     ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for,

@@ -21,8 +21,7 @@ pub enum Coverage {
 #[derive(Debug)]
 pub(super) struct Places<'p> {
     pools: OldNew<&'p Pool>,
-    /// The old and new file sets, or `None` when comparing root messages, where file names are
-    /// irrelevant.
+    /// The old and new file sets, or `None` if file names are irrelevant.
     sets: Option<OldNew<&'p FileSet>>,
     coverages: OldNew<Vec<Coverage>>,
 }
@@ -50,6 +49,19 @@ impl<'p> Places<'p> {
             sets: Some(sets),
             coverages,
         }
+    }
+
+    /// Like [`Self::of_files`], for a found version. That is read from the top of the repository, so
+    /// only the new version tells which files belong to the input.
+    pub(super) fn of_found(sets: OldNew<&'p FileSet>) -> Self {
+        let mut places = Self {
+            sets: None,
+            ..Self::of_files(sets)
+        };
+        for coverage in &mut places.coverages.old {
+            *coverage = Coverage::OnlyReadability.min(*coverage);
+        }
+        places
     }
 
     /// Computes the coverage of every file when comparing root messages. `root_file` is the file

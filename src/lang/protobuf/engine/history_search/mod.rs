@@ -22,7 +22,8 @@ use texts::TrackedType;
 
 use crate::compiler::schema::{ElementId, Target};
 use crate::lang::engine::EngineOptions;
-use crate::lang::protobuf::{Diff, Earlier, FileSet, TypeAddress};
+use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::{Diff, Earlier, FileSet};
 use crate::model::{Incomplete, OldNew, Result};
 use crate::vfs::{Archive, FileTree, OtherBranches};
 

@@ -11,8 +11,9 @@ use foldhash::{HashMap, HashSet};
 
 use super::texts::{TrackedType, file_name, link_texts};
 use crate::compiler::schema::{Pool, Target};
+use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::is_proto;
-use crate::lang::protobuf::{FileSet, Matching, PackageHistory, TypeAddress};
+use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
 use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{Archive, ChangedFile, ReadPurpose};
 

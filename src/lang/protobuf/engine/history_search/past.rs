@@ -12,7 +12,8 @@ use super::moves::{self, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
 use crate::compiler::Excerpt;
 use crate::compiler::schema::{Pool, Target};
-use crate::lang::protobuf::{Earlier, Occasion, TypeAddress};
+use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, Followed, Presence, Trace};
 

@@ -9,7 +9,8 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use crate::compiler::{Declarations, link};
-use crate::lang::protobuf::{FileSet, TypeAddress};
+use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::FileSet;
 use crate::model::shared_parts;
 use crate::vfs::ArchivedText;
 use crate::{compiler, parallel};

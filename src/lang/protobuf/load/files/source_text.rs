@@ -112,6 +112,14 @@ impl SourceText {
         Arc::clone(&self.index().text)
     }
 
+    /// Returns the size of the text if it is kept in memory, and otherwise zero.
+    pub fn kept_bytes(&self) -> usize {
+        match &self.storage {
+            TextStorage::Kept(bytes) => bytes.len(),
+            TextStorage::OnDemand(_) => 0,
+        }
+    }
+
     /// Returns the position index, reading and parsing the file on first use.
     fn index(&self) -> &PositionIndex {
         self.index.get_or_init(|| {

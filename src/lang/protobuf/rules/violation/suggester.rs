@@ -6,7 +6,8 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use crate::compiler::schema::{ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target};
-use crate::lang::protobuf::compare::diff::{Earlier, NodePair, TypeAddress};
+use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::compare::diff::{Earlier, NodePair};
 use crate::lang::protobuf::compare::matching::Members;
 use crate::model::{Level, LevelPolicy, OldNew, Rule};
 

@@ -13,6 +13,7 @@ mod files;
 mod moved_files;
 mod renamed_messages;
 mod leftovers;
+mod found;
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -23,6 +24,7 @@ use itertools::Itertools;
 use self::candidate::{Candidate, SearchBudget};
 pub(super) use self::extensions::CopiedExtensions;
 use self::files::match_files;
+pub use self::found::Successors;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
 use self::names::{group_by_name, pair_in_place};
@@ -33,6 +35,7 @@ use super::places::Places;
 use super::uses::UseSearch;
 use crate::compiler::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target};
 use crate::lang::copies::{Ambiguity, Definition, Pairing, is_archived};
+use crate::lang::found::FollowedType;
 use crate::lang::protobuf::{FileSet, PackageHistory};
 use crate::model::OldNew;
 
@@ -52,7 +55,8 @@ impl<'p> Matching<'p> {
             is_incomplete,
         } = match_declarations(files, &places, &copied_extensions, history);
 
-        let file_matches = match_files(files, &places, declaration_pairs(&types, &services));
+        let pairs = declaration_pairs(types.declared.iter().copied(), &services);
+        let file_matches = match_files(files, &places, pairs);
 
         let Leftovers {
             mut removed,
@@ -90,27 +94,58 @@ impl<'p> Matching<'p> {
         let mut search = TreeSearch::new(files, &places);
         search.add(copies);
         search.follow_uses();
-        let DeclarationMatches {
-            types,
-            services,
-            methods,
-            ..
-        } = search.finish();
+        let matches = search.finish();
+        Self::of_declarations(files, places, matches)
+    }
 
+    /// Matches the `followed` types of a found version, and nothing else. The branch leaves the types
+    /// that they use as they are, unless those are followed too.
+    pub fn of_found(
+        files: OldNew<&'p FileSet>,
+        followed: &[FollowedType],
+        successors: &Successors,
+    ) -> Self {
+        let places = Places::of_found(files);
+        let mut search = TreeSearch::new(files, &places);
+        for pair in successors.pairs(files.old, followed) {
+            search.add(pair);
+        }
+        search.match_extended_imports();
+
+        let extended_count = search.uses.pairs.used.len();
+        search.follow_uses();
+        let mut matches = search.finish();
+        matches.types.used.truncate(extended_count);
+        Self::of_declarations(files, places, matches)
+    }
+
+    /// Matches the baseline with the proposed version, for use in [`Self::of_found`].
+    pub fn successors(files: OldNew<&FileSet>, history: &PackageHistory) -> Successors {
+        let matching = Matching::of_files(files, history);
+        let pairs = declaration_pairs(matching.compared_types(), &matching.services);
+        Successors::new(files, pairs)
+    }
+
+    /// Creates a matching in which no file is compared, and no type is removed or added.
+    fn of_declarations(
+        files: OldNew<&'p FileSet>,
+        places: Places<'p>,
+        matches: DeclarationMatches,
+    ) -> Self {
         Self {
             pools: files.map(|files| &**files.pool()),
             roots: None,
             files: Vec::new(),
-            services,
-            methods: methods.pairs,
-            removed: methods.removed,
-            added: methods.added,
+            services: matches.services,
+            methods: matches.methods.pairs,
+            removed: matches.methods.removed,
+            added: matches.methods.added,
             ambiguities: Vec::new(),
             is_incomplete: false,
             copied_extensions: CopiedExtensions::default(),
             shared_pools: files.map(FileSet::pool),
             places,
-            types,
+            types: matches.types,
             omissible_scopes: OnceLock::new(),
         }
     }
@@ -164,12 +199,11 @@ fn match_declarations<'p>(
     search.finish()
 }
 
-/// Returns the pairs of declared types, followed by the service pairs.
+/// Returns the pairs of types, followed by the service pairs.
 fn declaration_pairs(
-    types: &TypePairs,
+    types: impl Iterator<Item = OldNew<Target>>,
     services: &[OldNew<ServiceId>],
 ) -> impl Iterator<Item = OldNew<ElementId>> {
-    let types = types.declared.iter();
     let types = types.filter_map(|pair| pair.map(ElementId::from_target).both());
     types.chain(services.iter().map(|pair| pair.map(ElementId::Service)))
 }

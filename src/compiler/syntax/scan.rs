@@ -1,0 +1,168 @@
+//! Summarizes a file from its tokens, without parsing it. This also works if it has syntax errors.
+
+use std::hash::{BuildHasher, Hash, Hasher};
+use std::mem;
+use std::sync::{Arc, LazyLock};
+
+use ecow::EcoString;
+use foldhash::quality::RandomState;
+
+use super::header::FileHeader;
+use super::lexer::{Lexer, TokenKind, integer_value};
+use super::statements::kind_of_keyword;
+use crate::model::{FullName, ScannedExtension, ScannedFile, ScannedType, TypeUse};
+
+static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::default);
+
+/// Lists the top-level declarations of a file, and the types that their fields and methods use.
+pub fn scan_file(text: &[u8]) -> ScannedFile {
+    let header = FileHeader::scan(text);
+    let mut lexer = Lexer::new(text);
+    let mut statements = Vec::new();
+    while let Some(statement) = TopLevelStatement::read(&mut lexer) {
+        statements.push(statement);
+    }
+
+    // The syntax and the features of a file apply to all of its types.
+    let settings = statements.iter().filter(|statement| statement.is_setting);
+    let settings: Vec<u64> = settings.map(|statement| statement.digest).collect();
+    let settings = DIGEST_KEY.hash_one(settings);
+
+    let package: Arc<str> = header.package.into();
+    let imports = header.imports.into_iter().map(|import| import.path);
+    let mut file = ScannedFile {
+        imports: imports.collect(),
+        has_errors: !lexer.errors.is_empty(),
+        ..ScannedFile::default()
+    };
+    for statement in statements {
+        file.has_errors |= statement.is_unbalanced;
+        let scanned = Arc::new(ScannedType {
+            name: FullName {
+                namespace: Arc::clone(&package),
+                simple: statement.name,
+            },
+            digest: DIGEST_KEY.hash_one((settings, statement.digest)),
+            uses: statement.uses,
+            aliases: Vec::new(),
+        });
+        for extended in statement.extended {
+            let statement = Arc::clone(&scanned);
+            file.extensions.push(ScannedExtension {
+                extended,
+                statement,
+            });
+        }
+        if !scanned.name.simple.is_empty() {
+            file.types.push(scanned);
+        }
+    }
+    file
+}
+
+#[derive(Default)]
+struct TopLevelStatement {
+    /// Empty unless it declares a message, an enum or a service.
+    name: EcoString,
+    digest: u64,
+    uses: Vec<TypeUse>,
+    extended: Vec<EcoString>,
+    /// Whether it sets the syntax, the edition or a feature of the file.
+    is_setting: bool,
+    is_unbalanced: bool,
+}
+
+impl TopLevelStatement {
+    /// Reads up to the next `;` or the end of the next block. Returns `None` at the end of the file.
+    fn read(lexer: &mut Lexer<'_>) -> Option<Self> {
+        let mut statement = Self::default();
+        let mut hasher = DIGEST_KEY.build_hasher();
+        // For each open block, a hash of the nested message that it is in.
+        let mut scopes: Vec<u64> = Vec::new();
+        // The tokens since the last `;`, `{` or `}`.
+        let mut words: Vec<&[u8]> = Vec::new();
+        loop {
+            let token = lexer.next_token();
+            let text = &lexer.text[token.span.range()];
+            text.hash(&mut hasher);
+
+            match token.kind {
+                TokenKind::Symbol(b';') => _ = statement.add(&words, scopes.last().copied()),
+                TokenKind::Symbol(b'{') => {
+                    scopes.push(statement.add(&words, scopes.last().copied()))
+                }
+                TokenKind::Symbol(b'}') => statement.is_unbalanced = scopes.pop().is_none(),
+                TokenKind::End if scopes.is_empty() => return None,
+                TokenKind::End => statement.is_unbalanced = !mem::take(&mut scopes).is_empty(),
+                _ => {
+                    words.push(text);
+                    continue;
+                }
+            }
+            if scopes.is_empty() {
+                statement.digest = hasher.finish();
+                return Some(statement);
+            }
+            words.clear();
+        }
+    }
+
+    /// Records the `words` before a `;` or `{`, and returns the scope of the block that they may open.
+    /// `scope` is `None` at the top level.
+    fn add(&mut self, words: &[&[u8]], scope: Option<u64>) -> u64 {
+        match (words, scope) {
+            ([b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
+            ([b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),
+            ([b"syntax" | b"edition", ..] | [b"option", b"features", ..], None) => {
+                self.is_setting = true;
+            }
+            ([b"extend", name @ ..], _) => self.extended.push(join(name)),
+            ([b"rpc", name, b"(", signature @ ..], Some(_)) => self.add_method(name, signature),
+            (_, Some(scope)) => self.add_field(words, scope),
+            (_, None) => {}
+        }
+        scope.unwrap_or_default()
+    }
+
+    /// Records the types in `stream Request) returns (Response)`.
+    fn add_method(&mut self, name: &[u8], signature: &[&[u8]]) {
+        let parts = signature.split(|word| matches!(*word, b"(" | b")"));
+        for (position, part) in parts.step_by(2).take(2).enumerate() {
+            let ([b"stream", type_name @ ..] | type_name) = part;
+            self.uses.push(TypeUse {
+                member: DIGEST_KEY.hash_one((name, position)),
+                name: join(type_name),
+            });
+        }
+    }
+
+    /// Records the type in `repeated shop.Item items = 2` or `map<string, Item> items = 2`. Ignores
+    /// any other statement.
+    fn add_field(&mut self, words: &[&[u8]], scope: u64) {
+        let mut sides = words.split(|word| *word == b"=");
+        let (Some([declared @ .., _name]), Some([number, ..])) = (sides.next(), sides.next())
+        else {
+            return;
+        };
+        let type_name = match declared {
+            [] | [b"option", ..] => return,
+            [b"map", b"<", _, b",", type_name @ .., b">"]
+            | [b"optional" | b"required" | b"repeated", type_name @ ..]
+            | type_name => type_name,
+        };
+        if !matches!(type_name, [keyword] if kind_of_keyword(keyword).is_some()) {
+            self.uses.push(TypeUse {
+                member: DIGEST_KEY.hash_one((scope, integer_value(number))),
+                name: join(type_name),
+            });
+        }
+    }
+}
+
+fn join(words: &[&[u8]]) -> EcoString {
+    let mut name = EcoString::new();
+    for word in words {
+        name.push_str(&String::from_utf8_lossy(word));
+    }
+    name
+}

@@ -1,0 +1,158 @@
+//! Selects the types that can have a new break: those that the branch adds or changes, and their users.
+
+use std::sync::Arc;
+
+use ecow::EcoString;
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::index::{Declaration, DeclarationId, FileStates, RepositoryTypes};
+use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile};
+
+/// What a branch does to the types of the repository.
+pub struct BranchEdits {
+    /// The types that it adds or changes, as it has them.
+    changed: Vec<Declaration>,
+    /// The extensions that it adds or changes, each with its file.
+    extensions: Vec<(Arc<str>, ScannedExtension)>,
+}
+
+/// The types that the edits of a branch affect.
+pub struct AffectedTypes {
+    pub changed: Vec<Declaration>,
+    /// The unchanged types that use a changed one, directly or not.
+    pub users: Vec<Declaration>,
+    /// The simple names of the messages whose extensions matter.
+    pub extended: HashSet<EcoString>,
+}
+
+impl BranchEdits {
+    /// Compares the `files` that differ between the baseline and the branch. A move is no edit.
+    pub fn new(files: OldNew<&FileStates>) -> Self {
+        let old_types = present(files.old).flat_map(|(path, file)| Declaration::all_in(path, file));
+        let old_types: HashMap<FullName, Vec<Declaration>> = old_types
+            .into_group_map_by(|old| old.name().clone())
+            .into_iter()
+            .collect();
+        let is_unchanged = |new: &Declaration| {
+            let copies = old_types.get(new.name()).map_or(&[][..], Vec::as_slice);
+            let old = copies.iter().find(|old| old.file == new.file);
+            old.or(copies.first())
+                .is_some_and(|old| old.scanned.digest == new.scanned.digest)
+        };
+        let old_extensions: HashSet<u64> = present(files.old)
+            .flat_map(|(_, file)| &file.extensions)
+            .map(|extension| extension.statement.digest)
+            .collect();
+
+        let mut edits = Self {
+            changed: Vec::new(),
+            extensions: Vec::new(),
+        };
+        for (path, file) in present(files.new) {
+            // Without a valid baseline, nothing tells new breaks from old ones.
+            if matches!(files.old.get(path), Some(Some(old)) if old.has_errors) {
+                continue;
+            }
+            let types = Declaration::all_in(path, file);
+            edits.changed.extend(types.filter(|new| !is_unchanged(new)));
+            for extension in &file.extensions {
+                if !old_extensions.contains(&extension.statement.digest) {
+                    edits.extensions.push((Arc::clone(path), extension.clone()));
+                }
+            }
+        }
+        edits
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.changed.is_empty() && self.extensions.is_empty()
+    }
+
+    /// Finds the affected types among the `checked` ones and those that they use. `types` is the branch.
+    pub fn affected(self, types: &RepositoryTypes, checked: Vec<Declaration>) -> AffectedTypes {
+        let graph = UseGraph::new(types, checked);
+        let mut changed = self.changed;
+        let mut extended = HashSet::default();
+        for (file, extension) in &self.extensions {
+            changed.extend(extended_by(types, file, extension).into_iter().cloned());
+            extended.extend(extension.extended.rsplit('.').next().map(EcoString::from));
+        }
+
+        let mut seen = HashSet::default();
+        changed
+            .retain(|changed| graph.users.contains_key(&changed.id()) && seen.insert(changed.id()));
+        extended.extend(changed.iter().map(|changed| changed.name().simple.clone()));
+
+        let mut users = Vec::new();
+        let mut pending = changed.iter().map(Declaration::id).collect_vec();
+        while let Some(used) = pending.pop() {
+            for user in &graph.users[&used] {
+                if seen.insert(user.id()) {
+                    pending.push(user.id());
+                    users.push(user.clone());
+                }
+            }
+        }
+        AffectedTypes {
+            changed,
+            users,
+            extended,
+        }
+    }
+}
+
+/// The checked types, and all that they use.
+struct UseGraph {
+    /// The direct users of each of them.
+    users: HashMap<DeclarationId, Vec<Declaration>>,
+}
+
+impl UseGraph {
+    fn new(types: &RepositoryTypes, checked: Vec<Declaration>) -> Self {
+        // The fields of an extension belong to the message that it extends.
+        let mut extensions: HashMap<DeclarationId, Vec<Declaration>> = HashMap::default();
+        for (file, extension) in types.extensions() {
+            for message in extended_by(types, file, extension) {
+                let statements = extensions.entry(message.id()).or_default();
+                statements.push(Declaration {
+                    file: Arc::clone(file),
+                    scanned: Arc::clone(&extension.statement),
+                });
+            }
+        }
+
+        let ids = checked.iter().map(Declaration::id);
+        let mut users: HashMap<_, Vec<_>> = ids.map(|id| (id, Vec::new())).collect();
+        let mut pending = checked;
+        while let Some(user) = pending.pop() {
+            let statements = extensions.get(&user.id()).into_iter().flatten();
+            let used = statements
+                .chain([&user])
+                .flat_map(|statement| types.used_by(statement));
+            for used in used.unique_by(|used| used.id()) {
+                let known = users.entry(used.id()).or_insert_with(|| {
+                    pending.push(used.clone());
+                    Vec::new()
+                });
+                known.push(user.clone());
+            }
+        }
+        Self { users }
+    }
+}
+
+fn extended_by<'t>(
+    types: &'t RepositoryTypes,
+    file: &str,
+    extension: &ScannedExtension,
+) -> Vec<&'t Declaration> {
+    let package = &extension.statement.name.namespace;
+    types.resolve(&extension.extended, file, package)
+}
+
+fn present(files: &FileStates) -> impl Iterator<Item = (&Arc<str>, &ScannedFile)> {
+    files
+        .iter()
+        .filter_map(|(path, file)| Some((path, file.as_ref()?)))
+}
