@@ -15,7 +15,7 @@ import histories
 import measure
 
 HEAD = ["what grows", "how many", "time, ms", "for each, µs", "peak memory, MiB"]
-COMPATIBLE, ERROR, UNDECIDED = 0, 2, 3  # exit codes
+COMPATIBLE, INCOMPATIBLE, ERROR, UNDECIDED = 0, 1, 2, 3  # exit codes
 MARK = "†"  # marks sizes that exceed the broker's work limit
 
 
@@ -28,6 +28,7 @@ class Curve(NamedTuple):
     command: Callable  # creates the arguments from the inputs
     units: Callable = lambda size: size
     exits: tuple = (COMPATIBLE,)
+    without_git: bool = False  # whether the time is protoward's own CPU time instead of the wall time
 
 
 def pairs(versions):
@@ -54,10 +55,18 @@ CURVES = {
         pairs,
     ),
     "commits": Curve(
-        "commits to 50 files, transitive `check` of one edit",
-        (100, 200, 400),
-        histories.schema_commits,
+        "commits to other schemas, transitive `check` of one edit among 1,000 files; CPU time without git's",
+        (100, 1000),
+        histories.commits_to_other_files,
         lambda repository: ["check", repository, "--no-config", *FULL],
+        without_git=True,
+    ),
+    "retyped": Curve(
+        "commits to other messages in the file, transitive `check` of 1,500 retyped fields",
+        (100, 300, 900),
+        histories.retyped_fields,
+        lambda repository: ["check", repository, "--no-config", *FULL],
+        exits=(INCOMPATIBLE,),
     ),
     "moved": Curve("histories that move", (100, 200, 400), histories.moved_histories, backward()),
     "copies": Curve("identical copies that move", (500, 1000, 2000), histories.moved_copies, backward()),
@@ -130,6 +139,8 @@ def follow(name, curve, options):
             found.append((units, None))
             break
         sample = measure.combined(samples, min)
+        if curve.without_git:
+            sample = sample._replace(seconds=min(measure.own_seconds(command) for _ in samples))
         print(
             f"{name:8} {size:7,}  {sample.seconds:8.3f} s  {sample.processors:8.2f} s CPU  {sample.memory:7.1f} MiB  "
             f"{sample.seconds / units * 1e6:8.2f} µs for each of {units:,}"

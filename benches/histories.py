@@ -1,4 +1,4 @@
-"""Generates inputs of any size for growth.py. All versions are compatible: newer ones only have more fields."""
+"""Generates inputs of any size for growth.py. Unless stated otherwise, newer versions only have more fields."""
 
 import os
 import shutil
@@ -90,23 +90,26 @@ def moving_avro_files(commits):
     return (f"git:HEAD~{commits - 1}..HEAD:./{os.path.relpath(directory)}",)
 
 
-def schema_commits(commits, files=50):
-    """A repository in which each commit adds a field to one file, as does an uncommitted edit."""
-    directory = fresh("commits")
-    git = ["git", "-C", directory, "-c", "user.name=a", "-c", "user.email=a@example.com"]
-    subprocess.run([*git, "init", "-q", "-b", "main"], check=True)
+def commits_to_other_files(commits, files=1000):
+    """A repository with an uncommitted edit of one file. Each commit adds a field to one of the others."""
 
-    def write(file, more):
-        others = "".join(message(f"Part{file}x{at}", 10, 0) for at in range(3))
-        (directory / f"f{file}x.proto").write_text(head(message(f"M{file}", 10, more) + others))
+    def file(at, more):
+        return {f"p{at % 20}x/f{at}x.proto": head(message(f"M{at}", 10, more))}
 
-    for file in range(files):
-        write(file, 0)
-    for at in range(commits):
-        subprocess.run([*git, "add", "-A"], check=True)
-        subprocess.run([*git, "commit", "-qm", "grow"], check=True)
-        write(at % files, at // files + 1)
-    return (str(directory),)
+    first = {path: source for at in range(files) for path, source in file(at, 0).items()}
+    later = (file(1 + at % (files - 1), 1 + at // (files - 1)) for at in range(commits))
+    return repository("commits", [first, *later], file(0, 1))
+
+
+def retyped_fields(commits, fields=1500):
+    """A repository whose uncommitted edit breaks every field of a message. Each commit grows another message in its file."""
+
+    def file(kind, grown):
+        wide = "".join(f"  {kind} f{at} = {at};\n" for at in numbers(fields))
+        others = "".join(message(f"M{at}", 1, len(range(at, grown, 30))) for at in range(30))
+        return {"growth.proto": head(f"message Wide {{\n{wide}}}\n{others}")}
+
+    return repository("retyped", (file("int32", at) for at in range(commits + 1)), file("string", commits))
 
 
 def linked_directories(count):
@@ -201,6 +204,23 @@ def numbers(fields):
 
 def head(body, imports=""):
     return f'syntax = "proto3";\npackage growth;\n{imports}{body}'
+
+
+def repository(name, commits, edit):
+    """A repository with `commits` on main, and an uncommitted `edit`. Each maps paths to their new text."""
+    directory = fresh(name)
+    stream = []
+    for at, files in enumerate(commits):
+        stream.append(f"commit refs/heads/main\ncommitter a <a@example.com> {1_700_000_000 + at} +0000\ndata 4\ngrow\n")
+        stream.extend(f"M 644 inline {path}\ndata {len(source)}\n{source}\n" for path, source in files.items())
+
+    git = ["git", "-C", directory]
+    subprocess.run([*git, "init", "-q", "-b", "main"], check=True)
+    subprocess.run([*git, "fast-import", "--quiet"], input="".join(stream).encode("ascii"), check=True)
+    subprocess.run([*git, "reset", "-q", "--hard"], check=True)
+    for path, source in edit.items():
+        (directory / path).write_text(source)
+    return (str(directory),)
 
 
 def fresh(name):

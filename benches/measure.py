@@ -1,5 +1,6 @@
 """Runs and measures commands, describes the machine, and writes tables into docs/speed.md."""
 
+import ctypes
 import os
 import pathlib
 import platform
@@ -65,6 +66,18 @@ def run(command, exits=(0,), patience=None):
         subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=environment(), check=False)
         seconds = time.perf_counter() - start
     return Sample(seconds, user + system, peak / 1024, status)
+
+
+def own_seconds(command):
+    """Runs a command, and returns its CPU seconds without those of the programs that it starts."""
+    quiet = subprocess.DEVNULL
+    with subprocess.Popen(command, stdout=quiet, stderr=quiet, env=environment()) as process:
+        # The usual accounts of a process include its children. Its clock does not, and can be read until it is reaped.
+        os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+        clock = ctypes.c_int()
+        if error := ctypes.CDLL(None).clock_getcpuclockid(process.pid, ctypes.byref(clock)):
+            raise OSError(error, os.strerror(error))
+        return time.clock_gettime(clock.value)
 
 
 def combined(samples, of=statistics.median):

@@ -42,6 +42,13 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
+    /// Whether the check can pass in spite of a break. There is none between the baseline and itself.
+    pub fn are_possible(&self) -> bool {
+        let is_transitive = self.context.options.strategy.is_transitive();
+        self.before
+            .is_some_and(|before| is_transitive || before.baseline.is_none())
+    }
+
     /// Removes the old breaks from the `results` of a `request`, unless they block a deployment.
     pub fn remove(&self, request: &CheckRequest, results: &mut [ComparisonResult]) {
         let Some(before) = self.before else {

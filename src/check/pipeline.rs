@@ -15,7 +15,6 @@ use super::merge::{ViolationGroup, merge};
 use super::old_breaks::OldBreaks;
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
-use crate::history::BeforeBranch;
 use crate::lang::{ComparisonResult, Mode};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
@@ -217,23 +216,14 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
-        omits_old_breaks: omits_old_breaks(context),
-        is_new: context.history.is_new(),
+        omits_old_breaks: old_breaks.are_possible(),
+        is_new: context.history.is_new() && results.iter().all(|result| result.strategy.is_none()),
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),
         broker_line: summary::broker_line(context, &results),
         assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
-    }
-}
-
-/// Whether a check may have passed in spite of breaks that predate the branch.
-fn omits_old_breaks(context: &CheckContext<'_>) -> bool {
-    match context.history.before_branch {
-        Some(BeforeBranch::Baseline(_)) => context.options.strategy.is_transitive(),
-        Some(BeforeBranch::Unedited(_) | BeforeBranch::Predecessor(_)) => true,
-        None => !context.options.found.is_empty(),
     }
 }
 

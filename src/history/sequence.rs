@@ -225,8 +225,7 @@ impl History {
 
     /// Whether the last version is known to have no predecessor.
     pub fn is_new(&self) -> bool {
-        self.found_versions().is_empty()
-            && matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
+        matches!(self.baseline(), Baseline::New(why_new) if why_new != NewSchema::Skipped)
     }
 
     /// Whether the only version is an empty placeholder, as for a new topic.

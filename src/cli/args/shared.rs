@@ -36,7 +36,7 @@ pub struct ComparisonArgs {
     /// BACKWARD, FORWARD or FULL (default).
     ///
     /// BACKWARD: new readers can read old data. FORWARD: the reverse. FULL: both. Add _TRANSITIVE
-    /// to compare with all earlier versions: by default, the releases or commits in git.
+    /// to compare with all earlier versions: by default, the commits in git.
     #[arg(long, help_heading = RULES)]
     pub strategy: Option<Strategy>,
 

@@ -172,18 +172,20 @@ class Pulsar(Case):
             folder = self.enterContext(tempfile.TemporaryDirectory())
             git = ["git", "-C", folder, "-c", "user.name=a", "-c", "user.email=a@example.invalid"]
             subprocess.run([*git, "init", "-qb", "main"], check=True)
-            for fields in versions:
+            for number, fields in enumerate(versions):
                 if fields == last:
                     subprocess.run([*git, "switch", "-qc", "topic"], check=True)
                 pathlib.Path(folder, "m.proto").write_text(histories.source(fields))
                 subprocess.run([*git, "add", "."], check=True)
                 subprocess.run([*git, "commit", "-qm", "edit"], check=True)
+                if fields != last:
+                    subprocess.run([*git, "tag", f"v1.{number}"], check=True)
 
             for strategy in TRANSITIVE:
                 topic = f"shop/{strategy}/history{seed}"
                 if all(self.registers(topic, fields) for fields in earlier):
                     accepts = self.registers(topic, last)
-                    options = ["--profile", "pulsar", "--root", "M", "--strategy", strategy]
+                    options = ["--against", "git:v*", "--profile", "pulsar", "--root", "M", "--strategy", strategy]
                     code, report = self.run_program("check", folder, *options, PATH=os.environ["PATH"])
                     self.assertEqual((code, report["subjects"][0]["registry_accepts"]), (0 if accepts else 1, accepts), topic)
                     answers.append(accepts)
