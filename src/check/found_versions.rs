@@ -1,10 +1,11 @@
 //! Compares the proposed version with those that a transitive strategy found in git.
 
-use super::compare::compare_with_rejections;
+use super::compare::{compare_with_rejections, summarize};
 use super::context::CheckContext;
 use super::old_breaks::OldBreaks;
 use crate::history::HistoryGap;
 use crate::lang::ComparisonResult;
+use crate::model::Comparison;
 
 /// The number of new violations at which the comparisons stop. Each version can repeat those of
 /// the others, and all are kept in memory.
@@ -14,6 +15,8 @@ const MAX_VIOLATIONS: usize = 30_000;
 pub struct FoundComparisons {
     /// Oldest first, and without old breaks.
     pub results: Vec<ComparisonResult>,
+    /// Oldest first. Their verdicts include the old breaks.
+    pub comparisons: Vec<Comparison>,
     /// A note that says where the comparisons stopped, if they reached the limit.
     pub stop: Option<String>,
 }
@@ -36,6 +39,8 @@ pub fn compare(context: &CheckContext<'_>, old_breaks: &OldBreaks<'_>) -> FoundC
         let mut results = compare_with_rejections(context, &request);
         // The comparison with the baseline has the problems of the proposed version itself.
         results.retain(|result| result.existing.is_some());
+        let comparisons = results.iter().flat_map(|result| summarize(context, result));
+        compared.comparisons.splice(..0, comparisons);
         old_breaks.remove(&request, &mut results);
 
         for result in &results {

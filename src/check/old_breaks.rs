@@ -42,7 +42,8 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
-    /// Whether the check can pass in spite of a break. There is none between the baseline and itself.
+    /// Whether any comparison can have old breaks. One with the baseline cannot, and that is the only
+    /// one unless the strategy is transitive.
     pub fn are_possible(&self) -> bool {
         let is_transitive = self.context.options.strategy.is_transitive();
         self.before
@@ -71,6 +72,7 @@ impl<'a> OldBreaks<'a> {
                 });
             }
             [result.violations, result.opposite] = lists;
+            // Only the changes of the branch restrict its upgrade order.
             result.rollout = Rollout::default();
         }
     }

@@ -185,8 +185,10 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
 
     let before_branch = context.history.before_branch();
     let old_breaks = OldBreaks::new(context, before_branch.as_ref());
-    old_breaks.remove(&request, &mut results);
     let found = found_versions::compare(context, &old_breaks);
+    let mut comparisons = found.comparisons;
+    comparisons.extend(results.iter().flat_map(|result| summarize(context, result)));
+    old_breaks.remove(&request, &mut results);
     results.splice(..0, found.results);
     let is_complete = found.stop.is_none();
     diagnostics.extend(found.stop.map(Diagnostic::Note));
@@ -201,10 +203,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
 
     let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics)
         .filter(|_| is_complete);
-    let comparisons = results
-        .iter()
-        .flat_map(|result| summarize(context, result))
-        .collect();
+    let is_new = context.history.is_new() && comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
         subject: subject_result(
@@ -217,7 +216,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         ),
         compared_with: context.history.provenance.compared_with.clone(),
         omits_old_breaks: old_breaks.are_possible(),
-        is_new: context.history.is_new() && results.iter().all(|result| result.strategy.is_none()),
+        is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),
         broker_line: summary::broker_line(context, &results),

@@ -4,7 +4,7 @@
 //! compared, nothing was removed, and nothing needs attention.
 
 use super::context::CheckContext;
-use crate::history::BeforeBranch;
+use crate::history::FormerState;
 use crate::lang::{ComparisonResult, Rollout};
 use crate::model::{
     Diagnostics, Direction, Finding, Level, Operation, Strategy, Summary, UpgradeOrder, Verdict,
@@ -21,8 +21,8 @@ pub fn for_check(
 ) -> Option<Summary> {
     // A version that is edited or inserted says nothing about the upgrade to the latest one.
     let is_rewrite = matches!(
-        context.history.before_branch,
-        Some(BeforeBranch::Unedited(_) | BeforeBranch::Predecessor(_))
+        context.history.former_state,
+        Some(FormerState::Unedited(_) | FormerState::Predecessor(_))
     );
     if Verdict::of(findings, diagnostics) != Verdict::Compatible || is_rewrite {
         return None;

@@ -84,8 +84,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         {
             let name = only.version.name();
             diagnostics.note(format!(
-                "`_TRANSITIVE` has no effect, because only {name} is compared: omit `--against` \
-                 to compare with the whole history"
+                "`_TRANSITIVE` has no effect, because only {name} is compared: name all \
+                 versions, or omit `--against` to compare with the commits before this branch"
             ));
         }
         Baseline::Versions([_, .., latest])
@@ -189,7 +189,7 @@ pub fn missing_history(
     let is_changed = |result: &ComparisonResult| {
         result.is_latest() && !result.is_identical && !result.is_unchanged()
     };
-    if !results.iter().any(is_changed) {
+    if !results.iter().any(is_changed) && !context.history.is_new() {
         return None;
     }
 

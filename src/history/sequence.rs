@@ -16,7 +16,7 @@ pub struct History {
     /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<LoadedVersion>,
     /// Set if the breaks that predate the branch are left out.
-    pub before_branch: Option<BeforeBranch<LoadedVersion>>,
+    pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
     pub remarks: Remarks,
     pub live: LiveAnswers,
@@ -26,9 +26,9 @@ pub struct History {
     pub is_from_confluent: bool,
 }
 
-/// The version `V` that stood for one of a history's versions before the branch.
+/// How a history differed before the branch. `V` is a version that it no longer has.
 #[derive(Clone, Debug)]
-pub enum BeforeBranch<V> {
+pub enum FormerState<V> {
     /// The branch adds the last version, and maybe others, after the one with this origin.
     Baseline(Origin),
     /// The branch edits the last version.
@@ -37,12 +37,12 @@ pub enum BeforeBranch<V> {
     Predecessor(V),
 }
 
-impl<V> BeforeBranch<V> {
-    pub fn map<W>(&self, convert: impl FnOnce(&V) -> W) -> BeforeBranch<W> {
+impl<V> FormerState<V> {
+    pub fn map<W>(&self, convert: impl FnOnce(&V) -> W) -> FormerState<W> {
         match self {
-            Self::Baseline(origin) => BeforeBranch::Baseline(origin.clone()),
-            Self::Unedited(version) => BeforeBranch::Unedited(convert(version)),
-            Self::Predecessor(version) => BeforeBranch::Predecessor(convert(version)),
+            Self::Baseline(origin) => FormerState::Baseline(origin.clone()),
+            Self::Unedited(version) => FormerState::Unedited(convert(version)),
+            Self::Predecessor(version) => FormerState::Predecessor(convert(version)),
         }
     }
 }
@@ -199,16 +199,16 @@ impl History {
         let mut history = self.clone();
         let (last, existing) = history.versions.split_last_mut()?;
         let mut baseline = None;
-        match self.before_branch.as_ref()? {
-            BeforeBranch::Baseline(origin) => {
+        match self.former_state.as_ref()? {
+            FormerState::Baseline(origin) => {
                 let index = existing
                     .iter()
                     .rposition(|existing| existing.version.origin == *origin)?;
                 last.clone_from(&existing[index]);
                 baseline = Some(index);
             }
-            BeforeBranch::Unedited(unedited) => last.clone_from(unedited),
-            BeforeBranch::Predecessor(predecessor) => existing.last_mut()?.clone_from(predecessor),
+            FormerState::Unedited(unedited) => last.clone_from(unedited),
+            FormerState::Predecessor(predecessor) => existing.last_mut()?.clone_from(predecessor),
         }
         Some(HistoryBeforeBranch { history, baseline })
     }

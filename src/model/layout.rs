@@ -35,6 +35,11 @@ pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
     names.any(|name| TEST_DIRECTORIES.contains(&name))
 }
 
+/// Returns the last part of a path that has `/` as its separator.
+pub fn file_name(path: &str) -> &str {
+    path.rsplit_once('/').map_or(path, |(_, name)| name)
+}
+
 /// How similar two paths are. A greater value means more similar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SharedParts {

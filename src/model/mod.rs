@@ -33,7 +33,7 @@ pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};
 pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
-pub use layout::{SourceFile, is_for_tests, is_test_or_third_party, shared_parts};
+pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};
 pub use level_policy::LevelPolicy;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
 pub use old_new::OldNew;

@@ -110,6 +110,10 @@ impl TopLevelStatement {
     /// Records the `words` before a `;` or `{`, and returns the scope of the block that they may open.
     /// `scope` is `None` at the top level.
     fn add(&mut self, words: &[&[u8]], scope: Option<u64>) -> u64 {
+        let words = match words {
+            [b"export" | b"local", declaration @ ..] if declaration.len() == 2 => declaration,
+            _ => words,
+        };
         match (words, scope) {
             ([b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
             ([b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{found, json_files, links};
 use crate::history::{
-    Baseline, BeforeBranch, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema,
+    Baseline, FormerState, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema,
 };
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
@@ -48,10 +48,7 @@ impl<'a> JobLoader<'a> {
                     .into_only(&planned.version.origin)
             };
             return History {
-                before_branch: job
-                    .before_branch
-                    .as_ref()
-                    .map(|before| before.map(read_one)),
+                former_state: job.former_state.as_ref().map(|before| before.map(read_one)),
                 ..history
             };
         };
@@ -117,7 +114,7 @@ impl<'a> JobLoader<'a> {
         history.remarks.append(found.remarks);
         history.provenance.gap = found.provenance.gap;
         history.versions.splice(..0, found.versions);
-        history.before_branch = baseline.map(BeforeBranch::Baseline);
+        history.former_state = baseline.map(FormerState::Baseline);
     }
 
     /// Selects the files that the change can affect. The findings are the same as with all files.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::history::{BeforeBranch, Provenance, Remarks, no_sources};
+use crate::history::{FormerState, Provenance, Remarks, no_sources};
 use crate::lang::{Language, SearchScope, SharedTypes, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
@@ -19,7 +19,7 @@ pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
     /// Set if the breaks that predate the branch are left out.
-    pub before_branch: Option<BeforeBranch<PlannedVersion>>,
+    pub former_state: Option<FormerState<PlannedVersion>>,
     /// Whether the commits before the baseline are versions, too. Only loading can tell which matter.
     pub finds_earlier_commits: bool,
     /// The files of the existing and the last version that are accounted for as versions of a history,

@@ -352,10 +352,7 @@ impl CheckedBranch<'_> {
         fork_point: &str,
         has_changes: ChangeTest<'_>,
     ) -> Result<Option<PossibleBase>> {
-        for release in self
-            .repository
-            .releases_between(Some(fork_point), &self.head)?
-        {
+        for release in self.repository.releases_between(fork_point, &self.head)? {
             // Comparing a release with itself would always pass.
             let is_earlier = release.id != self.head
                 || (self.revision == CheckedRevision::WorkTree

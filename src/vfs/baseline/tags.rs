@@ -450,11 +450,7 @@ pub(super) struct TaggedCommit {
 impl Repository {
     /// Returns the final releases that `head` contains and `start` does not, latest first. If the
     /// repository has several series of tags, only `v*` and bare versions count.
-    pub(super) fn releases_between(
-        &self,
-        start: Option<&str>,
-        head: &str,
-    ) -> Result<Vec<TaggedCommit>> {
+    pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
         let refs = self.refs()?;
         let mut releases = Vec::new();
         for tag in refs.below("refs/tags/") {
@@ -476,8 +472,7 @@ impl Repository {
             return Ok(Vec::new());
         }
 
-        let commits =
-            self.output(&chain!(["rev-list", head, "--not"], start, ["--"]).collect_vec())?;
+        let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
         let commits: HashSet<&str> = commits.lines().collect();
         releases.retain(|(_, id)| commits.contains(id));
         releases.sort_by(|(one, _), (other, _)| other.cmp_version(one));

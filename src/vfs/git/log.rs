@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::changes::ChangedPath;
 use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Result, file_name};
 use crate::vfs::max_size::MaxSize;
 
 /// The maximum total length of the paths visited when comparing two commits. A malicious tree can
@@ -83,6 +84,45 @@ impl Repository {
         Ok(parse_log(&self.output(&args)?))
     }
 
+    /// Lists the newest commit and the path of each distinct state of a file, from `start` backwards.
+    /// Follows the moves that keep its name or its contents.
+    pub fn states_of_file(
+        self: &Arc<Self>,
+        start: &str,
+        path: String,
+    ) -> Result<Vec<(Snapshot, String)>> {
+        let mut seen = HashSet::default();
+        let mut states = Vec::new();
+        let mut next = Some((start.to_owned(), path));
+        while let Some((start, path)) = next.take() {
+            for commit in self.log_of_files(&start, &[&path])? {
+                let Some(ChangedFile {
+                    ids: OldNew { old, new: Some(id) },
+                    ..
+                }) = commit.files.first()
+                else {
+                    continue;
+                };
+                if seen.insert(Arc::clone(id)) {
+                    states.push((commit.snapshot(self), path.clone()));
+                }
+                if let (None, Some(parent)) = (old, &commit.parent) {
+                    let changed = self.files_changed_between([&**parent, &commit.id].into())?;
+                    let mut deleted = changed.into_iter().filter(|file| file.ids.new.is_none());
+                    let origin = deleted.find(|file| {
+                        file.ids.old.as_ref() == Some(id)
+                            || file_name(&file.path) == file_name(&path)
+                    });
+                    if let Some(origin) = origin {
+                        next = Some((parent.clone(), origin.path));
+                        break;
+                    }
+                }
+            }
+        }
+        Ok(states)
+    }
+
     /// Lists the commits in `range` that changed `paths`. Unless `options` select the first parent, a merge
     /// is listed once for each parent that it differs from.
     pub(in crate::vfs) fn log(
@@ -144,7 +184,11 @@ impl Repository {
 
     /// Reads an object by ID.
     pub fn content(&self, id: &str) -> Result<Vec<u8>> {
-        self.read_object(id, || self.origin(), MaxSize::default())
+        self.content_within(id, MaxSize::default())
+    }
+
+    pub fn content_within(&self, id: &str, max_size: MaxSize) -> Result<Vec<u8>> {
+        self.read_object(id, || self.origin(), max_size)
     }
 
     /// Whether `commit` is a true root commit, as opposed to the boundary of a shallow clone.

@@ -1,9 +1,10 @@
 //! Implements [`Node`] for Avro declarations.
 
 use std::any::Any;
+use std::iter;
 use std::sync::Arc;
 
-use itertools::iproduct;
+use itertools::Itertools;
 
 use crate::lang::Language;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
@@ -177,6 +178,21 @@ impl EngineNode {
         Some(same.unwrap_or(&schema.types[schema.root]))
     }
 
+    /// Returns the name under which the `old` schema has a type, or its simple name if that lacks it.
+    fn name_in<'s>(&self, old: &'s AvroSchema, new: &'s AvroType) -> &'s str {
+        let aliases = new.name.iter().flat_map(|name| &name.aliases);
+        let mut names = iter::once(new.label()).chain(aliases.map(|alias| &**alias));
+        let old_names = || old.types.iter().filter_map(AvroType::full_name);
+        let simple = simple_name(new.label());
+
+        let is_root = self.pair.new.schema.name() == new.full_name();
+        names
+            .find(|name| old_names().contains(name))
+            .or_else(|| old.name().filter(|_| is_root))
+            .or_else(|| old_names().find(|name| simple_name(name) == simple))
+            .unwrap_or(simple)
+    }
+
     /// Returns the element's old name, if the namespace of its `owner` changed.
     fn in_old_namespace(&self, owner: &AvroType) -> Option<String> {
         let old = namespace_of(self.old_owner()?.full_name()?);
@@ -259,7 +275,7 @@ impl Node for EngineNode {
         }
     }
 
-    /// Readers ignore namespaces and follow aliases, and so do these names.
+    /// A field is also known by its aliases.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let Some(old) = &self.pair.old else {
             return vec![violation.element.clone()];
@@ -270,12 +286,7 @@ impl Node for EngineNode {
             return vec![violation.element.clone()];
         };
 
-        let declared = owner.name.iter().flat_map(|name| &name.aliases);
-        let mut owners = vec![simple_name(owner.label())];
-        owners.extend(declared.map(|alias| simple_name(alias)));
-        if self.pair.new.schema.name() == owner.full_name() {
-            owners.extend(old.schema.name().map(simple_name));
-        }
+        let owner_name = self.name_in(&old.schema, owner);
 
         let member = itself.map_or(simple_name(&self.element), |_| "");
         let mut fields = owner.kind.fields().iter();
@@ -289,9 +300,10 @@ impl Node for EngineNode {
         );
 
         let file = old.file.as_ref().map_or("", |file| &file.path);
-        iproduct!(owners, members)
-            .map(|(owner, member)| format!("{file} {owner} {member}"))
-            .collect()
+        let names = members
+            .iter()
+            .map(|member| format!("{file} {owner_name} {member}"));
+        names.collect()
     }
 
     fn signature(&self) -> Option<Signature> {

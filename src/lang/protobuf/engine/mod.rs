@@ -11,7 +11,6 @@ mod compare;
 mod copies;
 
 use std::ops::Range;
-use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use foldhash::HashSet;
@@ -31,7 +30,7 @@ use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::lang::schemas::Schemas;
-use crate::model::{Location, OldNew, SchemaSize, SourceFile};
+use crate::model::{Location, OldNew, SchemaSize, SourceFile, file_name};
 use crate::parallel::lock;
 use crate::vfs::Cache;
 
@@ -282,9 +281,7 @@ fn files_of_types(matching: &Matching<'_>) -> impl Iterator<Item = OldNew<FileId
         .filter_map(move |types| Some(pools.file_ids(types.map(ElementId::from_target).both()?)))
         .unique()
         .filter(move |&ids| {
-            let names = pools
-                .get(ids)
-                .map(|file| Path::new(&*file.name).file_name());
+            let names = pools.get(ids).map(|file| file_name(&file.name));
             names.old == names.new
         })
 }

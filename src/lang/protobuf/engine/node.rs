@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{ElementId, File, Reserved};
+use crate::compiler::schema::{ElementId, File, Pool, Reserved};
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::lang::protobuf::compare::matching::Member;
@@ -159,7 +159,6 @@ impl Node for EngineNode {
         }
     }
 
-    /// A member that the existing version lacks is known by its number.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let engine = &self.engine;
         let (Some(pools), Some(old)) = (engine.pools(self.indices), self.declarations().old) else {
@@ -176,10 +175,7 @@ impl Node for EngineNode {
             OldNew {
                 old: None,
                 new: Some(new),
-            } => match Member::of(&pools.new, new) {
-                Some(member) => member.number.to_string(),
-                None => pools.new.simple_name(new).to_owned(),
-            },
+            } => stable_member_name(&pools.new, new),
             _ => String::new(),
         };
         vec![format!("{file} {} {added}", pools.old.full_name(old))]
@@ -303,6 +299,20 @@ impl Node for EngineNode {
         } else {
             Some(self)
         }
+    }
+}
+
+/// Names a member that the existing version lacks by its number, and a oneof by that of its first field.
+fn stable_member_name(pool: &Pool, id: ElementId) -> String {
+    if let ElementId::Oneof(message, index) = id {
+        let fields = pool[message].fields.iter();
+        let members = fields.filter(|field| field.oneof == Some(index));
+        let first = members.map(|field| field.number).min();
+        return format!("oneof {}", first.unwrap_or_default());
+    }
+    match Member::of(pool, id) {
+        Some(member) => member.number.to_string(),
+        None => pool.simple_name(id).to_owned(),
     }
 }
 

@@ -6,7 +6,8 @@ use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::index::{Declaration, DeclarationId, FileStates, RepositoryTypes};
+use super::declaration::{Declaration, DeclarationId};
+use super::index::{FileStates, RepositoryTypes};
 use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile};
 
 /// What a branch does to the types of the repository.
@@ -22,7 +23,7 @@ pub struct AffectedTypes {
     pub changed: Vec<Declaration>,
     /// The unchanged types that use a changed one, directly or not.
     pub users: Vec<Declaration>,
-    /// The simple names of the messages whose extensions matter.
+    /// The simple names of the changed types and of the messages that a changed extension extends.
     pub extended: HashSet<EcoString>,
 }
 

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::affected::BranchEdits;
-use super::index::{Declaration, FileStates, RepositoryTypes};
-use super::trail::IsAuxiliary;
+use super::declaration::Declaration;
+use super::index::{FileStates, RepositoryTypes};
+use super::trail::IsExcluded;
 use super::watch::Watch;
 use crate::lang::Language;
-use crate::model::{ErrorKind, OldNew, Result, ScannedFile, is_test_or_third_party, with_slashes};
+use crate::model::{ErrorKind, OldNew, Result, ScannedFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
 use crate::vfs::{FileIndex, TreePath};
@@ -34,9 +35,17 @@ impl<'a> BranchFiles<'a> {
         };
 
         let path = with_slashes(&changes.checked);
-        let below = indexes.new.below(&path).into_iter().map(|file| file.path);
-        let checked = below.chain(indexes.new.real_file(&path)).unique();
-        let checked = checked.map(str::to_owned).collect_vec();
+        let mut below = indexes.new.below(&path);
+        // An excluded file is still checked if a symlink leads to it.
+        let exclusions = context.exclusions();
+        below.retain(|file| {
+            !exclusions.has_file(&changes.checked.join(file.name), &changes.checked)
+        });
+        let checked = below
+            .iter()
+            .map(|file| file.path)
+            .chain(indexes.new.real_file(&path));
+        let checked = checked.unique().map(str::to_owned).collect_vec();
         let languages = Language::all()
             .filter(|language| checked.iter().any(|file| language.owns(file)))
             .collect();
@@ -49,8 +58,8 @@ impl<'a> BranchFiles<'a> {
         })
     }
 
-    /// Starts watching the types that the branch affects. Returns `None` if it edits no type at all.
-    pub fn watch<'w>(&self, is_auxiliary: IsAuxiliary<'w>) -> Result<Option<Watch<'w>>> {
+    /// Starts watching the types that the branch affects. Returns `None` if there are none.
+    pub fn watch<'w>(&self, is_excluded: IsExcluded<'w>) -> Result<Option<Watch<'w>>> {
         let ChangeScope { diff, .. } = self.changes;
         let changed = diff.files.all().map(|(file, _)| with_slashes(file));
         let changed = changed.collect_vec();
@@ -64,22 +73,19 @@ impl<'a> BranchFiles<'a> {
         let mut unchanged = self.indexes.old.files().to_vec();
         unchanged.retain(|file| !old.contains_key(&**file));
         new.extend(self.scan(&diff.roots.old, &self.indexes.old, &unchanged)?);
-        let mut types = RepositoryTypes::default();
-        types.undo(new);
+        let types = RepositoryTypes::new(new);
 
         let checked = self.checked.iter();
         let checked = checked.flat_map(|file| types.declarations_in(file));
-        let checked = checked.filter(|checked| !self.is_excluded(checked));
+        let exclusions = self.context.exclusions();
+        let checked =
+            checked.filter(|checked| !exclusions.has_namespace(&checked.name().namespace));
         let affected = edits.affected(&types, checked.collect());
-        Ok(Some(Watch::new(types, affected, old, is_auxiliary)))
+        let is_empty = affected.changed.is_empty() && affected.extended.is_empty();
+        Ok((!is_empty).then(|| Watch::new(types, affected, old, is_excluded)))
     }
 
-    pub fn is_auxiliary(&self, declaration: &Declaration) -> bool {
-        is_test_or_third_party(&declaration.file, &declaration.name().namespace)
-            || self.is_excluded(declaration)
-    }
-
-    fn is_excluded(&self, declaration: &Declaration) -> bool {
+    pub fn is_excluded(&self, declaration: &Declaration) -> bool {
         let exclusions = self.context.exclusions();
         exclusions.has_file(declaration.file.as_ref().as_ref(), &self.changes.checked)
             || exclusions.has_namespace(&declaration.name().namespace)

@@ -1,69 +1,19 @@
 //! The types of a repository at one commit, updated from each commit to its parent.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::sync::Arc;
 
 use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::lang::{Language, TypeAddress};
-use crate::model::{FullName, ScannedExtension, ScannedFile, ScannedType};
-
-/// The path of a file in the repository.
-pub type RepoPath = Arc<str>;
+use super::commit::CommitChanges;
+use super::declaration::{Declaration, RepoPath};
+use crate::lang::Language;
+use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile, file_name};
 
 /// Files with the contents that they have in one state of the repository. `None` if that lacks them.
 pub type FileStates = BTreeMap<RepoPath, Option<ScannedFile>>;
-
-/// Identifies a declaration within one state of the repository.
-pub type DeclarationId = *const ScannedType;
-
-/// A type in one file.
-#[derive(Clone)]
-pub struct Declaration {
-    pub file: RepoPath,
-    pub scanned: Arc<ScannedType>,
-}
-
-impl Declaration {
-    pub fn all_in(file: &RepoPath, scanned: &ScannedFile) -> impl Iterator<Item = Self> {
-        scanned.types.iter().map(|scanned| Self {
-            file: Arc::clone(file),
-            scanned: Arc::clone(scanned),
-        })
-    }
-
-    pub fn name(&self) -> &FullName {
-        &self.scanned.name
-    }
-
-    pub fn address(&self) -> TypeAddress {
-        TypeAddress {
-            file: Arc::clone(&self.file),
-            name: self.name().to_string().into(),
-        }
-    }
-
-    pub fn language(&self) -> Option<Language> {
-        Language::of(Path::new(&*self.file))
-    }
-
-    pub fn id(&self) -> DeclarationId {
-        Arc::as_ptr(&self.scanned)
-    }
-}
-
-/// The declarations in the files that one commit changed.
-#[derive(Default)]
-pub struct UndoneCommit {
-    /// The declarations as the commit left them.
-    pub later: Vec<Declaration>,
-    pub earlier: Vec<Declaration>,
-    /// Those of `earlier` whose name no later commit has. Only they can be a former name of another type.
-    pub retired: Vec<Declaration>,
-}
 
 #[derive(Default)]
 pub struct RepositoryTypes {
@@ -76,38 +26,53 @@ pub struct RepositoryTypes {
 }
 
 impl RepositoryTypes {
-    /// Replaces `files` with their earlier states.
-    pub fn undo(&mut self, files: FileStates) -> UndoneCommit {
-        let mut undone = UndoneCommit::default();
-        for (path, earlier) in files {
+    pub fn new(files: FileStates) -> Self {
+        let mut types = Self::default();
+        let declarations = types.replace(files);
+        types.remember_names(&declarations.old);
+        types
+    }
+
+    /// Steps back over a commit, given the `earlier` states of its files.
+    pub fn undo(&mut self, earlier: FileStates) -> CommitChanges {
+        let declarations = self.replace(earlier);
+        let changes = CommitChanges::new(&declarations, &self.known_names);
+        self.remember_names(&declarations.old);
+        changes
+    }
+
+    /// Replaces files with their `earlier` states, and returns the declarations in both.
+    fn replace(&mut self, earlier: FileStates) -> OldNew<Vec<Declaration>> {
+        let mut declarations: OldNew<Vec<_>> = OldNew::default();
+        for (path, old) in earlier {
             self.extending.remove(&path);
-            if let Some(later) = self.files.remove(&path) {
-                undone.later.extend(Declaration::all_in(&path, &later));
+            if let Some(new) = self.files.remove(&path) {
+                declarations.new.extend(Declaration::all_in(&path, &new));
             }
-            if let Some(earlier) = earlier {
-                undone.earlier.extend(Declaration::all_in(&path, &earlier));
-                if !earlier.extensions.is_empty() {
+            if let Some(old) = old {
+                declarations.old.extend(Declaration::all_in(&path, &old));
+                if !old.extensions.is_empty() {
                     self.extending.insert(Arc::clone(&path));
                 }
-                self.files.insert(path, earlier);
+                self.files.insert(path, old);
             }
         }
 
-        for later in &undone.later {
-            if let Some(namesakes) = self.by_simple_name.get_mut(&later.name().simple) {
-                namesakes.retain(|other| other.file != later.file);
+        for new in &declarations.new {
+            if let Some(namesakes) = self.by_simple_name.get_mut(&new.name().simple) {
+                namesakes.retain(|other| other.file != new.file);
             }
         }
-        for earlier in &undone.earlier {
-            let namesakes = self.by_simple_name.entry(earlier.name().simple.clone());
-            namesakes.or_default().push(earlier.clone());
-            if !self.known_names.contains(earlier.name()) {
-                undone.retired.push(earlier.clone());
-            }
+        for old in &declarations.old {
+            let namesakes = self.by_simple_name.entry(old.name().simple.clone());
+            namesakes.or_default().push(old.clone());
         }
-        let retired_names = undone.retired.iter().map(Declaration::name);
-        self.known_names.extend(retired_names.cloned());
-        undone
+        declarations
+    }
+
+    fn remember_names(&mut self, declarations: &[Declaration]) {
+        let names = declarations.iter().map(Declaration::name);
+        self.known_names.extend(names.cloned());
     }
 
     pub fn file(&self, path: &str) -> Option<&ScannedFile> {
@@ -167,13 +132,10 @@ impl RepositoryTypes {
     }
 
     /// Returns the `start` types, and all that they use.
-    pub fn reachable_from<'t>(
-        &'t self,
-        start: impl Iterator<Item = &'t Declaration>,
-    ) -> Vec<&'t Declaration> {
+    pub fn reachable_from<'t>(&'t self, start: Vec<&'t Declaration>) -> Vec<&'t Declaration> {
         let mut seen = HashSet::default();
         let mut reached = Vec::new();
-        let mut pending = start.collect_vec();
+        let mut pending = start;
         while let Some(declaration) = pending.pop() {
             if seen.insert(declaration.id()) {
                 reached.push(declaration);
@@ -206,8 +168,4 @@ impl RepositoryTypes {
         }
         needed
     }
-}
-
-pub fn file_name(path: &str) -> &str {
-    path.rsplit_once('/').map_or(path, |(_, name)| name)
 }

@@ -6,7 +6,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `index` | knows the types of one commit |
+//! | `declaration`, `commit`, `index` | know the types of one commit, and what it did to them |
 //! | `affected` | selects the types to follow |
 //! | `trail` | recognizes a type in the parent of a commit |
 //! | `watch` | tells whether the followed types differ from all later versions |
@@ -14,6 +14,8 @@
 //!
 //! A property test verifies that the findings are the same as with every commit loaded in full.
 
+mod declaration;
+mod commit;
 mod index;
 mod affected;
 mod trail;
@@ -32,7 +34,7 @@ use watch::Watch;
 
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
-use crate::model::{ErrorKind, MissingData, Result, Version, with_slashes};
+use crate::model::{ErrorKind, MissingData, Result, ScannedFile, Version, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::{ChangeScope, Job, VersionSource};
@@ -82,43 +84,51 @@ struct Search<'a> {
     scanned_bytes: u64,
 }
 
-/// How a search ends, unless reading fails.
-enum Outcome {
-    Complete,
-    Stopped(HistoryGap),
-}
-
 impl Search<'_> {
-    fn run(&mut self, job: &Job, changes: &ChangeScope, has_baseline: bool) -> Result<Outcome> {
+    /// Returns the reason for stopping early, if there is one.
+    fn run(
+        &mut self,
+        job: &Job,
+        changes: &ChangeScope,
+        has_baseline: bool,
+    ) -> Result<Option<HistoryGap>> {
         let repository = &self.base.repository;
         if repository.is_shallow()?
             && let Some(shallow) = BaseCommit::incomplete(repository, MissingData::EarlierVersions)?
         {
-            return Ok(Outcome::Stopped(HistoryGap::NotFetched(shallow)));
+            return Ok(Some(HistoryGap::NotFetched(shallow)));
         }
-        if let [baseline, _] = &job.versions[..]
-            && let VersionSource::File(file) = &baseline.source
+        if let VersionSource::File(file) = &job.versions[0].source
             && Language::of(&file.path).is_none()
         {
-            return self.walk_file(file);
+            let path = if has_baseline {
+                &file.path
+            } else {
+                &changes.checked
+            };
+            return self.walk_file(with_slashes(path), has_baseline);
         }
 
         let branch = BranchFiles::new(self.context, changes)?;
-        let is_auxiliary = |declaration: &_| branch.is_auxiliary(declaration);
-        let Some(mut watch) = branch.watch(&is_auxiliary)? else {
-            return Ok(Outcome::Complete);
+        let is_excluded = |declaration: &_| branch.is_excluded(declaration);
+        let Some(mut watch) = branch.watch(&is_excluded)? else {
+            return Ok(None);
         };
         if !has_baseline {
             watch.keep_only_added();
         }
         if watch.is_empty() {
-            return Ok(Outcome::Complete);
+            return Ok(None);
         }
         self.walk_types(watch, &branch.languages)
     }
 
     /// Loads each commit in which the watched types have a new state.
-    fn walk_types(&mut self, mut watch: Watch<'_>, languages: &[Language]) -> Result<Outcome> {
+    fn walk_types(
+        &mut self,
+        mut watch: Watch<'_>,
+        languages: &[Language],
+    ) -> Result<Option<HistoryGap>> {
         let suffixes = languages.iter().flat_map(|language| language.suffixes());
         let repository = &self.base.repository;
         let log = repository.log_of_suffixes(self.base_id(), &suffixes.copied().collect_vec())?;
@@ -127,7 +137,7 @@ impl Search<'_> {
         let mut compared: HashSet<u64> = states.iter().map(|state| state.digest).collect();
         for (later, commit) in log.iter().tuple_windows() {
             if self.is_at_limit() {
-                return Ok(Outcome::Stopped(HistoryGap::TooLong));
+                return Ok(Some(HistoryGap::TooLong));
             }
             watch.undo(self.files_before(later)?);
             let snapshot = commit.snapshot(repository);
@@ -146,7 +156,7 @@ impl Search<'_> {
             {
                 // What does not load here may load in an older commit.
                 let state_count = states.len();
-                states.retain(|state| state.files.iter().all(|file| loads(&version, file)));
+                states.retain(|state| loads(&version, &state.file));
                 if states.len() < state_count {
                     self.skipped.push(Arc::clone(&snapshot.name));
                 }
@@ -157,22 +167,34 @@ impl Search<'_> {
             }
             self.oldest = snapshot.name;
         }
-        Ok(Outcome::Complete)
+        Ok(None)
     }
 
     /// Scans the files that a commit changed, as they were before it.
     fn files_before(&mut self, commit: &LoggedCommit) -> Result<FileStates> {
         let mut files = FileStates::new();
         for file in &commit.files {
-            let mut scanned = None;
-            if let (Some(id), Some(language)) = (&file.ids.old, Language::of(file.path.as_ref())) {
-                let text = self.base.repository.content(id)?;
-                self.scanned_bytes += text.len() as u64;
-                scanned = Some(language.scan_file(file.path.as_ref(), &text));
-            }
-            files.insert(file.path.as_str().into(), scanned);
+            let scanned = file.ids.old.as_ref().map(|id| self.scan(&file.path, id));
+            files.insert(file.path.as_str().into(), scanned.transpose()?);
         }
         Ok(files)
+    }
+
+    /// Scans a blob. One that exceeds the size limit is invalid, and so only matters if a type is in it.
+    fn scan(&mut self, path: &str, id: &str) -> Result<ScannedFile> {
+        let max_size = self.context.inputs.max_size;
+        let text = match self.base.repository.content_within(id, max_size) {
+            Err(error) if error.kind == ErrorKind::TooLarge => return Ok(ScannedFile::invalid()),
+            text => text?,
+        };
+        self.scanned_bytes += text.len() as u64;
+        let origin = self.base.origin(path.as_ref());
+        max_size.check(self.scanned_bytes / SCANS_PER_INPUT, &origin)?;
+
+        let language = Language::of(path.as_ref());
+        Ok(language.map_or_else(ScannedFile::invalid, |language| {
+            language.scan_file(path.as_ref(), &text)
+        }))
     }
 
     /// Loads the files of the watched types. Returns `None` if the `later` commit changed none that they
@@ -203,19 +225,14 @@ impl Search<'_> {
         self.load(&top, snapshot, &selection, types).map(Some)
     }
 
-    /// Loads each distinct state of a file that is no source.
-    fn walk_file(&mut self, file: &TreePath) -> Result<Outcome> {
-        let repository = &self.base.repository;
-        let log = repository.log_of_files(self.base_id(), &[&with_slashes(&file.path)])?;
-        let states = log
-            .iter()
-            .filter_map(|commit| Some((commit, commit.files.first()?.ids.new.as_ref()?)));
-        for (commit, _) in states.unique_by(|(_, id)| *id).skip(1) {
+    /// Loads each distinct state of a file that cannot be scanned, such as a descriptor set.
+    fn walk_file(&mut self, path: String, has_baseline: bool) -> Result<Option<HistoryGap>> {
+        let states = self.base.repository.states_of_file(self.base_id(), path)?;
+        for (snapshot, path) in states.into_iter().skip(usize::from(has_baseline)) {
             if self.is_at_limit() {
-                return Ok(Outcome::Stopped(HistoryGap::TooLong));
+                return Ok(Some(HistoryGap::TooLong));
             }
-            let snapshot = commit.snapshot(repository);
-            let place = self.context.workspace().snapshot(&snapshot).at(&file.path);
+            let place = self.context.workspace().snapshot(&snapshot).at(path);
             let selection = LoadSelection::default();
             let version = self.load(&place, &snapshot, &selection, FoundTypes::WholeFile)?;
             if version.is_valid() {
@@ -225,7 +242,7 @@ impl Search<'_> {
             }
             self.oldest = snapshot.name;
         }
-        Ok(Outcome::Complete)
+        Ok(None)
     }
 
     /// Fails if the version cannot be read. If it is invalid, the result has the errors.
@@ -272,19 +289,16 @@ impl Search<'_> {
     }
 
     fn is_at_limit(&self) -> bool {
-        let max_bytes = self.context.inputs.max_size.bytes();
         self.loaded_count >= MAX_VERSIONS
-            || self.loaded_bytes > max_bytes
-            || self.scanned_bytes > max_bytes.saturating_mul(SCANS_PER_INPUT)
+            || self.loaded_bytes > self.context.inputs.max_size.bytes()
     }
 
-    fn finish(self, outcome: Result<Outcome>) -> History {
+    fn finish(self, outcome: Result<Option<HistoryGap>>) -> History {
         let mut history = History::default();
         let diagnostics = &mut history.remarks.diagnostics;
         let repository = &self.base.repository;
         let mut gap = match outcome {
-            Ok(Outcome::Complete) => None,
-            Ok(Outcome::Stopped(gap)) => Some(gap),
+            Ok(gap) => gap,
             Err(error) if error.kind == ErrorKind::TooLarge => Some(HistoryGap::TooLong),
             Err(error) => match repository.incomplete_if_partial(MissingData::EarlierVersions) {
                 Ok(Some(partial)) => Some(HistoryGap::NotFetched(partial)),

@@ -1,61 +1,65 @@
 //! Follows one type from each commit to its parent.
 //!
-//! Only a single commit is ever evidence of a move or a rename, so two types that existed side by side
-//! are never taken for one.
+//! Only a single commit is ever evidence of a rename, so two types that existed side by side are never
+//! taken for one.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::index::{Declaration, RepositoryTypes, UndoneCommit, file_name};
-use crate::model::shared_parts;
-use crate::wording::simple_name;
+use super::commit::CommitChanges;
+use super::declaration::{Declaration, RepoPath};
+use super::index::RepositoryTypes;
+use crate::model::{OldNew, file_name, is_test_or_third_party, shared_parts};
 
-/// Tells the declarations of tests, third parties and excluded paths from all others.
-pub type IsAuxiliary<'a> = &'a dyn Fn(&Declaration) -> bool;
+pub type IsExcluded<'a> = &'a dyn Fn(&Declaration) -> bool;
 
 /// Where a type is at the current point of a walk.
 pub struct Trail {
     /// The declaration from which the walk started.
-    pub first: Declaration,
-    /// The oldest one so far.
-    pub last: Declaration,
+    pub newest: Declaration,
+    /// The declaration that it has seen last.
+    pub oldest: Declaration,
     /// Older commits can have an absent type, because it may have been removed and restored.
     pub is_present: bool,
-    /// Whether the name alone does not identify the type.
-    has_copies: bool,
+    /// The files of the other copies, each of which has a history of its own.
+    rivals: HashSet<RepoPath>,
 }
 
 impl Trail {
-    pub fn new(first: Declaration, types: &RepositoryTypes, is_auxiliary: IsAuxiliary<'_>) -> Self {
-        let is_copy =
-            |other: &Declaration| other.file != first.file && is_peer(other, &first, is_auxiliary);
-        let has_copies = first.name().simple.is_empty() || types.named(first.name()).any(is_copy);
+    pub fn new(newest: Declaration, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) -> Self {
+        let is_copy = |other: &Declaration| {
+            other.file != newest.file
+                && is_peer(other, &newest, is_excluded)
+                && is_auxiliary(other) == is_auxiliary(&newest)
+        };
+        let copies = types.named(newest.name()).filter(|other| is_copy(other));
+        let rivals = copies.map(|copy| Arc::clone(&copy.file)).collect();
         Self {
-            has_copies,
-            last: first.clone(),
-            first,
+            oldest: newest.clone(),
+            newest,
             is_present: true,
+            rivals,
         }
     }
 
-    /// Finds the type in `types`, which are the state before the `undone` commit.
+    /// Finds the type in `types`, which are the state before a `commit`.
     pub fn step_back(
         &mut self,
         types: &RepositoryTypes,
-        undone: &UndoneCommit,
-        is_auxiliary: IsAuxiliary<'_>,
+        commit: &CommitChanges,
+        is_excluded: IsExcluded<'_>,
     ) {
         let in_place = types
-            .named(self.last.name())
-            .find(|other| other.file == self.last.file);
-        let found = in_place.or_else(|| self.find_elsewhere(types, undone, is_auxiliary));
-        let found = found.cloned();
+            .named(self.oldest.name())
+            .find(|other| other.file == self.oldest.file);
+        let found = in_place.or_else(|| self.find_elsewhere(types, commit, is_excluded));
 
         self.is_present = found.is_some();
         if let Some(found) = found {
-            self.last = found;
+            self.oldest = found.clone();
         }
     }
 
@@ -63,109 +67,76 @@ impl Trail {
     fn find_elsewhere<'t>(
         &self,
         types: &'t RepositoryTypes,
-        undone: &'t UndoneCommit,
-        is_auxiliary: IsAuxiliary<'_>,
+        commit: &'t CommitChanges,
+        is_excluded: IsExcluded<'_>,
     ) -> Option<&'t Declaration> {
         let choose = |mut candidates: Vec<&'t Declaration>| {
-            candidates.retain(|other| is_peer(other, &self.first, is_auxiliary));
+            candidates.retain(|other| is_peer(other, &self.oldest, is_excluded));
             self.nearest(candidates)
         };
-        let lasting = || choose(self.by_name(types)).or_else(|| choose(self.by_alias(undone)));
+        let named = || choose(self.by_name(types)).or_else(|| choose(self.by_alias(commit)));
+
+        // The other evidence needs the commit that added the declaration.
         if !self.is_present {
-            return lasting();
+            return named();
         }
-        choose(self.moved(undone))
-            .or_else(lasting)
-            .or_else(|| choose(self.in_other_package(undone)))
-            .or_else(|| choose(self.replaced_in_members(undone)))
+        choose(self.moved(commit))
+            .or_else(named)
+            .or_else(|| choose(self.in_other_package(commit)))
+            .or_else(|| choose(commit.replaced_by(&self.oldest.name().simple).collect()))
     }
 
-    /// Returns the copies that the commit removed, and that have the same file name or contents.
-    fn moved<'t>(&self, undone: &'t UndoneCommit) -> Vec<&'t Declaration> {
-        let last = &self.last;
-        let namesakes = |declarations: &'t [Declaration]| {
-            let all = declarations.iter();
-            all.filter(|other| other.name() == last.name())
-        };
-        let kept: HashSet<&str> = namesakes(&undone.later).map(|copy| &*copy.file).collect();
-        let removed = namesakes(&undone.earlier).filter(|copy| !kept.contains(&*copy.file));
+    fn moved<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
+        let removed = commit.removed(&self.oldest.name().simple);
         removed
-            .filter(|copy| {
-                file_name(&copy.file) == file_name(&last.file)
-                    || copy.scanned.digest == last.scanned.digest
+            .filter(|copy| copy.name() == self.oldest.name() && self.resembles(copy))
+            .collect()
+    }
+
+    /// A fixture is no earlier version of the real thing. Among copies, the name alone is not enough.
+    fn by_name<'t>(&self, types: &'t RepositoryTypes) -> Vec<&'t Declaration> {
+        let is_unique = self.rivals.is_empty() && !self.oldest.name().simple.is_empty();
+        let names = [self.oldest.name(), self.newest.name()].into_iter().dedup();
+        names
+            .flat_map(|name| types.named(name))
+            .filter(|other| is_auxiliary(other) == is_auxiliary(&self.oldest))
+            .filter(|other| {
+                is_unique || (!self.rivals.contains(&other.file) && self.resembles(other))
             })
             .collect()
     }
 
-    fn by_name<'t>(&self, types: &'t RepositoryTypes) -> Vec<&'t Declaration> {
-        if self.has_copies {
-            return Vec::new();
+    fn by_alias<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
+        let mut found = Vec::new();
+        let aliases = self.newest.scanned.aliases.iter();
+        for alias in aliases.chain(&self.oldest.scanned.aliases) {
+            let retired = commit.retired(&alias.simple);
+            found.extend(retired.filter(|other| other.name() == alias));
         }
-        let names = [self.last.name(), self.first.name()];
-        let found = names.into_iter().flat_map(|name| types.named(name));
-        found.unique_by(|found| found.id()).collect()
-    }
-
-    fn by_alias<'t>(&self, undone: &'t UndoneCommit) -> Vec<&'t Declaration> {
-        let aliases = [&self.first, &self.last].map(|known| &known.scanned.aliases);
-        let retired = undone.retired.iter();
-        retired
-            .filter(|other| aliases.iter().any(|aliases| aliases.contains(other.name())))
-            .collect()
+        found
     }
 
     /// Returns the types with the same simple name whose file got another package. If the file also
-    /// moved, it must have kept its name and most of its types.
-    fn in_other_package<'t>(&self, undone: &'t UndoneCommit) -> Vec<&'t Declaration> {
-        let last = &self.last;
-        let is_same_file = |file: &str| {
-            let [earlier, later] = [(&undone.earlier, file), (&undone.later, &*last.file)].map(
-                |(declarations, file)| -> HashSet<_> {
-                    let in_file = declarations.iter().filter(|other| *other.file == *file);
-                    in_file.map(|other| &other.name().simple).collect()
-                },
-            );
-            *file == *last.file || 2 * earlier.intersection(&later).count() > earlier.len()
+    /// moved, it must have kept most of its types.
+    fn in_other_package<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
+        let is_same_file = |other: &&Declaration| {
+            let (old, new) = (&*other.file, &*self.oldest.file);
+            old == new || (self.resembles(other) && commit.keeps_most_types(OldNew { old, new }))
         };
-
-        let retired = undone.retired.iter();
-        retired
-            .filter(|other| other.name().simple == last.name().simple)
-            .filter(|other| file_name(&other.file) == file_name(&last.file))
-            .filter(|other| is_same_file(&other.file))
-            .collect()
+        let retired = commit.retired(&self.oldest.name().simple);
+        retired.filter(is_same_file).collect()
     }
 
-    /// Returns the types that the commit removed, and whose place in a field or method this one took.
-    fn replaced_in_members<'t>(&self, undone: &'t UndoneCommit) -> Vec<&'t Declaration> {
-        if undone.retired.is_empty() {
-            return Vec::new();
-        }
-        let uses = |declarations: &'t [Declaration]| {
-            declarations.iter().flat_map(|user| {
-                let uses = user.scanned.uses.iter();
-                uses.map(|used| ((&user.name().simple, used.member), simple_name(&used.name)))
-            })
-        };
-        let members: HashSet<_> = uses(&undone.later)
-            .filter(|(_, name)| *name == self.last.name().simple)
-            .map(|(member, _)| member)
-            .collect();
-        let former_names: HashSet<&str> = uses(&undone.earlier)
-            .filter(|(member, _)| members.contains(member))
-            .map(|(_, name)| name)
-            .collect();
-
-        let retired = undone.retired.iter();
-        retired
-            .filter(|other| former_names.contains(&*other.name().simple))
-            .collect()
+    /// Whether a declaration has the same file name or contents.
+    fn resembles(&self, other: &Declaration) -> bool {
+        file_name(&other.file) == file_name(&self.oldest.file)
+            || other.scanned.digest == self.oldest.scanned.digest
     }
 
     /// Chooses the candidate with the most similar path. Those that differ must not tie.
     fn nearest<'t>(&self, candidates: Vec<&'t Declaration>) -> Option<&'t Declaration> {
         let similarity = |other: &&Declaration| {
-            shared_parts(Path::new(&*other.file), Path::new(&*self.last.file))
+            shared_parts(Path::new(&*other.file), Path::new(&*self.oldest.file))
         };
         let nearest = candidates.into_iter().max_set_by_key(similarity);
         let are_same = nearest.iter().map(|other| other.scanned.digest).all_equal();
@@ -174,7 +145,11 @@ impl Trail {
     }
 }
 
-/// Whether one can be a version of the other. A fixture is no earlier version of the real thing.
-fn is_peer(one: &Declaration, other: &Declaration, is_auxiliary: IsAuxiliary<'_>) -> bool {
-    one.language() == other.language() && is_auxiliary(one) == is_auxiliary(other)
+/// Whether one can be a version of the other. An excluded draft promised nothing.
+fn is_peer(one: &Declaration, other: &Declaration, is_excluded: IsExcluded<'_>) -> bool {
+    one.language() == other.language() && is_excluded(one) == is_excluded(other)
+}
+
+fn is_auxiliary(declaration: &Declaration) -> bool {
+    is_test_or_third_party(&declaration.file, &declaration.name().namespace)
 }

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use ecow::EcoString;
 use foldhash::quality::RandomState;
 use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
 
 use super::affected::AffectedTypes;
-use super::index::{Declaration, DeclarationId, FileStates, RepoPath, RepositoryTypes};
-use super::trail::{IsAuxiliary, Trail};
+use super::declaration::{Declaration, DeclarationId, RepoPath};
+use super::index::{FileStates, RepositoryTypes};
+use super::trail::{IsExcluded, Trail};
 use crate::lang::{FollowedType, TypeAddress};
 use crate::model::{ScannedExtension, TypeUse};
 use crate::wording::simple_name;
@@ -22,7 +22,7 @@ pub struct Watch<'a> {
     watched: Vec<WatchedType>,
     /// See [`AffectedTypes::extended`].
     extended: HashSet<EcoString>,
-    is_auxiliary: IsAuxiliary<'a>,
+    is_excluded: IsExcluded<'a>,
     hasher: RandomState,
 }
 
@@ -30,8 +30,8 @@ pub struct Watch<'a> {
 /// a state that no later one has.
 pub struct TypeState {
     pub digest: u64,
-    /// The files that must load for the comparison.
-    pub files: Vec<RepoPath>,
+    /// The file that must load for the comparison.
+    pub file: RepoPath,
 }
 
 struct WatchedType {
@@ -44,8 +44,29 @@ struct WatchedType {
 }
 
 struct MemberType {
-    simple_name: EcoString,
+    /// The name as it is written.
+    name: EcoString,
     is_affected: bool,
+    is_nested: bool,
+}
+
+impl WatchedType {
+    /// Records the baseline, which the trail must have reached, and drops the members that cannot have a
+    /// new break. A member that the branch gives an unaffected type keeps no type at all, so that any
+    /// type that it once had counts as replaced.
+    fn enter_baseline(&mut self) {
+        let baseline = self.trail.is_present.then_some(&self.trail.oldest);
+        self.in_baseline = baseline.map(Declaration::address);
+
+        let uses = baseline.iter().flat_map(|baseline| &baseline.scanned.uses);
+        let uses: HashSet<_> = uses.map(|used| (used.member, &used.name)).collect();
+        self.members.retain(|&member, types| {
+            let is_kept = |used: &MemberType| uses.contains(&(member, &used.name));
+            let can_break = types.iter().any(|used| used.is_affected || !is_kept(used));
+            types.retain(|used| used.is_affected || is_kept(used));
+            can_break
+        });
+    }
 }
 
 impl<'a> Watch<'a> {
@@ -54,36 +75,30 @@ impl<'a> Watch<'a> {
         types: RepositoryTypes,
         affected: AffectedTypes,
         baseline: FileStates,
-        is_auxiliary: IsAuxiliary<'a>,
+        is_excluded: IsExcluded<'a>,
     ) -> Self {
         let mut watch = Self {
             types,
             watched: Vec::new(),
             extended: affected.extended,
-            is_auxiliary,
+            is_excluded,
             hasher: RandomState::default(),
         };
         watch.add(affected.changed, affected.users);
 
-        let undone = watch.types.undo(baseline);
+        let commit = watch.types.undo(baseline);
         for watched in &mut watch.watched {
-            watched.trail.step_back(&watch.types, &undone, is_auxiliary);
+            watched.trail.step_back(&watch.types, &commit, is_excluded);
         }
 
-        // The comparison with the baseline may find that an added type is a removed one, renamed.
-        if watch
-            .watched
-            .iter()
-            .any(|watched| !watched.trail.is_present)
-        {
-            let present = watch.present_ids();
-            let mut removed = undone.retired;
-            removed.retain(|removed| !present.contains(&removed.id()));
-            watch.add(removed, Vec::new());
-        }
+        // The comparison with the baseline may find that a removed type was renamed, or is now nested.
+        let present = watch.present_ids();
+        let mut removed = commit.all_retired();
+        removed.retain(|removed| !present.contains(&removed.id()));
+        watch.add(removed, Vec::new());
+
         for watched in &mut watch.watched {
-            let trail = &watched.trail;
-            watched.in_baseline = trail.is_present.then(|| trail.last.address());
+            watched.enter_baseline();
         }
         watch
     }
@@ -92,13 +107,11 @@ impl<'a> Watch<'a> {
         let affected: HashSet<_> = changed.iter().chain(&users).map(Declaration::id).collect();
         for (declarations, is_changed) in [(changed, true), (users, false)] {
             for declaration in declarations {
-                let mut members = self.members_of(&declaration, &affected);
-                members.retain(|_, types| is_changed || types.iter().any(|used| used.is_affected));
                 self.watched.push(WatchedType {
-                    trail: Trail::new(declaration, &self.types, self.is_auxiliary),
+                    members: self.members_of(&declaration, &affected),
+                    trail: Trail::new(declaration, &self.types, self.is_excluded),
                     in_baseline: None,
                     is_changed,
-                    members,
                 });
             }
         }
@@ -113,7 +126,8 @@ impl<'a> Watch<'a> {
         for used in &user.scanned.uses {
             let mut targets = self.targets(user, used).into_iter();
             members.entry(used.member).or_default().push(MemberType {
-                simple_name: simple_name(&used.name).into(),
+                name: used.name.clone(),
+                is_nested: self.is_nested(user, used),
                 is_affected: targets.any(|target| affected.contains(&target.id())),
             });
         }
@@ -131,11 +145,11 @@ impl<'a> Watch<'a> {
 
     /// Steps back over a commit, given the `earlier` states of its files.
     pub fn undo(&mut self, earlier: FileStates) {
-        let undone = self.types.undo(earlier);
+        let commit = self.types.undo(earlier);
         for watched in &mut self.watched {
             watched
                 .trail
-                .step_back(&self.types, &undone, self.is_auxiliary);
+                .step_back(&self.types, &commit, self.is_excluded);
         }
     }
 
@@ -143,60 +157,43 @@ impl<'a> Watch<'a> {
     pub fn is_hidden_in(&self, file: &str) -> bool {
         let has_errors = self.types.file(file).is_some_and(|file| file.has_errors);
         let mut trails = self.watched.iter().map(|watched| &watched.trail);
-        has_errors && trails.any(|trail| !trail.is_present && *trail.last.file == *file)
+        has_errors && trails.any(|trail| !trail.is_present && *trail.oldest.file == *file)
     }
 
-    /// Returns the states that can have a new break.
+    /// Returns the states that can have a new break. A member that once had another type is compared with
+    /// that, and with all that it used.
     pub fn states(&self) -> Vec<TypeState> {
         let present = self.present_ids();
         let mut states = Vec::new();
-        for (position, watched) in self.watched.iter().enumerate() {
-            if watched.trail.is_present {
-                states.extend(self.state_of(position, watched, &present));
+        let mut former_types = Vec::new();
+        for watched in self.present() {
+            let declaration = &watched.trail.oldest;
+            let id = watched.trail.newest.id();
+            if watched.is_changed {
+                states.push(self.state((id, declaration.scanned.digest), &declaration.file));
+            }
+            for used in &declaration.scanned.uses {
+                if self.was_replaced(watched, used, &present) {
+                    states.push(self.state((id, used.member, &used.name), &declaration.file));
+                    former_types.extend(self.targets(declaration, used));
+                }
             }
         }
+
+        for former in self.types.reachable_from(former_types) {
+            states.push(self.state((former.name(), former.scanned.digest), &former.file));
+        }
         for (file, extension) in self.extensions() {
-            states.push(TypeState {
-                digest: extension.statement.digest,
-                files: vec![Arc::clone(file)],
-            });
+            states.push(self.state(extension.statement.digest, file));
         }
         states
     }
 
-    /// A member that once had another type is compared with that, and with all that it used.
-    fn state_of(
-        &self,
-        position: usize,
-        watched: &WatchedType,
-        present: &HashSet<DeclarationId>,
-    ) -> Option<TypeState> {
-        let declaration = &watched.trail.last;
-        let uses = declaration.scanned.uses.iter();
-        let replaced = uses
-            .filter(|used| self.was_replaced(watched, used, present))
-            .collect_vec();
-        if !watched.is_changed && replaced.is_empty() {
-            return None;
+    fn state(&self, contents: impl Hash, file: &RepoPath) -> TypeState {
+        TypeState {
+            digest: self.hasher.hash_one(contents),
+            file: Arc::clone(file),
         }
-
-        let former_types = replaced.iter();
-        let former_types = former_types.flat_map(|used| self.targets(declaration, used));
-        let reached = self.types.reachable_from(former_types);
-
-        let own = watched.is_changed.then_some(declaration.scanned.digest);
-        let members = replaced.iter().map(|used| (used.member, &used.name));
-        let digests = reached.iter().map(|reached| reached.scanned.digest);
-        let files = reached.iter().chain([&declaration]);
-        Some(TypeState {
-            digest: self.digest((
-                position,
-                own,
-                members.collect_vec(),
-                digests.sorted().collect_vec(),
-            )),
-            files: files.map(|other| Arc::clone(&other.file)).collect(),
-        })
     }
 
     /// Whether the branch has a member too, but not with a later version of the `used` type.
@@ -210,13 +207,20 @@ impl<'a> Watch<'a> {
             return false;
         };
         let is_watched = || {
-            let mut targets = self.targets(&watched.trail.last, used).into_iter();
+            let mut targets = self.targets(&watched.trail.oldest, used).into_iter();
             targets.any(|target| present.contains(&target.id()))
         };
         !on_branch.iter().any(|member_type| {
-            member_type.simple_name == simple_name(&used.name)
+            simple_name(&member_type.name) == simple_name(&used.name)
+                && member_type.is_nested == self.is_nested(&watched.trail.oldest, used)
                 && (!member_type.is_affected || is_watched())
         })
+    }
+
+    fn is_nested(&self, user: &Declaration, used: &TypeUse) -> bool {
+        self.targets(user, used)
+            .iter()
+            .any(|target| target.id() == user.id())
     }
 
     /// Resolves a use. An unknown name may be that of a type which is nested in its `user`.
@@ -232,16 +236,16 @@ impl<'a> Watch<'a> {
 
     /// Returns the files that declare or extend the watched types.
     pub fn files(&self) -> BTreeSet<RepoPath> {
-        let declaring = self.present().map(|watched| &watched.trail.last.file);
+        let declaring = self.present().map(|watched| &watched.trail.oldest.file);
         let extending = self.extensions().map(|(file, _)| file);
         declaring.chain(extending).cloned().collect()
     }
 
     pub fn followed(&self) -> Arc<[FollowedType]> {
         let to_followed = |watched: &WatchedType| FollowedType {
-            name: watched.trail.first.name().to_string().into(),
+            name: watched.trail.newest.name().to_string().into(),
             in_baseline: watched.in_baseline.clone(),
-            in_found: watched.trail.last.address(),
+            in_found: watched.trail.oldest.address(),
         };
         self.present().map(to_followed).collect()
     }
@@ -261,10 +265,6 @@ impl<'a> Watch<'a> {
 
     fn present_ids(&self) -> HashSet<DeclarationId> {
         let present = self.present();
-        present.map(|watched| watched.trail.last.id()).collect()
-    }
-
-    fn digest(&self, value: impl Hash) -> u64 {
-        self.hasher.hash_one(value)
+        present.map(|watched| watched.trail.oldest.id()).collect()
     }
 }

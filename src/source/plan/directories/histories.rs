@@ -11,7 +11,7 @@ use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use crate::history::BeforeBranch;
+use crate::history::FormerState;
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{ErrorKind, FileViolation, OldNew, Result};
@@ -252,7 +252,7 @@ impl<'a> HistoryPlanner<'a> {
             let mut job = self.job(new.history, new.index);
             if !job.provenance.is_named {
                 let origin = predecessor.map(|entry| plan_entry(entry).version.origin.clone());
-                job.before_branch = origin.map(BeforeBranch::Baseline);
+                job.former_state = origin.map(FormerState::Baseline);
             }
             self.planned.jobs.push(job);
         }
@@ -265,7 +265,7 @@ impl<'a> HistoryPlanner<'a> {
         for successor in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
             self.planned.jobs.push(Job {
                 versions: vec![plan_entry(new.entry()), plan_entry(successor)],
-                before_branch: predecessor.map(plan_entry).map(BeforeBranch::Predecessor),
+                former_state: predecessor.map(plan_entry).map(FormerState::Predecessor),
                 ..Job::default()
             });
         }
@@ -293,7 +293,7 @@ impl<'a> HistoryPlanner<'a> {
         }
         if new.index > 0 {
             self.planned.jobs.push(Job {
-                before_branch: Some(BeforeBranch::Unedited(before)),
+                former_state: Some(FormerState::Unedited(before)),
                 ..self.job(new.history, new.index)
             });
         }

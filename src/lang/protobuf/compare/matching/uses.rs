@@ -49,6 +49,20 @@ impl<'s, 'p> UseSearch<'s, 'p> {
         self.pairs.add_declared(types);
     }
 
+    /// Lets a field reveal that a type without a namesake has moved, but never that it was renamed.
+    pub(super) fn look_for_moves_only(&mut self) {
+        let sides = self.pools.zip(self.pools.swapped());
+        self.unmatched = sides.map(|(pool, other)| {
+            let other_names: HashSet<&str> = other.type_names().collect();
+            let is_alone = |target: &Target| {
+                pool.target_name(*target)
+                    .is_some_and(|name| !other_names.contains(name))
+            };
+            pool.types().filter(is_alone).collect()
+        });
+        self.members_left = 0;
+    }
+
     /// Follows the fields of all pending pairs, including pairs discovered along the way.
     pub(super) fn follow_fields(&mut self) {
         while let Some(types) = self.next_to_follow() {

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::texts::{TrackedType, file_name, link_texts};
+use super::texts::{TrackedType, link_texts};
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
-use crate::model::{OldNew, Result, shared_parts};
+use crate::model::{OldNew, Result, file_name, shared_parts};
 use crate::vfs::{Archive, ChangedFile, ReadPurpose};
 
 /// The maximum number of files read per commit, applied separately to added files and to modified

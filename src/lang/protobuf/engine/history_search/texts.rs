@@ -11,7 +11,7 @@ use itertools::Itertools;
 use crate::compiler::{Declarations, link};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::FileSet;
-use crate::model::shared_parts;
+use crate::model::{file_name, shared_parts};
 use crate::vfs::ArchivedText;
 use crate::{compiler, parallel};
 
@@ -82,8 +82,4 @@ fn find_import(import: &str, importer: &str, paths: &[&Arc<str>]) -> Option<Arc<
     let nearest =
         possible.max_by_key(|path| shared_parts(Path::new(&***path), Path::new(importer)));
     nearest.cloned()
-}
-
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit_once('/').map_or(path, |(_, name)| name)
 }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use crate::compiler::schema::{ElementId, FileId, Pool};
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::compare::matching::places::Places;
-use crate::model::OldNew;
+use crate::model::{OldNew, file_name};
 
 /// The maximum number of files with the same base name to try when matching a file with no
 /// declarations.
@@ -108,10 +108,10 @@ impl FilePairing<'_> {
         let new_by_name = unpaired
             .new
             .into_iter()
-            .into_group_map_by(|id| last_part(&pools.new[*id].name));
+            .into_group_map_by(|id| file_name(&pools.new[*id].name));
 
         for old in unpaired.old {
-            let Some(same_named) = new_by_name.get(last_part(&pools.old[old].name)) else {
+            let Some(same_named) = new_by_name.get(file_name(&pools.old[old].name)) else {
                 continue;
             };
             for &new in same_named.iter().take(MAX_WITH_SAME_NAME) {
@@ -149,8 +149,4 @@ impl FilePairing<'_> {
             pairs: self.pairs,
         }
     }
-}
-
-pub(super) fn last_part(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }

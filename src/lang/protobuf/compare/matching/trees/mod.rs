@@ -98,8 +98,8 @@ impl<'p> Matching<'p> {
         Self::of_declarations(files, places, matches)
     }
 
-    /// Matches the `followed` types of a found version, and nothing else. The branch leaves the types
-    /// that they use as they are, unless those are followed too.
+    /// Matches the `followed` types of a found version, and the moved types in their fields. The branch
+    /// leaves all other types as they are.
     pub fn of_found(
         files: OldNew<&'p FileSet>,
         followed: &[FollowedType],
@@ -111,7 +111,9 @@ impl<'p> Matching<'p> {
             search.add(pair);
         }
         search.match_extended_imports();
+        search.uses.look_for_moves_only();
 
+        // Following the uses marks their types as accounted for, so that no rule looks inside them.
         let extended_count = search.uses.pairs.used.len();
         search.follow_uses();
         let mut matches = search.finish();

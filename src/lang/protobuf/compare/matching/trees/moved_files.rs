@@ -9,12 +9,11 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
-use super::files::last_part;
 use super::moves::MoveSearch;
 use crate::compiler::schema::{ElementId, FileId};
 use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, gains_version};
 use crate::lang::protobuf::FileSet;
-use crate::model::OldNew;
+use crate::model::{OldNew, file_name};
 
 /// A deleted file, and an added one that it may have become.
 struct FileMove<'c, 'p> {
@@ -36,7 +35,7 @@ struct MoveKey<'p> {
 impl<'p> MoveKey<'p> {
     fn new(candidate: &Candidate<'p>) -> Self {
         Self {
-            file_name: last_part(candidate.path()),
+            file_name: file_name(candidate.path()),
             is_test_or_third_party: candidate.file.is_test_or_third_party(),
             noun: candidate.id.noun(),
             name_in_package: candidate.name_in_package(),

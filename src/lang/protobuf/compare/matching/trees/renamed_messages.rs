@@ -8,11 +8,10 @@ use itertools::Itertools;
 use strum::VariantArray;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
-use super::files::last_part;
 use crate::compiler::schema::ElementId;
 use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, version_of};
 use crate::lang::protobuf::FileSet;
-use crate::model::OldNew;
+use crate::model::{OldNew, file_name};
 
 /// The number of field names that a renamed message must keep.
 const MIN_SHARED_FIELDS: usize = 3;
@@ -187,7 +186,7 @@ fn is_same_version(pair: OldNew<&Unmatched<'_>>) -> bool {
 fn is_convincing(pair: OldNew<&Unmatched<'_>>) -> bool {
     let OldNew { old, new } = pair.map(|side| side.message);
     let is_related = old.package() == new.package()
-        || last_part(old.path()) == last_part(new.path())
+        || file_name(old.path()) == file_name(new.path())
         || old.name_in_package() == new.name_in_package();
     is_related && share_most(pair, Rarity::Unique)
 }

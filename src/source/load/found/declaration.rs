@@ -1,0 +1,52 @@
+//! A type in one file of a repository.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::lang::{Language, TypeAddress};
+use crate::model::{FullName, ScannedFile, ScannedType};
+
+/// The path of a file in the repository.
+pub type RepoPath = Arc<str>;
+
+/// Identifies a declaration within one state of the repository.
+pub type DeclarationId = *const ScannedType;
+
+#[derive(Clone)]
+pub struct Declaration {
+    pub file: RepoPath,
+    pub scanned: Arc<ScannedType>,
+}
+
+impl Declaration {
+    pub fn all_in(file: &RepoPath, scanned: &ScannedFile) -> impl Iterator<Item = Self> {
+        scanned.types.iter().map(|scanned| Self {
+            file: Arc::clone(file),
+            scanned: Arc::clone(scanned),
+        })
+    }
+
+    pub fn name(&self) -> &FullName {
+        &self.scanned.name
+    }
+
+    /// Returns what identifies the declaration in every commit, unless it moves.
+    pub fn key(&self) -> (&str, &FullName) {
+        (&self.file, self.name())
+    }
+
+    pub fn address(&self) -> TypeAddress {
+        TypeAddress {
+            file: Arc::clone(&self.file),
+            name: self.name().to_string().into(),
+        }
+    }
+
+    pub fn language(&self) -> Option<Language> {
+        Language::of(Path::new(&*self.file))
+    }
+
+    pub fn id(&self) -> DeclarationId {
+        Arc::as_ptr(&self.scanned)
+    }
+}
