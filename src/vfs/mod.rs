@@ -13,6 +13,7 @@ mod paths;
 pub mod disk;
 mod memory;
 mod revision;
+mod version_order;
 mod file_index;
 mod linked_files;
 mod git;
@@ -48,3 +49,4 @@ pub use tree::{
     ContentKey, DirectoryFile, FileTree, TrackedPath, TreeDiff, TreeIndex, TreePath, Workspace,
     walk_files,
 };
+pub use version_order::{VersionOrder, is_release_stage};

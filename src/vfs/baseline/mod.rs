@@ -2,7 +2,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `release` | orders tags by version |
+//! | `release` | finds the version in a tag |
 //! | `ci` | reads CI build metadata |
 //! | `branches` | finds the default branch |
 //! | `tags` | resolves tag patterns to releases |

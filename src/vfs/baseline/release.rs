@@ -1,7 +1,7 @@
-//! Orders tags by version. Few projects follow semver exactly, so any tag containing a number is
+//! Finds the version in a tag. Few projects follow semver exactly, so any tag containing a number is
 //! accepted.
 
-use std::cmp::Ordering;
+use crate::vfs::VersionOrder;
 
 /// Major versions this large are treated as dates, as in `v20250211`.
 const SMALLEST_DATE: u64 = 10_000_000;
@@ -13,88 +13,55 @@ const SMALLEST_DATE: u64 = 10_000_000;
 pub(super) struct Release<'t> {
     /// The text before the version, such as `go/v` in `go/v1.2`. Identifies the product.
     pub(super) prefix: &'t str,
-    /// The rest of the tag: `1.`, `10-rc` and `2` in `v1.10-rc2`. It is never empty.
-    parts: Vec<VersionPart<'t>>,
+    pub(super) version: VersionOrder,
     pub(super) tag: &'t str,
-}
-
-/// A number in a version, and the text up to the next number.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct VersionPart<'t> {
-    number: u64,
-    /// Whether the suffix is valid in a final release: empty, `.`, or `+` and build metadata.
-    /// Compared before `suffix` so that `10-rc` sorts before `10`.
-    is_final: bool,
-    suffix: &'t str,
 }
 
 impl<'t> Release<'t> {
     /// Finds the version in a tag. Returns `None` if the tag contains no number.
     pub(super) fn parse(tag: &'t str) -> Option<Self> {
-        let (prefix, mut rest) = tag.split_at(version_start(tag)?);
+        let (prefix, rest) = tag.split_at(version_start(tag)?);
+        let end = rest.find(|c: char| !c.is_ascii_digit() && c != '.');
+        let (dotted, suffix) = rest.split_at(end.unwrap_or(rest.len()));
 
-        let mut parts = Vec::new();
-        while !rest.is_empty() {
-            let (digits, after_digits) = split_before(rest, |c| !c.is_ascii_digit());
-            let (suffix, after_suffix) = split_before(after_digits, |c| c.is_ascii_digit());
-            parts.push(VersionPart::new(digits, suffix));
-            rest = after_suffix;
-        }
-        Some(Self { prefix, parts, tag })
+        // Parsing only fails if a number is too large.
+        let numbers: Vec<u64> = dotted
+            .split_terminator('.')
+            .map(|digits| digits.parse().unwrap_or(u64::MAX))
+            .collect();
+        Some(Self {
+            prefix,
+            version: VersionOrder::of_tag(&numbers, suffix),
+            tag,
+        })
     }
 
     /// Finds the release before this one among `tags`. Pre-releases are skipped, unless this
     /// release is a pre-release itself.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
         tags.filter_map(Self::parse)
-            .filter(|other| other.is_in_same_series(self) && other.parts < self.parts)
+            .filter(|other| other.is_in_same_series(self) && other.version < self.version)
             .filter(|other| self.is_prerelease() || !other.is_prerelease())
             .max()
     }
 
-    /// Whether this is a pre-release such as `v2.0-rc1`. Build metadata, as in `v2.0+linux`, is
-    /// ignored.
     pub(super) fn is_prerelease(&self) -> bool {
-        self.parts
-            .iter()
-            .take_while(|part| !part.suffix.starts_with('+'))
-            .any(|part| !part.is_final)
+        self.version.is_prerelease()
     }
 
     /// Whether the number is clearly a version, unlike those in `backup-1` and `20260211`.
     pub(super) fn is_conventional(&self) -> bool {
-        self.prefix.ends_with('v') || self.parts.len() > 1
+        self.prefix.ends_with('v') || self.version.has_several_numbers()
     }
 
     /// Whether this is `other` or a later release of the same product.
     pub(super) fn is_at_least(&self, other: &Self) -> bool {
-        self.prefix == other.prefix && self.parts >= other.parts
-    }
-
-    /// Compares the version numbers, ignoring the prefixes.
-    pub(super) fn cmp_version(&self, other: &Self) -> Ordering {
-        self.parts.cmp(&other.parts)
+        self.prefix == other.prefix && self.version >= other.version
     }
 
     /// Whether this starts the next major version after `other`, such as `v2.0` after `v1.9`.
     pub(super) fn is_next_major_after(&self, other: &Self) -> bool {
-        self.final_numbers() == [other.major().saturating_add(1)]
-    }
-
-    /// Returns the final release's version without trailing zeros: `[2]` for `v2.0.0-rc1`.
-    pub(super) fn final_numbers(&self) -> Vec<u64> {
-        let mut numbers = Vec::new();
-        for part in &self.parts {
-            numbers.push(part.number);
-            if part.suffix != "." {
-                break;
-            }
-        }
-
-        while numbers.len() > 1 && numbers.last() == Some(&0) {
-            numbers.pop();
-        }
-        numbers
+        self.version.numbers() == [other.major().saturating_add(1)]
     }
 
     /// Whether two releases belong to the same product and use the same kind of version (date or
@@ -108,18 +75,7 @@ impl<'t> Release<'t> {
     }
 
     fn major(&self) -> u64 {
-        self.parts.first().map_or(0, |part| part.number)
-    }
-}
-
-impl<'t> VersionPart<'t> {
-    fn new(digits: &str, suffix: &'t str) -> Self {
-        Self {
-            // Parsing only fails if the number is too large.
-            number: digits.parse().unwrap_or(u64::MAX),
-            is_final: suffix.is_empty() || suffix == "." || suffix.starts_with('+'),
-            suffix,
-        }
+        self.version.numbers().first().copied().unwrap_or(0)
     }
 }
 
@@ -130,17 +86,12 @@ impl<'t> VersionPart<'t> {
 fn version_start(tag: &str) -> Option<usize> {
     let is_digit = |c: char| c.is_ascii_digit();
     for (offset, _) in tag.match_indices(is_digit) {
-        let before = tag[..offset].trim_end_matches('v');
+        let before = tag[..offset].trim_end_matches(['v', 'V']);
         if !before.ends_with(char::is_alphanumeric) {
             return Some(offset);
         }
     }
     tag.find(is_digit)
-}
-
-/// Splits `text` before the first matching character, or at the end.
-fn split_before(text: &str, is_match: impl Fn(char) -> bool) -> (&str, &str) {
-    text.split_at(text.find(is_match).unwrap_or(text.len()))
 }
 
 #[cfg(test)]
@@ -151,7 +102,7 @@ mod tests {
     fn previous_releases() {
         let tags = "go/v0.3.0 k8s-v1.0 latest nightly-2026 v1 v1.10.0 v1.10.0-rc1 v1.10.0-rc2 \
                     v1.10.0-rc10 v1.4.9 v1.5.0 v1.5.0+2 v1.9.0 v1.9.0.1 v2.0.0-rc1 \
-                    v99999999999999999999999 1.0 rel-1_2 rel-1_10";
+                    v99999999999999999999999 1.0 rel-1_2 rel-1_10 V1.9 V2.0-RC1";
 
         for (tag, expected) in [
             ("v1.10.0", Some("v1.9.0.1")),
@@ -169,6 +120,7 @@ mod tests {
             ("nightly-2027", Some("nightly-2026")),
             ("rel-1_11", Some("rel-1_10")),
             ("2.0", Some("1.0")),
+            ("V2.0", Some("V1.9")),
             ("latest", None),
             ("v20250211", None),
         ] {

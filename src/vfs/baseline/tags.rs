@@ -340,7 +340,7 @@ impl<'a> ReleaseSearch<'a> {
 
         let checked_release = Release::parse(&checked_tag.name);
         Ok(checked_release
-            .is_some_and(|checked| checked.final_numbers() == release.final_numbers()))
+            .is_some_and(|checked| checked.version.numbers() == release.version.numbers()))
     }
 
     /// Whether `release` is the next major version after the listed tags, such as `v2.0` after
@@ -491,7 +491,7 @@ impl Repository {
             self.output(&chain!(["rev-list", head, "--not"], start, ["--"]).collect_vec())?;
         let commits: HashSet<&str> = commits.lines().collect();
         releases.retain(|(_, id)| commits.contains(id));
-        releases.sort_by(|(one, _), (other, _)| other.cmp_version(one));
+        releases.sort_by(|(one, _), (other, _)| other.version.cmp(&one.version));
         Ok(releases
             .into_iter()
             .map(|(release, id)| TaggedCommit {

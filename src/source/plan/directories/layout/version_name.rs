@@ -6,6 +6,7 @@
 use std::path::Path;
 
 use crate::source::arguments::is_input_name;
+use crate::vfs::{VersionOrder, is_release_stage};
 
 /// A file stem or directory name with a version.
 #[derive(Clone, Debug)]
@@ -35,9 +36,7 @@ impl VersionName {
                 .unwrap_or(words)
                 .trim_end_matches(is_separator)
                 .to_lowercase(),
-            suffix: rest
-                .trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
-                .to_owned(),
+            suffix: after_numbers(rest).to_owned(),
             is_ordinal: unmarked.is_none() && !words.is_empty() && version.len() == 1,
             version,
         })
@@ -53,19 +52,8 @@ impl VersionName {
         self.prefix.is_empty() && self.suffix.is_empty()
     }
 
-    /// Returns the sort key, which puts `1.0-rc2` before `1.0-rc10`, and both before `1.0`.
-    pub fn order(&self) -> impl Ord + use<> {
-        let stages = ["snapshot", "alpha", "beta", "rc"];
-        let stage = stages.iter().position(|stage| {
-            self.suffix
-                .split(|c: char| !c.is_ascii_alphabetic())
-                .any(|word| word.eq_ignore_ascii_case(stage))
-        });
-        (
-            self.version.clone(),
-            stage.unwrap_or(stages.len()),
-            stage.and_then(|_| of(&self.suffix)),
-        )
+    pub fn order(&self) -> VersionOrder {
+        VersionOrder::of_file(&self.version, &self.suffix)
     }
 }
 
@@ -83,10 +71,11 @@ fn version_start(stem: &str) -> Option<usize> {
     let certain = starts
         .iter()
         .find(|start| is_certainly_version(stem, **start));
+    // A number that is not clearly a version is only used if it ends the name, as in `order-7` and
+    // `order-7-rc1`.
     let trailing = starts
         .iter()
-        .find(|start| is_only_numbers(&stem[**start..]));
-    // A number that is not clearly a version is only used if it ends the name, as in `order-7`.
+        .find(|start| after_numbers(without_stage(&stem[**start..])).is_empty());
     certain.or(trailing).copied()
 }
 
@@ -95,7 +84,7 @@ fn of(stem: &str) -> Option<Vec<u64>> {
     let start = version_start(stem)?;
 
     let mut parts = Vec::new();
-    for digits in leading_numbers(&stem[start..]) {
+    for digits in leading_numbers(without_stage(&stem[start..])) {
         // Split `20240301` so that it sorts like `2024-03-01`.
         if is_compact_date(digits) {
             parts.extend([&digits[..4], &digits[4..6], &digits[6..8], &digits[8..]]);
@@ -124,9 +113,19 @@ fn is_certainly_version(stem: &str, start: usize) -> bool {
     }
 }
 
-fn is_only_numbers(text: &str) -> bool {
-    text.chars()
-        .all(|letter| is_digit(letter) || SEPARATORS.contains(&letter))
+/// Skips the numbers and separators at the start of `text`.
+fn after_numbers(text: &str) -> &str {
+    text.trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
+}
+
+/// Returns `1.2` for `1.2rc1`, and any text that is not a version with a stage unchanged.
+fn without_stage(text: &str) -> &str {
+    let suffix = after_numbers(text);
+    if is_release_stage(suffix) {
+        &text[..text.len() - suffix.len()]
+    } else {
+        text
+    }
 }
 
 /// How the version in a name is written.
@@ -286,6 +285,10 @@ mod tests {
             ("order-2024-03-01", &[2024, 3, 1]),
             ("order-20240301-final", &[2024, 3, 1]),
             ("order-2024-11-01-v2", &[2024, 11, 1]),
+            ("v1.2rc1", &[1, 2]),
+            ("order-1.2-RC3", &[1, 2]),
+            ("3-2fa", &[3]),
+            ("order (1)", &[]),
             ("rev2", &[2]),
             ("é9", &[9]),
             ("rev2-x", &[]),
