@@ -2,12 +2,13 @@
 //! exit code.
 //!
 //! Start with `commands`. `args` defines the options, and `run` checks or audits the selected
-//! subjects. `edit` applies fixes, `files` writes files safely, and `terminal` writes to the
-//! standard streams.
+//! subjects. `edit` applies fixes, `files` writes files safely, `terminal` writes to the
+//! standard streams, and `progress` shows that a slow run is working.
 
 mod examples;
 mod runner_commands;
 mod terminal;
+mod progress;
 mod args;
 mod suggestions;
 mod files;

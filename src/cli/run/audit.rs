@@ -7,8 +7,9 @@ use super::batch::run_all;
 use super::projects::Project;
 use super::setup::{RunReport, named_files, with_settings};
 use crate::cli::args::AuditArgs;
+use crate::cli::progress::Progress;
 use crate::model::AuditReport;
-use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
+use crate::output::{self, AuditFormat, AuditLayout};
 use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
 use crate::source::Source;
@@ -64,13 +65,19 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
 
     let path = project.settings.as_deref();
     with_settings(path, command_line, template, |selection, _| {
-        audit_selection(args, selection)
+        Progress::during("auditing", args.output.verbosity(), |progress| {
+            audit_selection(args, selection, progress)
+        })
     })
 }
 
-fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<AuditReport> {
+fn audit_selection(
+    args: &AuditArgs,
+    selection: &Selection,
+    progress: &Progress,
+) -> anyhow::Result<AuditReport> {
     if let Some(locators) = separate_histories(&args.history) {
-        return audit_each(&locators, selection, args.output.verbosity());
+        return audit_each(&locators, selection, progress);
     }
     let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
     Ok(check::audit(&subject))
@@ -96,7 +103,7 @@ fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
 fn audit_each(
     locators: &[&Locator],
     selection: &Selection,
-    verbosity: Verbosity,
+    progress: &Progress,
 ) -> anyhow::Result<AuditReport> {
     // If a pattern fails to expand, record the error and still audit the remaining topics or
     // subjects.
@@ -118,7 +125,7 @@ fn audit_each(
         );
     }
 
-    let mut report = run_all(&subjects, |_, subject| check::audit(subject), verbosity);
+    let mut report = run_all(&subjects, |_, subject| check::audit(subject), progress);
     report.diagnostics.extend(errors);
     Ok(report)
 }

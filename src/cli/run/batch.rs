@@ -1,8 +1,7 @@
 //! Runs subjects in parallel.
 
-use indicatif::ProgressBar;
-
 use crate::check::{self, Subject};
+use crate::cli::progress::Progress;
 use crate::model::CheckReport;
 use crate::output::Verbosity;
 use crate::parallel;
@@ -15,12 +14,13 @@ pub(super) fn check_all(
     subjects: &[Subject],
     branch: BranchChanges,
     verbosity: Verbosity,
+    progress: &Progress,
 ) -> CheckReport {
     let plan = check::plan(subjects, branch);
     let mut report = run_all(
         subjects,
         |index, subject| check::execute(&plan, index, subject),
-        verbosity,
+        progress,
     );
     if verbosity == Verbosity::Verbose {
         report
@@ -31,21 +31,16 @@ pub(super) fn check_all(
     report
 }
 
-/// Checks or audits subjects in parallel and merges their reports. Shows a progress bar on a
-/// terminal if there are several subjects.
+/// Checks or audits subjects in parallel and merges their reports.
 pub(super) fn run_all<R: FromIterator<R> + Send>(
     subjects: &[Subject],
     run: impl Fn(usize, &Subject) -> R + Sync,
-    verbosity: Verbosity,
+    progress: &Progress,
 ) -> R {
-    let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
-        ProgressBar::new(subjects.len() as u64)
-    } else {
-        ProgressBar::hidden()
-    };
+    progress.start_subjects(subjects.len());
     let run_and_count = |(index, subject)| {
         let report = run(index, subject);
-        progress.inc(1);
+        progress.finish_subject();
         report
     };
 
@@ -59,7 +54,5 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
     } else {
         parallel::map(subjects, MIN_PARALLEL_SUBJECTS, run_and_count)
     };
-
-    progress.finish_and_clear();
     reports.into_iter().collect()
 }

@@ -13,6 +13,7 @@ use super::projects::{self, Project};
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::CheckArgs;
+use crate::cli::progress::Progress;
 use crate::lang::Language;
 use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
@@ -45,9 +46,16 @@ pub enum Purpose {
 /// Fails if the arguments conflict with each other or with the settings. Input errors are recorded
 /// in the report instead.
 pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
+    Progress::during("checking", args.output.verbosity(), |progress| {
+        check_projects(args, purpose, progress)
+    })
+}
+
+fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> anyhow::Result<Run> {
     let mut checker = ProjectChecker {
         args,
         purpose,
+        progress,
         template: template(args),
         reported_files: HashSet::default(),
     };
@@ -89,6 +97,7 @@ fn lists_compatible_changes(args: &CheckArgs) -> bool {
 struct ProjectChecker<'a> {
     args: &'a CheckArgs,
     purpose: Purpose,
+    progress: &'a Progress,
     template: Subject,
     /// Changed settings files that were already reported for an earlier project.
     reported_files: HashSet<String>,
@@ -178,7 +187,12 @@ impl ProjectChecker<'_> {
         branch
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
-        let mut report = check_all(&subjects, branch, self.args.output.verbosity());
+        let mut report = check_all(
+            &subjects,
+            branch,
+            self.args.output.verbosity(),
+            self.progress,
+        );
         if settings_file.is_none()
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)

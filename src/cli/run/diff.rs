@@ -9,6 +9,7 @@ use super::projects::{self, Project};
 use super::setup::{RunReport, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::DiffArgs;
+use crate::cli::progress::Progress;
 use crate::lang::is_schema;
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
@@ -47,11 +48,10 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
                 subjects.iter().flat_map(|subject| subject.inputs.sources()),
             )?;
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
-            Ok(check_all(
-                &subjects,
-                BranchChanges::default(),
-                args.output.verbosity(),
-            ))
+            let verbosity = args.output.verbosity();
+            Ok(Progress::during("comparing", verbosity, |progress| {
+                check_all(&subjects, BranchChanges::default(), verbosity, progress)
+            }))
         },
     )
 }
