@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::context::CheckContext;
 use crate::lang::{ComparisonResult, Engines};
 use crate::model::rules::{always_incompatible, unknown_strategy};
-use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, Strategy};
+use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, OldNew, Strategy};
 use crate::registry::{CheckRequest, ComparedVersions, SelectedComparisons, compare_language};
 
 /// Compares the proposed version with the existing versions, which are selected by the registry for
@@ -24,12 +24,34 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedCo
         .compared()
         .filter(|&index| context.is_readable(index))
     {
-        results.push(compare_files(engines, request, existing));
+        // More rules apply to the latest version.
+        let is_latest = existing + 1 == request.proposed;
+        let repeated = results
+            .last()
+            .and_then(ComparisonResult::for_next_existing)
+            .filter(|_| !is_latest && repeats_previous(context, existing));
+        results.push(repeated.unwrap_or_else(|| compare_files(engines, request, existing)));
     }
     SelectedComparisons {
         results,
         reused: None,
     }
+}
+
+/// Whether a version has the same schemas as the one before it. Most releases change no schema.
+pub fn repeats_previous(context: &CheckContext<'_>, index: usize) -> bool {
+    let Some(previous) = index.checked_sub(1) else {
+        return false;
+    };
+    let indices = OldNew {
+        old: previous,
+        new: index,
+    };
+    let schemas = indices.map(|index| context.history.versions[index].schemas());
+    context.are_readable(indices)
+        && schemas
+            .both()
+            .is_some_and(|schemas| schemas.old.is_same(schemas.new))
 }
 
 /// Compares two versions in all of their languages.

@@ -197,6 +197,14 @@ impl SchemaSet {
             Self::Avro(set) => &**set,
         }
     }
+
+    fn is_same(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Protobuf(one), Self::Protobuf(other)) => one.is_same(other),
+            (Self::Avro(one), Self::Avro(other)) => one.is_same(other),
+            _ => false,
+        }
+    }
 }
 
 impl Schemas {

@@ -103,6 +103,20 @@ impl ComparisonResult {
         self
     }
 
+    /// Returns the result for the next existing version, given that it has the same schemas. Returns
+    /// `None` if anything was found, because that points into this version.
+    pub fn for_next_existing(&self) -> Option<Self> {
+        let is_clean = self.is_unchanged() && self.diagnostics.is_empty();
+        is_clean.then(|| Self {
+            existing: self.existing.map(|index| index + 1),
+            diagnostics: Diagnostics::default(),
+            work: self.work.clone(),
+            violations: Vec::new(),
+            opposite: Vec::new(),
+            ..*self
+        })
+    }
+
     /// Marks the comparison as incomplete because of an error.
     pub fn fail(&mut self, error: InputError) {
         self.is_incomplete = true;

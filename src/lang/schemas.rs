@@ -65,6 +65,14 @@ impl Schemas {
         self.sets.iter().map(SchemaSet::contents)
     }
 
+    /// Whether one version can stand in for the other in a comparison. Only their locations differ.
+    pub fn is_same(&self, other: &Self) -> bool {
+        let mut sets = self.sets.iter().zip(&other.sets);
+        self.directory.is_some() == other.directory.is_some()
+            && self.sets.len() == other.sets.len()
+            && sets.all(|(one, other)| one.is_same(other))
+    }
+
     pub fn declared_names(&self) -> DeclaredNames {
         let packages = self.contents().flat_map(SetContents::namespaces);
         let types = self.contents().flat_map(SetContents::declared_names);

@@ -2,24 +2,29 @@
 //!
 //! Each version is checked as if it were proposed after its predecessors. A change remains visible
 //! in all later versions, but is only reported for the version that introduced it.
+//!
+//! The number of pairs is quadratic, but most releases change no schema. So the history is split into
+//! *runs* of identical versions, and the pairs from two runs share their comparisons.
 
 mod matrix;
 mod row;
 mod rejections;
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 use matrix::MatrixRow;
 pub use rejections::ReportedRejections;
-use row::AuditRow;
+use row::{AuditRow, SharedResults};
 
+use super::compare::repeats_previous;
 use super::context::CheckContext;
 use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
 
-/// Minimum number of versions to compare in parallel.
-const MANY_VERSIONS: usize = 3;
+/// Minimum number of runs to compare in parallel.
+const MANY_RUNS: usize = 3;
 
 /// The comparisons of all versions.
 pub struct Audit {
@@ -38,15 +43,23 @@ impl Audit {
         let count = context.version_count();
         let has_matrix = matrix::is_affordable(context);
 
-        let rows = parallel::map((0..count).collect(), MANY_VERSIONS, |existing| {
-            let matrix_row = has_matrix.then(MatrixRow::default);
-            AuditRow::new(context, existing, matrix_row)
+        let runs = runs(context);
+        let rows = parallel::map(runs.clone(), MANY_RUNS, |run| {
+            let new_row = |existing| AuditRow::new(existing, has_matrix.then(MatrixRow::default));
+            let mut rows: Vec<AuditRow> = run.map(new_row).collect();
+            for proposed in &runs {
+                let mut shared = SharedResults::default();
+                for row in &mut rows {
+                    row.compare_with_run(context, proposed.clone(), &mut shared);
+                }
+            }
+            rows
         });
 
         let mut rounds: Vec<Vec<ComparisonResult>> = (0..count).map(|_| Vec::new()).collect();
         let mut comparisons = Vec::new();
         let mut matrix_rows = Vec::new();
-        for row in rows {
+        for row in rows.into_iter().flatten() {
             for result in row.results {
                 rounds[result.proposed].push(result);
             }
@@ -65,4 +78,16 @@ impl Audit {
             matrix: has_matrix.then(|| matrix::assemble(context, matrix_rows)),
         }
     }
+}
+
+/// Splits the history into runs of identical versions.
+fn runs(context: &CheckContext<'_>) -> Vec<Range<usize>> {
+    let mut runs: Vec<Range<usize>> = Vec::new();
+    for index in 0..context.version_count() {
+        match runs.last_mut() {
+            Some(run) if repeats_previous(context, index) => run.end += 1,
+            _ => runs.push(index..index + 1),
+        }
+    }
+    runs
 }

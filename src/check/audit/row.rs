@@ -2,6 +2,7 @@
 //! introduced it.
 
 use std::mem;
+use std::ops::Range;
 
 use foldhash::HashSet;
 
@@ -15,6 +16,9 @@ use crate::model::{Comparison, Direction, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
 pub struct AuditRow {
+    existing: usize,
+    /// The violations against the last readable version that was compared.
+    known: HashSet<ViolationKey>,
     /// The results selected by the strategy, with only newly introduced violations.
     pub results: Vec<ComparisonResult>,
     /// Summaries of the compared results, including violations introduced by earlier versions.
@@ -23,39 +27,81 @@ pub struct AuditRow {
     pub matrix_row: Option<MatrixRow>,
 }
 
+/// Results that hold for all pairs of versions from two runs.
+///
+/// Their violations point into the pair that was compared, so they are never reported.
+#[derive(Default)]
+pub struct SharedResults {
+    selected: Option<Vec<ComparisonResult>>,
+    /// The results in both directions, if the selected ones are not enough for the matrix.
+    for_matrix: Option<Vec<ComparisonResult>>,
+}
+
 impl AuditRow {
-    /// Compares version `existing` with all later versions, filling in `matrix_row` if given.
-    pub fn new(context: &CheckContext<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
-        let mut row = Self {
+    /// Starts the row of version `existing`. It fills in `matrix_row`, if given.
+    pub fn new(existing: usize, matrix_row: Option<MatrixRow>) -> Self {
+        Self {
+            existing,
+            known: HashSet::default(),
             results: Vec::new(),
             comparisons: Vec::new(),
             matrix_row,
-        };
+        }
+    }
 
-        // Changes already present in the previous version.
-        let mut known = HashSet::default();
-        for proposed in existing + 1..context.version_count() {
+    /// Compares the row's version with the later ones in `run`. Runs must be passed oldest first.
+    pub fn compare_with_run(
+        &mut self,
+        context: &CheckContext<'_>,
+        run: Range<usize>,
+        shared: &mut SharedResults,
+    ) {
+        for proposed in run.start.max(self.existing + 1)..run.end {
             let indices = OldNew {
-                old: existing,
+                old: self.existing,
                 new: proposed,
             };
-            let results = selected_results(context, indices);
-            if let Some(matrix_row) = &mut row.matrix_row {
-                add_to_matrix(matrix_row, context, indices, &results);
-            }
-
-            // Keep `known` unchanged across an unreadable version, so that its changes are not
-            // reported again afterwards.
-            let made_earlier = if context.are_readable(indices) {
-                mem::replace(&mut known, keys(context, &results))
+            if proposed == self.existing + 1 {
+                // More rules apply to neighbors, so they share nothing with other pairs.
+                self.compare_pair(context, indices, &mut SharedResults::default());
             } else {
-                HashSet::default()
-            };
-            for result in results {
-                row.add(context, result, &made_earlier);
+                self.compare_pair(context, indices, shared);
             }
         }
-        row
+    }
+
+    fn compare_pair(
+        &mut self,
+        context: &CheckContext<'_>,
+        indices: OldNew<usize>,
+        shared: &mut SharedResults,
+    ) {
+        let is_nothing_new = |results: &mut Vec<_>| keys(context, results).is_subset(&self.known);
+        let results = match shared.selected.take_if(is_nothing_new) {
+            Some(results) => relabel(results, indices),
+            None => selected_results(context, indices),
+        };
+        if let Some(matrix_row) = &mut self.matrix_row {
+            add_to_matrix(matrix_row, context, indices, &results, shared);
+        }
+        for result in &results {
+            self.comparisons.extend(summarize(context, result));
+        }
+
+        // Keep `known` unchanged across an unreadable version, so that its changes are not
+        // reported again afterwards.
+        let made_earlier = if context.are_readable(indices) {
+            mem::replace(&mut self.known, keys(context, &results))
+        } else {
+            HashSet::default()
+        };
+        if self.known.is_subset(&made_earlier) && can_share(context, indices, &results) {
+            shared.selected = Some(results);
+            return;
+        }
+        for result in results {
+            self.add(context, result, &made_earlier);
+        }
     }
 
     /// Adds a result, dropping the violations introduced by earlier versions.
@@ -65,8 +111,6 @@ impl AuditRow {
         mut result: ComparisonResult,
         made_earlier: &HashSet<ViolationKey>,
     ) {
-        self.comparisons.extend(summarize(context, &result));
-
         let mut violations = mem::take(&mut result.violations);
         violations.retain(|violation| {
             !made_earlier.contains(&ViolationKey::new(context, &result, violation))
@@ -93,12 +137,39 @@ fn keys(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<Vio
     keys
 }
 
+/// Whether the results of one pair also hold for other pairs with the same schemas.
+fn can_share(
+    context: &CheckContext<'_>,
+    indices: OldNew<usize>,
+    results: &[ComparisonResult],
+) -> bool {
+    // A violation about a whole version has its name as the element.
+    let names = [indices.old, indices.new].map(|index| context.version(index).origin.to_string());
+    let mut violations = results.iter().flat_map(|result| &result.violations);
+
+    context.are_readable(indices)
+        && !results
+            .iter()
+            .any(|result| result.is_incomplete || result.is_latest())
+        && !violations.any(|violation| names.contains(&violation.element))
+}
+
+/// Attributes shared results to another pair of versions.
+fn relabel(mut results: Vec<ComparisonResult>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
+    for result in &mut results {
+        result.existing = result.existing.and(Some(indices.old));
+        result.proposed = indices.new;
+    }
+    results
+}
+
 /// Adds two versions to the matrix, reusing the strategy's `selected` results if possible.
 fn add_to_matrix(
     row: &mut MatrixRow,
     context: &CheckContext<'_>,
     indices: OldNew<usize>,
     selected: &[ComparisonResult],
+    shared: &mut SharedResults,
 ) {
     if !context.are_readable(indices) {
         row.add_unread();
@@ -114,7 +185,12 @@ fn add_to_matrix(
         is_about_edits: false,
         ..context.request(indices.new).only_against(indices.old)
     };
-    row.add(context, indices, &answer(context, &request));
+    let results = shared.for_matrix.take();
+    let results = results.unwrap_or_else(|| answer(context, &request));
+    row.add(context, indices, &results);
+    if can_share(context, indices, &results) {
+        shared.for_matrix = Some(results);
+    }
 }
 
 /// Compares two versions if the strategy selects them.

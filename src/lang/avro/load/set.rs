@@ -82,6 +82,22 @@ impl AvroSet {
         }
     }
 
+    /// Whether both sets have the same files with the same contents.
+    pub fn is_same(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Directory(one), Self::Directory(other)) => {
+                one.checked == other.checked
+                    && one.omitted == other.omitted
+                    && one.index().is_same(other.index())
+            }
+            (Self::Schema(one), Self::Schema(other))
+            | (Self::Collection(one, _), Self::Collection(other, _)) => {
+                one.texts() == other.texts() && one.name() == other.name()
+            }
+            _ => false,
+        }
+    }
+
     /// Whether a checked file defines a type with this full or simple name.
     pub fn declares(&self, root: &str) -> bool {
         let mut names = self.declared_names().into_iter();

@@ -108,6 +108,16 @@ impl FileSet {
         &self.pool
     }
 
+    /// Whether both sets have the same declarations in the same files. Comments and formatting can differ.
+    pub fn is_same(&self, other: &Self) -> bool {
+        let is_same_text = |file: &BrokenFile| self.text(&file.name) == other.text(&file.name);
+        self.pool == other.pool
+            && self.own_files == other.own_files
+            && self.is_tree == other.is_tree
+            && self.has_sources() == other.has_sources()
+            && self.broken.iter().chain(&other.broken).all(is_same_text)
+    }
+
     /// Whether a file belongs to the input, rather than being imported from elsewhere.
     pub fn is_own(&self, file: FileId) -> bool {
         self.is_own[file.index()]
