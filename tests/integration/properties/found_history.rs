@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 use protoward::{Direction, Source, Subject};
 use serde_json::{Value, json};
 
+use crate::support::only_subject;
 use crate::support::random::{Random, repeat, sample};
 use crate::support::scratch::Scratch;
 
@@ -45,12 +46,8 @@ fn compare_with_oracle(language: Language) {
         }
         needed_history += usize::from(expected != plain);
 
-        let log = scratch.git("repo", &["log", "-p", "--no-renames", "--format=%n%s"]);
-        assert_eq!(
-            failing_elements(&scratch, "FULL_TRANSITIVE"),
-            expected,
-            "{log}"
-        );
+        let path = scratch.path.display();
+        assert_eq!(failing_elements(&scratch, "FULL_TRANSITIVE"), expected, "in {path}");
 
         for major in 1..=2 {
             let commit = format!("main~{}", 1 + random.below(COMMIT_COUNT - 1));
@@ -59,7 +56,7 @@ fn compare_with_oracle(language: Language) {
         assert_eq!(
             failing_elements(&scratch, "FULL_TRANSITIVE"),
             expected,
-            "with tags: {log}"
+            "with tags, in {path}"
         );
     });
     assert!(
@@ -102,8 +99,7 @@ fn commit_history(scratch: &Scratch, language: Language, random: &mut Random) ->
 
 fn failing_elements(scratch: &Scratch, strategy: &str) -> BTreeSet<String> {
     let output = scratch.check("repo", &["--strategy", strategy, "--format", "json"]);
-    let report = output.json();
-    let subject = &report["subjects"][0];
+    let subject = only_subject(&output.json());
     assert_eq!(subject["input_errors"], json!([]));
 
     let findings = subject["findings"].as_array().into_iter().flatten();
@@ -204,7 +200,7 @@ impl Project {
             } else {
                 fields.insert(
                     number,
-                    FieldType::Scalar(random.pick(&["string", "double"])),
+                    FieldType::Scalar(random.pick::<&str>(&["string", "double"])),
                 );
             }
         }
@@ -231,7 +227,7 @@ impl Project {
         let absent = self.types.iter().position(|known| !known.is_present);
         let index = absent.unwrap_or_else(|| random.below(TYPE_COUNT));
         self.types[index].is_present = true;
-        self.types[index].directory = random.pick(&["a", "b", "c"]);
+        self.types[index].directory = random.pick::<&str>(&["a", "b", "c"]);
     }
 
     fn arranged_like(&self, other: &Self) -> Self {
