@@ -107,10 +107,8 @@ impl<'a> JobLoader<'a> {
         };
         let found = found::find(self.context, job, baseline.is_some());
         let names = found.versions.iter().map(|found| found.version.name());
-        history
-            .remarks
-            .log
-            .extend(names.map(|name| format!("existing: {name}")));
+        let lines = names.map(|name| format!("existing: {name}"));
+        history.remarks.log.splice(..0, lines);
         history.remarks.append(found.remarks);
         history.provenance.gap = found.provenance.gap;
         history.versions.splice(..0, found.versions);

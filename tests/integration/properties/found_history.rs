@@ -47,7 +47,11 @@ fn compare_with_oracle(language: Language) {
         needed_history += usize::from(expected != plain);
 
         let path = scratch.path.display();
-        assert_eq!(failing_elements(&scratch, "FULL_TRANSITIVE"), expected, "in {path}");
+        assert_eq!(
+            failing_elements(&scratch, "FULL_TRANSITIVE"),
+            expected,
+            "in {path}"
+        );
 
         for major in 1..=2 {
             let commit = format!("main~{}", 1 + random.below(COMMIT_COUNT - 1));
@@ -214,10 +218,12 @@ impl Project {
             fields.any(|field| *field == FieldType::Named(index))
         });
         let are_all_present = self.present().count() == TYPE_COUNT;
+        // Avro's readers look at names, so the oracle could not do without the former ones.
+        let is_protobuf = self.language == Language::Protobuf;
 
         match random.below(6) {
-            0 if are_all_present => self.package += ".next",
-            1 if is_used && self.language == Language::Protobuf => self.types[index].name += "x",
+            0 if are_all_present && is_protobuf => self.package += ".next",
+            1 if is_used && is_protobuf => self.types[index].name += "x",
             1..4 if !is_used && self.present().count() > 2 => self.types[index].is_present = false,
             _ => self.move_or_restore(random),
         }
