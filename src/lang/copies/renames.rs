@@ -20,6 +20,22 @@ pub struct RenameEvidence {
     pub is_identical: bool,
     /// How much else the two have in common, in a unit that the caller chooses.
     pub support: usize,
+    /// See [`stands_out`].
+    pub stands_out: bool,
+}
+
+/// Whether a `candidate` for a rename keeps all of the `old` field names, including one that none of its
+/// `rivals` has. That tells apart sibling events, which share most of their fields.
+pub fn stands_out<F, C>(
+    old: &[F],
+    candidate: &C,
+    rivals: &[C],
+    has: impl Fn(&C, &F) -> bool,
+) -> bool {
+    let is_distinctive = |field| !rivals.iter().any(|rival| has(rival, field));
+    !rivals.is_empty()
+        && old.iter().all(|field| has(candidate, field))
+        && old.iter().any(is_distinctive)
 }
 
 /// The possible renames that no better one rules out.

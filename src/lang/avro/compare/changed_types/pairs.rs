@@ -285,7 +285,11 @@ impl<'a> AvroPairing<'a> {
             return self.add(only);
         }
         let names = |pair: &VersionedTypePair<'a>| pair.map(|side| side.name.ok_or(side.id));
-        let choice = RenameChoice::among(possible, names, renames::evidence);
+        let candidates = possible.iter().map(|pair| (pair.old.id, pair.new));
+        let candidates = candidates.into_group_map();
+        let evidence =
+            |pair: &VersionedTypePair<'a>| renames::evidence(*pair, &candidates[&pair.old.id]);
+        let choice = RenameChoice::among(possible, names, evidence);
         for pair in choice.settled {
             self.add(pair);
         }

@@ -8,7 +8,9 @@ use foldhash::{HashMap, HashSet};
 
 use super::types::VersionedType;
 use crate::lang::avro::compiler::FieldKey;
-use crate::lang::copies::{Definition, FileRole, RenameEvidence, gains_version, is_archived};
+use crate::lang::copies::{
+    Definition, FileRole, RenameEvidence, gains_version, is_archived, stands_out,
+};
 use crate::model::OldNew;
 
 /// The maximum number of field comparisons.
@@ -161,7 +163,7 @@ impl<'a> RenameSearch<'a> {
                 pairs.push(pair);
             }
         }
-        pairs.sort_by_cached_key(|pair| Reverse(evidence(pair)));
+        pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair, &[])));
         pairs.truncate(MAX_CANDIDATES);
         pairs
     }
@@ -190,11 +192,21 @@ impl<'a> RenameSearch<'a> {
     }
 }
 
-pub(super) fn evidence(pair: &OldNew<TypeRef<'_>>) -> RenameEvidence {
+/// `candidates` are all that the old type may have become.
+pub(super) fn evidence<'a>(
+    pair: OldNew<TypeRef<'a>>,
+    candidates: &[TypeRef<'a>],
+) -> RenameEvidence {
+    let mut rivals = candidates.to_vec();
+    rivals.retain(|rival| rival.name != pair.new.name);
+    let has_field =
+        |record: &TypeRef<'_>, field: &FieldKey| record.fields().binary_search(field).is_ok();
+
     let members = pair.map(|side| Some(side.definition?.shape.members_digest));
     RenameEvidence {
         is_same_series: !gains_version(pair.map(VersionedType::namespace)),
         is_identical: members.old == members.new,
         support: usize::from(pair.old.simple_name() == pair.new.simple_name()),
+        stands_out: stands_out(pair.old.fields(), &pair.new, &rivals, has_field),
     }
 }

@@ -7,7 +7,9 @@
 //!   (`trees/moves`);
 //! - their file moved, keeping its base name and most of its types (`trees/moved_files`);
 //! - they have the same simple name, and a field or method switched from one to the other (`uses`);
-//! - one replaced the other in a field and kept most of its members (`uses`).
+//! - one replaced the other in a field and kept most of its members (`uses`);
+//! - they are messages with mostly the same field names, and no field says otherwise
+//!   (`trees/renamed_messages`).
 //!
 //! Members of matched types are compared as if nothing had moved. Any other type is treated as
 //! removed or added. If a field switches between unmatched types, they are compared structurally.

@@ -59,8 +59,8 @@ impl<'p> OldNew<Members<'p>> {
     }
 
     /// Whether a name moved to a different field: the old field was retired, keeping its number and
-    /// type, and a field with a new number took over the name. A retired field is deprecated, or its
-    /// name contains the old one. Without either sign, the old field was renumbered.
+    /// kind of type, and a field with a new number took over the name. A retired field is deprecated, or
+    /// its name contains the old one. Without either sign, the old field was renumbered.
     ///
     /// ```proto
     /// int32 id = 1;  // becomes: int32 legacy_id = 1; string id = 2;
@@ -76,9 +76,9 @@ impl<'p> OldNew<Members<'p>> {
         let has_new_name = self.old.named(renamed.name).is_none();
         let is_retired = renamed.field.is_some_and(|field| field.is_deprecated)
             || delimit_words(renamed.name).contains(&delimit_words(same_named.old.name));
-        has_new_name
-            && is_retired
-            && renamed.simple_type(self.new.pool) == same_named.old.simple_type(self.old.pool)
+        // A message or enum may be renamed with the field. The two are then compared as usual.
+        let shape = |member: Member<'_>| member.field.map(|field| (field.kind, field.is_repeated));
+        has_new_name && is_retired && shape(renamed) == shape(same_named.old)
     }
 
     /// Whether more than half of the old members still exist under the same or an equivalent name.

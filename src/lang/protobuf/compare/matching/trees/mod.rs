@@ -28,6 +28,7 @@ pub use self::found::Successors;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
 use self::names::{group_by_name, pair_in_place};
+use self::renamed_messages::Users;
 use self::services::MethodMatches;
 use super::Matching;
 use super::pairs::TypePairs;
@@ -427,15 +428,17 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_renamed_messages(&mut self, places: &Places<'p>) {
-        // A use is better evidence than the names of fields.
-        self.follow_uses();
-        let unmatched = without_namesakes(self.unmatched());
-        if unmatched.old.is_empty() || unmatched.new.is_empty() {
-            return;
+        for users in [Users::None, Users::OnlyUnmatched] {
+            // A use is better evidence than the names of fields.
+            self.follow_uses();
+            let unmatched = without_namesakes(self.unmatched());
+            if unmatched.old.is_empty() || unmatched.new.is_empty() {
+                return;
+            }
+            let choice = renamed_messages::find(self.files, &unmatched, users, &mut self.budget);
+            self.add_renamed(choice.settled, places);
+            self.uncertain.extend(choice.uncertain);
         }
-        let choice = renamed_messages::find(self.files, &unmatched, &mut self.budget);
-        self.add_renamed(choice.settled, places);
-        self.uncertain.extend(choice.uncertain);
     }
 
     /// Records changes of full names. Each applies to all copies, unless it stays within a file.

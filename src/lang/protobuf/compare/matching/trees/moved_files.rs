@@ -186,6 +186,7 @@ impl<'p> FileMove<'_, 'p> {
             is_same_series: !gains_version(self.first.map(Candidate::package)),
             is_identical: self.shared.iter().copied().all(have_same_members),
             support: self.shared.len(),
+            stands_out: false,
         }
     }
 }

@@ -2,14 +2,17 @@
 //!
 //! No field uses an event, so nothing else connects its two names. Fields that other messages of the
 //! package also have, such as `event_id`, are no evidence.
+//!
+//! If fields use a message, they say which type follows it. A similar type at a new number is how one is
+//! retired, and no reader sees the bytes of one as the other.
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use strum::VariantArray;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
-use crate::compiler::schema::ElementId;
-use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, version_of};
+use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, stands_out, version_of};
 use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, file_name};
 
@@ -20,6 +23,15 @@ const MIN_SHARED_FIELDS: usize = 3;
 struct Unmatched<'p> {
     message: Candidate<'p>,
     fields: HashMap<&'p str, Rarity>,
+    users: Users,
+}
+
+/// Which other messages have a field of a message's type.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Users {
+    None,
+    OnlyUnmatched,
+    Matched,
 }
 
 /// Which other messages of the package have a field with the same name.
@@ -32,21 +44,35 @@ enum Rarity {
     Unique,
 }
 
-/// Finds the renames among the `unmatched` declarations.
+/// Finds the renames among the `unmatched` declarations that have the given `users`.
 pub(super) fn find<'p>(
     files: OldNew<&'p FileSet>,
     unmatched: &OldNew<Vec<Candidate<'p>>>,
+    users: Users,
     budget: &mut SearchBudget,
 ) -> RenameChoice<OldNew<ElementId>> {
-    let old = describe(&unmatched.old, files.old, files.new);
-    let new = describe(&unmatched.new, files.new, files.old);
+    let mut old = describe(&unmatched.old, files.old, files.new);
+    let mut new = describe(&unmatched.new, files.new, files.old);
+    old.retain(|message| message.users == users);
+    new.retain(|message| message.users == users);
 
-    let evidence = |pair: &OldNew<&Unmatched<'_>>| RenameEvidence {
-        is_same_series: true,
-        is_identical: have_same_members(pair.map(|side| &side.message)),
-        support: usize::from(is_convincing(*pair)),
-    };
     let possible = possible_renames(&old, &new, budget);
+    let ids = |pair: OldNew<&Unmatched<'_>>| pair.map(|side| side.message.id);
+    let outstanding: HashSet<_> = possible
+        .iter()
+        .filter(|pair| stands_out_among(**pair, &new, budget))
+        .map(|pair| ids(*pair))
+        .collect();
+    let is_convincing = |pair| {
+        is_related(pair) && (share_most(pair, Rarity::Unique) || outstanding.contains(&ids(pair)))
+    };
+
+    let evidence = |&pair: &_| RenameEvidence {
+        is_same_series: true,
+        is_identical: have_same_members(OldNew::map(pair, |side: &Unmatched<'_>| &side.message)),
+        support: usize::from(is_convincing(pair)),
+        stands_out: outstanding.contains(&ids(pair)),
+    };
     let choice = RenameChoice::among(
         possible,
         |pair| pair.map(|side| side.message.name),
@@ -57,7 +83,6 @@ pub(super) fn find<'p>(
         .settled
         .into_iter()
         .partition(|pair| is_convincing(*pair));
-    let ids = |pair: OldNew<&Unmatched<'_>>| pair.map(|side| side.message.id);
     RenameChoice {
         settled: settled.into_iter().map(ids).collect(),
         uncertain: weak.into_iter().chain(choice.uncertain).map(ids).collect(),
@@ -99,14 +124,40 @@ fn describe<'p>(
         }
     }
 
+    let users = users_by_type(files.pool(), &names);
     let mut described = Vec::new();
     for &message in unmatched {
         let rate = |field| Some((field, seen.get(&(message.package(), field))?.1));
         let fields = field_names(&message).filter_map(rate).collect();
-        described.push(Unmatched { message, fields });
+        let users = users.get(&files.pool().owner(message.id));
+        described.push(Unmatched {
+            message,
+            fields,
+            users: users.copied().unwrap_or(Users::None),
+        });
     }
     described.retain(|unmatched| unmatched.fields.len() >= MIN_SHARED_FIELDS);
     described
+}
+
+/// Finds the users of each type that has any, given the names of the `unmatched` messages.
+fn users_by_type(pool: &Pool, unmatched: &HashSet<&str>) -> HashMap<Target, Users> {
+    let mut by_type = HashMap::default();
+    for id in pool.message_ids().filter(|&id| !pool[id].map_entry) {
+        let users = if unmatched.contains(&*pool[id].name) {
+            Users::OnlyUnmatched
+        } else {
+            Users::Matched
+        };
+        let fields = pool[pool.with_extensions(id)].fields.iter();
+        for used in fields.map(|field| pool.used_type(field)) {
+            if used != Target::Message(id) {
+                let known = by_type.entry(used).or_insert(users);
+                *known = users.max(*known);
+            }
+        }
+    }
+    by_type
 }
 
 fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> + use<'p> {
@@ -181,14 +232,36 @@ fn is_same_version(pair: OldNew<&Unmatched<'_>>) -> bool {
     version_of(old.package()) == version_of(new.package()) || old.path() == new.path()
 }
 
-/// Whether the evidence settles a rename without rivals. Unrelated packages can share a header that is
-/// unique within each, so something besides the fields must have stayed.
-fn is_convincing(pair: OldNew<&Unmatched<'_>>) -> bool {
+/// Whether the new message of a pair [stands out](stands_out) among the `others` that are also similar.
+fn stands_out_among<'p>(
+    pair: OldNew<&Unmatched<'p>>,
+    others: &[Unmatched<'p>],
+    budget: &mut SearchBudget,
+) -> bool {
+    let fields = pair.old.fields.keys().collect_vec();
+    let has_field = |message: &&Unmatched<'p>, name: &&&str| message.fields.contains_key(**name);
+    if !fields.iter().all(|name| has_field(&pair.new, name)) || !budget.try_spend(1, others.len()) {
+        return false;
+    }
+    let is_rival = |new: &&Unmatched<'p>| {
+        new.message.name != pair.new.message.name
+            && share_most(OldNew { new, ..pair }, Rarity::Common)
+    };
+    stands_out(
+        &fields,
+        &pair.new,
+        &others.iter().filter(is_rival).collect_vec(),
+        has_field,
+    )
+}
+
+/// Whether something besides the fields has stayed. Unrelated packages can share a header that is unique
+/// within each.
+fn is_related(pair: OldNew<&Unmatched<'_>>) -> bool {
     let OldNew { old, new } = pair.map(|side| side.message);
-    let is_related = old.package() == new.package()
+    old.package() == new.package()
         || file_name(old.path()) == file_name(new.path())
-        || old.name_in_package() == new.name_in_package();
-    is_related && share_most(pair, Rarity::Unique)
+        || old.name_in_package() == new.name_in_package()
 }
 
 /// Whether two messages share enough field names, and more than half of all. Only the fields that are at
