@@ -184,7 +184,11 @@ impl<'p> Matching<'p> {
 
         let has_pairs = self.compared_types().next().is_some()
             || !self.services.is_empty()
-            || !self.ambiguities.is_empty();
+            || !self.ambiguities.is_empty()
+            || self
+                .files
+                .iter()
+                .any(|&ids| self.keeps_name_and_package(ids));
         let is_substantial = |removal: &Removal| {
             matches!(
                 removal.declaration,
@@ -195,6 +199,12 @@ impl<'p> Matching<'p> {
             return Some(IncompleteMatching::NothingInCommon);
         }
         None
+    }
+
+    /// Whether a file is evidently the same, even if all of its types were replaced.
+    fn keeps_name_and_package(&self, ids: OldNew<FileId>) -> bool {
+        let OldNew { old, new } = self.pools.get(ids);
+        old.name == new.name && old.package == new.package && !new.package.is_empty()
     }
 
     /// Whether the unresolved name `short` could refer to `long`. A file can only omit components

@@ -243,9 +243,9 @@ fn stands_out_among<'p>(
     if !fields.iter().all(|name| has_field(&pair.new, name)) || !budget.try_spend(1, others.len()) {
         return false;
     }
-    let is_rival = |new: &&Unmatched<'p>| {
-        new.message.name != pair.new.message.name
-            && share_most(OldNew { new, ..pair }, Rarity::Common)
+    let is_rival = |other: &&Unmatched<'p>| {
+        let shared = fields.iter().filter(|name| has_field(other, name));
+        other.message.name != pair.new.message.name && shared.count() >= MIN_SHARED_FIELDS
     };
     stands_out(
         &fields,
