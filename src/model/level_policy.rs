@@ -58,6 +58,13 @@ impl LevelPolicy {
         self.apply_settings(rule, rule.class.in_profile(self.profile))
     }
 
+    /// Whether the profile or the user makes a rule an error. Denied warnings do not count, because
+    /// denying them must not create findings.
+    pub fn enforces(&self, rule: &Rule) -> bool {
+        let in_profile = rule.class.in_profile(self.profile);
+        self.level_of(rule).unwrap_or(in_profile) == Level::Error
+    }
+
     fn level_in_profile<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
         let level = violation.class.in_profile(self.profile);
         if level != Level::Error {

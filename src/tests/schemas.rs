@@ -88,6 +88,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     let options = RuleOptions {
         directions: &[Direction::Backward],
         is_wanted: &|_| false,
+        is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
     };
 

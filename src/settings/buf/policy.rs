@@ -117,8 +117,10 @@ impl Policy {
 
         // Set the levels first, since only findings that are still reported need waivers.
         policy.raise_levels(&by_counterpart);
-        if only_numbers_must_be_reserved(&rules) {
-            policy.levels.insert(&name_reused::RULE, Level::Off);
+        if let Some(level) = level_of_name_reuse(&rules)
+            && level != policy.level(&name_reused::RULE)
+        {
+            policy.levels.insert(&name_reused::RULE, level);
         }
         policy.turn_off_excepted_rules(&by_counterpart);
 
@@ -373,8 +375,9 @@ fn paths_ignored_by_all<'r, 'm: 'r>(
         .collect()
 }
 
-/// Whether buf allows removing a field or enum value with only its number reserved, as in `WIRE`.
-fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
+/// Returns the level of `NAME_REUSED` that makes `NOT_RESERVED` ask for the same reservations as
+/// buf: names too, or only numbers, as in `WIRE`. `None` if buf asks for neither.
+fn level_of_name_reuse(rules: &[ConfiguredRule<'_>]) -> Option<Level> {
     let is_on = |id: &str| {
         rules
             .iter()
@@ -387,11 +390,11 @@ fn only_numbers_must_be_reserved(rules: &[ConfiguredRule<'_>]) -> bool {
             continue;
         }
         if is_on(&format!("{removal}_UNLESS_NAME_RESERVED")) {
-            return false;
+            return Some(Level::Error);
         }
         asks_for_numbers |= is_on(&format!("{removal}_UNLESS_NUMBER_RESERVED"));
     }
-    asks_for_numbers
+    asks_for_numbers.then_some(Level::Off)
 }
 
 /// Whether `rule` protects values or calls, rather than just names or generated code.

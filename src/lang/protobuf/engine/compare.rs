@@ -98,6 +98,7 @@ impl ProtobufEngine {
             is_wanted: &|rule| {
                 !(counts_additions && *rule == added::RULE) && request.is_wanted(rule)
             },
+            is_enforced: &|rule| request.levels.enforces(rule),
             earlier: &|types| {
                 let mut earlier = earlier_in_git.to_vec();
                 earlier.extend(self.earlier_versions_of(types, request.indices.old));

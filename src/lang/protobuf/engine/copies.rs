@@ -63,6 +63,7 @@ impl<'a> CopyComparer for Comparer<'a> {
         let options = RuleOptions {
             directions: self.request.directions(),
             is_wanted: &|rule| self.request.is_wanted(rule),
+            is_enforced: &|rule| self.request.levels.enforces(rule),
             earlier: &|_| Vec::new(),
         };
         let results = (self.checker)(&Diff::new(&matching), options);

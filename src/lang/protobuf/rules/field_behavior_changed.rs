@@ -4,6 +4,8 @@
 
 use std::cell::LazyCell;
 
+use foldhash::HashSet;
+
 use super::edited;
 use super::prelude::*;
 use crate::compiler::descriptor::options::{Behavior, Behaviors};
@@ -22,6 +24,15 @@ const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
     (Behavior::Immutable, "updates can no longer change it"),
 ];
 
+/// How the old methods use a message.
+#[derive(Clone, Copy, PartialEq)]
+enum Usage {
+    Requests,
+    OnlyResponses,
+    /// No method uses it, but a service that is declared elsewhere might.
+    Unknown,
+}
+
 /// An added or removed field behavior, and its effect on clients.
 struct BrokenExpectation {
     behavior: Behavior,
@@ -34,11 +45,23 @@ struct BrokenExpectation {
 /// request.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
+    let in_responses = LazyCell::new(|| {
+        let responses = diff.pools.old.methods().map(|method| method.response);
+        HashSet::from_iter(diff.pools.old.reachable_types(responses))
+    });
 
     for types in diff.types_and_substitutes() {
-        let is_in_request = || in_requests.contains(&types.ids.old);
+        let usage = || {
+            if in_requests.contains(&types.ids.old) {
+                Usage::Requests
+            } else if in_responses.contains(&types.ids.old) {
+                Usage::OnlyResponses
+            } else {
+                Usage::Unknown
+            }
+        };
         for edit in &types.edits {
-            if let Some(violation) = check_edit(diff, edit, is_in_request) {
+            if let Some(violation) = check_edit(diff, edit, usage) {
                 violations.add(violation);
             }
         }
@@ -48,11 +71,11 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 /// Checks the behaviors of a modified, added or removed field. Non-breaking changes are reported as
 /// `EDITED`.
 ///
-/// `is_in_request` returns whether the enclosing message is part of a request.
+/// `usage` is that of the enclosing message. It is lazy because few edits need it.
 fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,
-    is_in_request: impl Fn() -> bool,
+    usage: impl Fn() -> Usage,
 ) -> Option<ProtobufViolation> {
     let members = diff.members_of(edit);
     let behaviors = members.map(|member| Some(member?.field?.behaviors));
@@ -60,16 +83,16 @@ fn check_edit(
 
     match (behaviors.old, behaviors.new) {
         (Some(old), Some(new)) if old != new => {
-            let Some(broken) = broken_expectation(old, new) else {
+            let Some(broken) = broken_expectation(old, new, usage()) else {
                 return Some(edited::violation(diff, edit, &change()));
             };
             let describe = move |context: &mut Context<'_, '_>| broken.describe(context);
             Some(diff.violation(&RULE, edit, &change(), describe))
         }
-        (None, Some(new)) if new.has(Behavior::Required) && is_in_request() => {
+        (None, Some(new)) if new.has(Behavior::Required) && usage() == Usage::Requests => {
             Some(diff.violation(&RULE, edit, &change(), describe_added))
         }
-        (Some(old), None) if old.has(Behavior::Required) && is_in_request() => {
+        (Some(old), None) if old.has(Behavior::Required) && usage() == Usage::Requests => {
             let violation = diff.violation(&RULE, edit, &change(), describe_removed);
             Some(violation.rejected_by_old_readers())
         }
@@ -78,9 +101,12 @@ fn check_edit(
 }
 
 /// Returns the first breaking difference between two sets of behaviors.
-fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectation> {
+fn broken_expectation(old: Behaviors, new: Behaviors, usage: Usage) -> Option<BrokenExpectation> {
+    // All behaviors but `INPUT_ONLY` say how a server treats requests.
+    let applies = |behavior| behavior == Behavior::InputOnly || usage != Usage::OnlyResponses;
+
     for (behavior, consequence) in BREAKS_IF_GAINED {
-        if new.has(behavior) && !old.has(behavior) {
+        if applies(behavior) && new.has(behavior) && !old.has(behavior) {
             return Some(BrokenExpectation {
                 behavior,
                 when: "now",
@@ -90,7 +116,7 @@ fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectatio
     }
 
     // An `IDENTIFIER` field is ignored just like an `OUTPUT_ONLY` field.
-    let is_lost = |behavior| old.has(behavior) && !new.has(behavior);
+    let is_lost = |behavior| applies(behavior) && old.has(behavior) && !new.has(behavior);
     if is_lost(Behavior::OutputOnly) && !new.has(Behavior::Identifier) {
         return Some(BrokenExpectation {
             behavior: Behavior::OutputOnly,

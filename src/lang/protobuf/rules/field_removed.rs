@@ -4,6 +4,7 @@
 
 use super::prelude::*;
 use crate::model::RuleClass;
+use crate::model::rules::enum_value_removed;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
@@ -49,5 +50,24 @@ fn describe_in_json(context: &mut Context<'_, '_>) -> Description {
 /// Describes the removal of a field, enum value or enum.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     let message = format!("{} `{}` was removed", context.node.noun(), context.element);
-    Description::new(message, context.keep_removed(WHILE_USED))
+
+    // The reservation may come from `--fix`, so the help must not ask to undo it.
+    if !context.is_reserved_now() {
+        Description::new(message, context.keep_removed(WHILE_USED))
+    } else if passes(context) {
+        Description::new(
+            message,
+            "check that no other program or stored data still uses it",
+        )
+    } else {
+        Description::new(message, "accept the change once no other program uses it")
+    }
+}
+
+/// Whether the removal of a field or enum value passes the check once it is reserved.
+pub(super) fn passes(context: &Context<'_, '_>) -> bool {
+    match context.fields().old {
+        Some(_) => context.passes(&RULE),
+        None => context.passes(&enum_value_removed::RULE),
+    }
 }

@@ -140,7 +140,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     package_renamed::check(diff, violations);
     type_replaced::check(diff, violations);
     message_removed::check(diff, violations);
-    not_reserved::check(diff, violations);
+    not_reserved::check(diff, is_json, violations);
     if violations.wants(&number_reused::RULE) || violations.wants(&name_reused::RULE) {
         let used_members = UsedMembers::new(diff, violations.options().earlier);
         number_reused::check(diff, &used_members, violations);

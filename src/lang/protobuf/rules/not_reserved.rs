@@ -2,8 +2,9 @@
 //!
 //! See `NOT_RESERVED.md` for the user documentation.
 
+use super::field_removed::{self, IsJson};
+use super::name_reused;
 use super::prelude::*;
-use super::{enum_value_removed, field_removed, name_reused};
 use crate::model::rules::field_removed::WHILE_USED;
 
 pub static RULE: Rule = rule!(
@@ -14,25 +15,30 @@ pub static RULE: Rule = rule!(
 
 /// Reports removed fields and enum values whose number or name could be reused, as well as removed
 /// reservations.
-pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) {
         return;
     }
-    // Names are only reserved to prevent reuse, so ignore unreserved names if `NAME_REUSED` is
-    // disabled.
-    let names_matter = violations.wants(&name_reused::RULE);
+    let options = violations.options();
+    // Binary data has no names, so it is usually enough to reserve the number.
+    let checks_reuse = violations.wants(&name_reused::RULE);
+    let forbids_reuse = (options.is_enforced)(&name_reused::RULE);
+    // Like buf's `RESERVED_MESSAGE_NO_DELETE`, an enforced rule protects every existing reservation.
+    let keeps_reservations = (options.is_enforced)(&RULE);
 
     for types in &diff.types {
         let new_members = &types.members.new;
+        let names_matter = || forbids_reuse || (checks_reuse && is_json(types.ids.old));
         for edit in &types.edits {
             if let Some(removed) = edit.removed().and_then(|id| Member::of(diff.pools.old, id))
-                && (names_matter || new_members.is_free_number(removed.number))
+                && (new_members.is_free_number(removed.number) || names_matter())
                 && let Some(violation) = check_removed(diff, edit, removed, new_members)
             {
                 violations.add(violation);
             }
             if let Some(change) = edit.change(&Property::Reserved)
                 && let Some(violation) = check_reservations(diff, edit, change, &types.members)
+                && (frees_numbers(&violation) || keeps_reservations || names_matter())
             {
                 violations.add(violation);
             }
@@ -108,6 +114,10 @@ fn check_reservations(
     Some(violation.with_fix(&free_ranges, &free_names))
 }
 
+fn frees_numbers(violation: &ProtobufViolation) -> bool {
+    !violation.node.fix.numbers().is_empty()
+}
+
 /// Describes a removed member that is not fully reserved. `state` describes the current
 /// reservation, and `statements` holds the missing `reserved` statements.
 fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) -> Description {
@@ -116,15 +126,13 @@ fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) ->
 
     // Adding a `reserved` statement only makes the check pass if removing the member is not itself
     // an error.
-    let removal = match context.fields().old {
-        Some(_) => &field_removed::RULE,
-        None => &enum_value_removed::RULE,
-    };
-    let description = if context.passes(removal) {
+    let add_and_accept = format!("add `{statements}` and accept the change");
+    let description = if field_removed::passes(context) {
         Description::new(message, format!("add `{statements}`"))
+    } else if context.is_reserved_now() {
+        Description::new(message, add_and_accept)
     } else {
-        Description::new(message, context.keep_removed(WHILE_USED))
-            .or(format!("add `{statements}` and accept the change"))
+        Description::new(message, context.keep_removed(WHILE_USED)).or(add_and_accept)
     };
     description.labels("", context.without() + " now")
 }

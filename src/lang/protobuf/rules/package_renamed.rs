@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::LocatedChange;
+use crate::model::RuleClass;
 pub use crate::model::rules::package_renamed::RULE;
 use crate::model::rules::package_renamed::describe_names;
 
@@ -15,7 +16,16 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for (rename, edits) in edits_by_rename(diff) {
         if let Some(first_type) = edits.iter().find(|edit| !is_edit_of_file(edit)) {
             let changes = first_type.changes_among(&[Property::Package]);
-            let violation = Violation::about(&RULE, diff.pools, first_type.node, changes, describe);
+            let mut types = edits.iter().filter(|edit| !is_edit_of_file(edit));
+            let violation = if types.all(|edit| is_edit_of_enum(edit)) {
+                // No data contains the name of an enum, so only generated code is affected.
+                Violation {
+                    class: RuleClass::Api,
+                    ..Violation::about(&RULE, diff.pools, first_type.node, changes, describe_enums)
+                }
+            } else {
+                Violation::about(&RULE, diff.pools, first_type.node, changes, describe)
+            };
 
             let explained = edits.iter().flat_map(|edit| changes_due_to_rename(edit));
             violations.add_explaining(violation.named(rename.new.to_owned()), explained);
@@ -46,6 +56,10 @@ fn is_edit_of_file(edit: &Edit) -> bool {
     matches!(edit.node.declarations.new, Some(ElementId::File(_)))
 }
 
+fn is_edit_of_enum(edit: &Edit) -> bool {
+    matches!(edit.node.declarations.new, Some(ElementId::Enum(_)))
+}
+
 /// Returns the changes explained by a package rename. Files usually move to the new package's
 /// directory, so this includes renamed files and moved types.
 fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>> {
@@ -55,6 +69,13 @@ fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>>
         Property::Name => is_edit_of_file(edit),
         _ => false,
     })
+}
+
+fn describe_enums(context: &mut Context<'_, '_>) -> Description {
+    Description {
+        help: "keep the old package if generated code depends on it".to_owned(),
+        ..describe_names("enums", "package", context.values())
+    }
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -39,7 +39,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             .entry(types)
             .or_insert_with(|| first_lacking_members(diff.pools, types));
 
-        if !lacking.is_empty() || has_other_json_form(diff.pools, types) {
+        if !lacking.is_empty() || has_other_meaning(diff.pools, types) {
             violations.add(violation(diff.pools, replacement, lacking.clone()));
         }
     }
@@ -75,9 +75,9 @@ fn violation(
     })
 }
 
-/// Whether the new message cannot parse the old message's JSON. For example, `Duration` and
-/// `Timestamp` have the same fields but different meanings.
-fn has_other_json_form(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
+/// Whether the new message has a different JSON representation for the old message's values. For
+/// example, `Duration` and `Timestamp` have the same fields but different meanings.
+fn has_other_meaning(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
     let Some(ids) = types.map(Target::message).both() else {
         return false;
     };
@@ -85,7 +85,7 @@ fn has_other_json_form(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
         return false;
     }
     let messages = WriterReader::from_versions(pools.get(ids), Direction::Backward);
-    message_forms(messages).is_some()
+    !messages.writer.fields.is_empty() && message_forms(messages).is_some()
 }
 
 /// Returns up to [`MAX_NAMES`] members that are missing from the new type. The list is empty if the

@@ -6,7 +6,7 @@
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::route::{Binding, HttpBody, Route, bindings, has_route};
+use super::route::{Binding, HttpBody, Route, bindings, has_route, routes};
 use super::template::SamplePath;
 use crate::compiler::schema::{ElementId, Field, MessageId, Method, Pool, Target};
 use crate::model::OldNew;
@@ -44,6 +44,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
         // We cannot tell which requests a malformed route accepted, so it is never reported as
         // broken.
         if let Binding::Valid(route) = binding
+            && route.can_be_served(pools.old, declarations.old)
             && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
         {
             lost.push(binding);
@@ -80,28 +81,14 @@ pub fn gains_body(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     let Some(declarations) = pools.methods(methods) else {
         return false;
     };
-    let with_body = |method, has_body| {
-        let routes = bindings(method)
-            .into_iter()
-            .filter_map(|binding| match binding {
-                Binding::Valid(route) => Some(route),
-                Binding::Malformed(_) => None,
-            });
-        routes
-            .filter(|route| (route.body != HttpBody::Empty) == has_body)
-            .collect_vec()
-    };
-    let kept: HashSet<_> = with_body(declarations.new, false)
-        .iter()
-        .map(ToString::to_string)
-        .collect();
-    let (old, new) = (
-        with_body(declarations.old, false),
-        with_body(declarations.new, true),
-    );
+    let OldNew { old, new } = pools
+        .zip(declarations)
+        .map(|(pool, method)| routes(pool, method));
+    let has_body = |route: &&Route| route.body != HttpBody::Empty;
+    let kept: HashSet<String> = new.iter().map(ToString::to_string).collect();
     old.iter()
-        .filter(|old| !kept.contains(&old.to_string()))
-        .cartesian_product(&new)
+        .filter(|old| !has_body(old) && !kept.contains(&old.to_string()))
+        .cartesian_product(new.iter().filter(has_body))
         .any(|(old, new)| {
             new.method.covers(&old.method)
                 && old

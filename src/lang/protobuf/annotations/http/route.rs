@@ -7,7 +7,7 @@ use std::fmt;
 
 use super::template::{PathTemplate, SamplePath};
 use crate::compiler::descriptor::options::{HTTP, OptionValue};
-use crate::compiler::schema::{Method, Pool};
+use crate::compiler::schema::{MessageId, Method, Pool, Target};
 use crate::wording;
 
 /// The name of the option that declares a method's routes.
@@ -62,11 +62,13 @@ pub fn bindings(method: &Method) -> Vec<Binding> {
     bindings
 }
 
-/// Returns a method's well-formed bindings.
-pub fn routes(method: &Method) -> Vec<Route> {
+/// Returns the bindings of a method that a gateway can serve.
+pub fn routes(pool: &Pool, method: &Method) -> Vec<Route> {
     let mut routes = Vec::new();
     for binding in bindings(method) {
-        if let Binding::Valid(route) = binding {
+        if let Binding::Valid(route) = binding
+            && route.can_be_served(pool, method)
+        {
             routes.push(route);
         }
     }
@@ -139,6 +141,14 @@ impl Route {
         })
     }
 
+    /// Whether the fields that this route names exist. Gateways reject it otherwise.
+    pub fn can_be_served(&self, pool: &Pool, method: &Method) -> bool {
+        let mut in_request = self.path.fields().chain(self.body.field());
+        let in_response = self.response_body.field();
+        in_request.all(|path| may_have_field(pool, method.request, path))
+            && in_response.is_none_or(|path| may_have_field(pool, method.response, path))
+    }
+
     /// Whether this route accepts every request that `other` accepts.
     pub fn covers(&self, other: &Self) -> bool {
         self.method.covers(&other.method) && self.path.covers(&other.path)
@@ -159,6 +169,23 @@ impl Route {
     fn carries_without_name(&self, field: &str) -> bool {
         self.body.field() == Some(field) || self.path.fields().any(|name| name == field)
     }
+}
+
+/// Whether `message` has the field at a `path` such as `order.id`, or a missing import could
+/// declare it. JSON names count, because a gateway may accept them.
+fn may_have_field(pool: &Pool, message: MessageId, path: &str) -> bool {
+    let mut owner = Target::Message(message);
+    for name in path.split('.') {
+        let Some(message) = owner.message() else {
+            return false;
+        };
+        let mut fields = pool[message].fields.iter();
+        match fields.find(|field| field.name == name || field.json_name() == name) {
+            Some(field) => owner = field.target,
+            None => return pool.is_incomplete(message),
+        }
+    }
+    true
 }
 
 /// Formats a route on one line: `POST /v1/orders/{id}, body: order`.

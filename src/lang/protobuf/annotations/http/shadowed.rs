@@ -282,7 +282,9 @@ fn package_of(pool: &Pool, method: ElementId) -> &str {
 }
 
 fn routes_of(pool: &Pool, method: ElementId) -> Vec<Route> {
-    pool.method(method).map(routes).unwrap_or_default()
+    pool.method(method)
+        .map(|method| routes(pool, method))
+        .unwrap_or_default()
 }
 
 /// The remaining [`MAX_WORK`] budget. Every new route is compared with every old route, which would

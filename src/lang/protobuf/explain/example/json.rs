@@ -88,14 +88,18 @@ impl Codec<'_> {
             return None;
         };
         let key = value_or_default(entry, key_field)?;
-        let value = value_or_default(entry, value_field)?;
+        let value = match value_or_default(entry, value_field) {
+            Some(value) => self.value_to_json(value_field, &value)?,
+            // The descriptor omits a message that would exceed the depth limit, so it is empty.
+            None => Json::Object(Map::new()),
+        };
 
         // JSON object keys must be strings, even if the map has numeric keys.
         let key_text = match self.value_to_json(key_field, &key)? {
             Json::String(text) => text,
             other => other.to_string(),
         };
-        Some((key_text, self.value_to_json(value_field, &value)?))
+        Some((key_text, value))
     }
 }
 

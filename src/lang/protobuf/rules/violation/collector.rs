@@ -16,6 +16,8 @@ pub struct RuleOptions<'r> {
     pub directions: &'r [Direction],
     /// Whether a JSON rule or edit rule is enabled. Binary breaks are always reported.
     pub is_wanted: &'r dyn Fn(&Rule) -> bool,
+    /// Whether the settings make a rule an error.
+    pub is_enforced: &'r dyn Fn(&Rule) -> bool,
     /// Returns other versions of the given old types, with past versions ordered newest first. Only
     /// called if members were added.
     pub earlier: FindEarlierVersions<'r>,

@@ -53,22 +53,27 @@ impl Context<'_, '_> {
         let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
         if scopes.any(|id| pool.is_deprecated(id)) {
             format!("keep it {duration}, then accept the change")
-        } else if self.is_reserved_now() == Some(true) {
-            format!("keep it instead of its reservation, marked as deprecated, {duration}")
         } else {
             format!("keep it, marked as deprecated, {duration}")
         }
     }
 
-    /// Whether the number of a removed member is reserved. `None` for any other declaration.
-    fn is_reserved_now(&self) -> Option<bool> {
-        let removed = Member::of(self.pools.old, self.node.declarations.old?)?;
-        let owner = self.pools.new.owner(self.node.containers.new?);
-        Some(
-            Members::of(self.pools.new, owner)?
-                .reserved
-                .has_number(removed.number),
-        )
+    /// Whether the element is a removed field or enum value whose number is reserved.
+    pub fn is_reserved_now(&self) -> bool {
+        let OldNew { old, new } = self.pools;
+        let removed = self
+            .node
+            .declarations
+            .old
+            .and_then(|id| Member::of(old, id));
+        let members = self
+            .node
+            .containers
+            .new
+            .and_then(|id| Members::of(new, new.owner(id)));
+        removed
+            .zip(members)
+            .is_some_and(|(removed, members)| members.reserved.has_number(removed.number))
     }
 
     /// Suggests restoring the old number of a field or enum value, including any prerequisite.
