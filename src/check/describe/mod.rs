@@ -325,7 +325,10 @@ fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect
         .errors_and_warnings()
         .filter(|leveled| leveled.level == group.level())
         .chain([group.main()]);
-    if violations.all(|leveled| fixable.also_fixes(&*leveled.violation.node)) {
+    if violations.all(|leveled| {
+        leveled.violation.rule.class != RuleClass::Removal
+            && fixable.also_fixes(&*leveled.violation.node)
+    }) {
         FixEffect::RemovesFinding
     } else {
         FixEffect::LeavesFinding

@@ -34,13 +34,26 @@ pub(super) fn removal(
     is_json: IsJson<'_>,
 ) -> ProtobufViolation {
     let owner = edit.removed().map(|id| diff.pools.old.owner(id));
-    if !owner.is_some_and(is_json) {
-        return diff.violation(rule, edit, change, describe);
-    }
-    Violation {
-        class: RuleClass::Risk,
-        ..diff.violation(rule, edit, change, describe_in_json)
-    }
+    let violation = if owner.is_some_and(is_json) {
+        Violation {
+            class: RuleClass::Risk,
+            ..diff.violation(rule, edit, change, describe_in_json)
+        }
+    } else {
+        diff.violation(rule, edit, change, describe)
+    };
+    violation.with_fix(&[], name_to_reserve(diff, edit).as_slice())
+}
+
+/// Returns the name of a removed member if only its number is reserved. `--fix` adds the name even
+/// where `NOT_RESERVED` does not require it.
+fn name_to_reserve<'a>(diff: &Diff<'a>, edit: &Edit) -> Option<&'a str> {
+    let removed = diff.members_of(edit).old?;
+    let owner = diff.pools.new.owner(edit.node.containers.new?);
+    let members = Members::of(diff.pools.new, owner)?;
+    let lacks_name =
+        members.reserved.has_number(removed.number) && members.is_free_name(removed.name);
+    (lacks_name && !removed.is_extension()).then_some(removed.name)
 }
 
 fn describe_in_json(context: &mut Context<'_, '_>) -> Description {
