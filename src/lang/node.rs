@@ -20,6 +20,12 @@ pub trait Node: Any + Send + Sync {
     /// Returns the message and help text for this node's violation.
     fn describe(&self, violation: &AnyViolation) -> Description;
 
+    /// Returns an alternative to the help that only lets new readers read old data, such as adding
+    /// an alias.
+    fn backward_repair(&self) -> Option<String> {
+        None
+    }
+
     fn element(&self) -> Element;
 
     /// Returns names for the element that do not depend on the proposed version. If two versions break

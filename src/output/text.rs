@@ -134,21 +134,34 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }
 
-    if let Some(arguments) = &report.accept_arguments
-        && (subjects().any(has_acceptable_error) || has_open_error(&report.findings))
-    {
+    let Some(arguments) = &report.accept_arguments else {
+        return hints;
+    };
+    let command = |name, fix| chain!([name], arguments.iter().map(String::as_str), fix).join(" ");
+
+    let has_other_error = has_open_error(&report.findings);
+    if !has_other_error && subjects().all(passes_after_fix) {
+        if subjects().any(|subject| has_open_error(&subject.findings)) {
+            hints.push(format!(
+                "run `{}`",
+                command("protoward check", Some("--fix"))
+            ));
+        }
+    } else if has_other_error || subjects().any(has_acceptable_error) {
         let fix = subjects().any(has_error_with_fix).then_some("--fix");
-        let command = chain!(
-            ["protoward accept"],
-            arguments.iter().map(String::as_str),
-            fix
-        )
-        .join(" ");
+        let command = command("protoward accept", fix);
         hints.push(format!(
             "if a change is intended, or repairs an earlier break, run `{command} --reason TEXT`"
         ));
     }
     hints
+}
+
+/// Whether `--fix`, which only edits files on disk, leaves no error to accept.
+fn passes_after_fix(subject: &SubjectResult) -> bool {
+    let is_on_disk = matches!(subject.proposed.origin, Origin::Path(_));
+    let mut errors = subject.findings.iter().filter(|finding| finding.fails());
+    errors.all(|finding| is_on_disk && finding.fix.as_ref().is_some_and(|fix| fix.is_complete))
 }
 
 fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {

@@ -113,12 +113,7 @@ fn how_to_pass(
     violations: &[&AnyViolation],
     safe: Direction,
 ) -> Option<String> {
-    let strategy = if context.options.strategy.is_transitive() {
-        format!("{safe}_TRANSITIVE")
-    } else {
-        safe.to_string()
-    };
-
+    let strategy = strategy_for(context, safe);
     let levels = context.levels();
     let errors = errors_in(levels, violations, safe);
     if errors.is_empty() {
@@ -143,6 +138,24 @@ fn how_to_pass(
         return Some(format!("use `--profile wire --strategy {strategy}`"));
     }
     Some("accept the change".to_owned())
+}
+
+/// Completes an `edit` that only lets new readers read old data, if the strategy asks for more.
+pub fn with_backward_strategy(context: &CheckContext<'_>, edit: String) -> String {
+    if context.options.strategy.directions() == [Direction::Backward] {
+        return edit;
+    }
+    let how = how_to_set_strategy(context, &strategy_for(context, Direction::Backward));
+    format!("{edit}, upgrade all readers first, and {how}")
+}
+
+/// Names the strategy that checks the same versions as the current one, but only in one direction.
+fn strategy_for(context: &CheckContext<'_>, direction: Direction) -> String {
+    if context.options.strategy.is_transitive() {
+        format!("{direction}_TRANSITIVE")
+    } else {
+        direction.to_string()
+    }
 }
 
 fn how_to_set_strategy(context: &CheckContext<'_>, strategy: &str) -> String {

@@ -9,16 +9,18 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use advice::Advice;
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::allowed_paths::AllowedPaths;
+use super::compare::compare_with_rejections;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
+use super::violation_key::ViolationKey;
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, ElementKind, Finding, Fix, FixEffect, Level, Occurrence, RuleClass, Signature,
-    Status, UsedBy,
+    Description, ElementKind, Finding, Fix, FixEffect, Level, Occurrence, OldNew, RuleClass,
+    Signature, Status, UsedBy,
 };
 use crate::parallel;
 
@@ -30,6 +32,8 @@ pub struct Describer<'a> {
     context: &'a CheckContext<'a>,
 
     suppressor: Suppressor<'a>,
+    /// The violations between two existing versions, for the pairs that were needed so far.
+    earlier_breaks: HashMap<OldNew<usize>, HashSet<ViolationKey>>,
 }
 
 /// Whether a finding's occurrences include example values.
@@ -44,6 +48,7 @@ impl<'a> Describer<'a> {
         Self {
             context,
             suppressor: Suppressor::new(context, allowed_paths),
+            earlier_breaks: HashMap::default(),
         }
     }
 
@@ -69,7 +74,6 @@ impl<'a> Describer<'a> {
         }
 
         let advice = LazyCell::new(|| Advice::new(context, results));
-        let changed_now = changed_since_latest(results);
         let mut findings = Vec::with_capacity(groups.len());
         for group in groups {
             // Skip usages for harmless changes. The referencing files may not have been parsed.
@@ -83,7 +87,7 @@ impl<'a> Describer<'a> {
                 Level::Error => advice.for_error(group, usage.as_ref()),
                 _ => None,
             };
-            findings.push(self.finding(group, usage.as_ref(), alternative, &changed_now));
+            findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
         if size.is_some() || context.history.versions[proposed].is_empty() {
@@ -97,7 +101,6 @@ impl<'a> Describer<'a> {
         group: &ViolationGroup<'_>,
         usage: Option<&Usage>,
         alternative: Option<String>,
-        changed_now: &HashSet<&str>,
     ) -> Finding {
         let main = group.main();
         let suppression_key = self.suppressor.suppression_key(group);
@@ -109,8 +112,7 @@ impl<'a> Describer<'a> {
         let location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
-        let description =
-            self.description(group, unaccepted.unwrap_or(main), alternative, changed_now);
+        let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
         // Omit example values if the description is for a different violation or already states the
         // consequence, since they could contradict it.
@@ -156,17 +158,18 @@ impl<'a> Describer<'a> {
 
     /// Describes the `shown` violation, with help text for the whole group.
     fn description(
-        &self,
+        &mut self,
         group: &ViolationGroup<'_>,
         shown: LeveledViolation<'_>,
         alternative: Option<String>,
-        changed_now: &HashSet<&str>,
     ) -> Description {
-        let mut description = self.adapt_help(
-            group,
-            shown.violation.node.describe(shown.violation),
-            changed_now,
-        );
+        let node = &shown.violation.node;
+        let mut description = node.describe(shown.violation);
+        if let Some(edit) = node.backward_repair() {
+            description = description.or(advice::with_backward_strategy(self.context, edit));
+        }
+
+        let mut description = self.adapt_help(group, description);
         description.alternatives.extend(alternative);
         description.alternatives.extend(suggest_allow_entry(group));
         description
@@ -174,12 +177,7 @@ impl<'a> Describer<'a> {
 
     /// Returns the help text. The rule's own help explains how to fix the proposed version, which
     /// is no use if an existing version is at fault or the branch is merely out of date.
-    fn adapt_help(
-        &self,
-        group: &ViolationGroup<'_>,
-        description: Description,
-        changed_now: &HashSet<&str>,
-    ) -> Description {
+    fn adapt_help(&mut self, group: &ViolationGroup<'_>, description: Description) -> Description {
         let affects_latest = group
             .shown_violations()
             .any(|leveled| leveled.result.existing.is_none() || leveled.result.is_latest());
@@ -196,11 +194,7 @@ impl<'a> Describer<'a> {
             } else {
                 "only older versions are affected: use a strategy without `_TRANSITIVE`"
             };
-            return Description {
-                help: help.to_owned(),
-                alternatives: Vec::new(),
-                ..description
-            };
+            return description.with_only_help(help);
         }
 
         let main = group.main();
@@ -226,24 +220,39 @@ impl<'a> Describer<'a> {
         }
 
         // File-level violations already have version-specific help.
-        let is_file_level = main.violation.node.element().is_file_level;
-        if affects_latest || is_file_level || changed_now.contains(&*main.violation.element) {
+        if affects_latest || main.violation.node.element().is_file_level {
             return description;
         }
+        match self.introduced_in(main) {
+            Some(index) => {
+                help_for_old_break(group, description, &self.context.version(index).name())
+            }
+            None => description,
+        }
+    }
 
-        // Only older versions are affected, so reverting the change may break the latest version.
-        let introduced = main
-            .result
+    /// Returns the first version with this violation, unless the proposed version added it.
+    fn introduced_in(&mut self, leveled: LeveledViolation<'_>) -> Option<usize> {
+        let context = self.context;
+        let LeveledViolation {
+            result, violation, ..
+        } = leveled;
+        // The old breaks with a found version were already left out.
+        let old = result
             .existing
-            .map_or(main.result.proposed, |existing| existing + 1);
-        let since = self.context.version(introduced).name();
-        let mut violations = group.violations();
-        let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
-            "use a strategy without `_TRANSITIVE`"
-        } else {
-            "accept it"
+            .filter(|&index| !context.options.is_found(index))?;
+
+        let key = ViolationKey::new(context, result, violation);
+        let mut has_break = |new| {
+            let indices = OldNew { old, new };
+            let keys = self.earlier_breaks.entry(indices);
+            keys.or_insert_with(|| violations_between(context, indices))
+                .contains(&key)
         };
-        description.or(format!("{way_out}: it was introduced in {since}"))
+
+        let mut later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
+        let latest = later.next_back().filter(|&index| has_break(index))?;
+        Some(later.find(|&index| has_break(index)).unwrap_or(latest))
     }
 
     /// Describes where and how a violation affects one existing version.
@@ -309,13 +318,36 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// Returns the elements that the proposed version itself changes, which no older one is to blame for.
-fn changed_since_latest(results: &[ComparisonResult]) -> HashSet<&str> {
-    let violations = results
-        .iter()
-        .filter(|result| result.is_latest())
-        .flat_map(|result| &result.violations);
-    violations.map(|violation| &*violation.element).collect()
+fn violations_between(context: &CheckContext<'_>, indices: OldNew<usize>) -> HashSet<ViolationKey> {
+    let request = context.request(indices.new).only_against(indices.old);
+    let mut keys = HashSet::default();
+    for result in compare_with_rejections(context, &request) {
+        for violation in &result.violations {
+            keys.insert(ViolationKey::new(context, &result, violation));
+        }
+    }
+    keys
+}
+
+/// Replaces the help for a break that the latest version has too, because undoing it would break
+/// that version. Only an automatic fix is known to be safe.
+fn help_for_old_break(
+    group: &ViolationGroup<'_>,
+    description: Description,
+    since: &str,
+) -> Description {
+    let mut violations = group.violations();
+    let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
+        "use a strategy without `_TRANSITIVE`"
+    } else {
+        "accept it"
+    };
+
+    let help = format!("{way_out}: it was introduced in {since}");
+    if group.main().violation.node.fixable().is_some() {
+        return description.or(help);
+    }
+    description.with_only_help(help)
 }
 
 /// Determines whether a fix removes the finding, which requires resolving every violation at the

@@ -190,6 +190,13 @@ impl Description {
         self
     }
 
+    /// Replaces the help and its alternatives.
+    pub(crate) fn with_only_help(mut self, help: impl Into<String>) -> Self {
+        self.help = help.into();
+        self.alternatives.clear();
+        self
+    }
+
     /// Returns the help and its alternatives as one sentence.
     pub fn full_help(&self) -> String {
         std::iter::once(&self.help)

@@ -14,7 +14,7 @@ pub static RULE: Rule = rule!(
 pub fn deleted(path: &Path, version: &Origin) -> FileViolation {
     let description = Description::new(
         format!("superseded version `{version}` was deleted"),
-        "keep it for as long as data written with it exists",
+        "restore it if data written with it still exists",
     );
     FileViolation::file_level(&RULE, with_slashes(path), description)
 }

@@ -11,7 +11,7 @@ pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");
 pub fn describe_removed(noun: &str, name: &str) -> Description {
     Description::new(
         format!("{noun} `{name}` was removed"),
-        "keep it as long as stored data or other programs use it",
+        "restore it if stored data or other programs use it",
     )
 }
 

@@ -94,8 +94,7 @@ impl<'a> AvroReadingViolations<'a> {
     /// `collector`.
     fn add(&mut self, direction: Direction, collector: &mut AvroCollector<'_>) {
         let schemas = self.matching.schemas;
-        let mut found =
-            collector.handle_reading(self.read(schemas, direction), direction, self.encoding);
+        let mut found = collector.handle_reading(self.read(schemas, direction), direction);
 
         // A reader never looks inside a renamed type that it rejects, so check again with the
         // renames applied.
@@ -112,7 +111,7 @@ impl<'a> AvroReadingViolations<'a> {
             reading
                 .problems
                 .retain(|problem| !reported.contains(&problem.element));
-            found.extend(collector.handle_reading(reading, direction, self.encoding));
+            found.extend(collector.handle_reading(reading, direction));
         }
         self.problems.extend(found);
     }

@@ -10,6 +10,7 @@ pub use plan::AvroPlan;
 use plan::IndexedSet;
 
 use super::compare::changed_types::paired_files;
+use super::compiler::AvroSchema;
 use super::engine::compare::{AvroOptions, compare};
 use super::load::AvroSet;
 use super::rules::violation::AvroNode;
@@ -123,7 +124,13 @@ impl AvroEngine {
     ) -> ComparisonResult {
         let plan = self.plan(Some(request.indices.old), request.indices.new);
 
-        let comparer = Comparer { request, checker };
+        let proposed = request.indices.new;
+        let is_earlier = request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
+        let comparer = Comparer {
+            request,
+            checker,
+            latest: is_earlier.then(|| self.plan(Some(proposed - 1), proposed)),
+        };
         let mut violations = Vec::new();
         for violation in &plan.violations {
             if violation.class.is_about_reading() || request.is_wanted(violation.rule) {
@@ -273,6 +280,8 @@ impl Engine for AvroEngine {
 struct Comparer<'a> {
     request: &'a ComparisonRequest<'a>,
     checker: RejectionChecker,
+    /// The plan for the latest version, if an earlier one is compared.
+    latest: Option<Arc<AvroPlan>>,
 }
 
 impl Comparer<'_> {
@@ -285,12 +294,56 @@ impl Comparer<'_> {
                 .any(|violation| violation.node.is_added_symbol()),
             ..Rollout::default()
         };
-        let mut result =
-            self.request
-                .result(attach_wanted(self.request, schemas, found, self.checker));
+        let mut result = self.request.result(self.attach_wanted(schemas, found));
         result.rollout = rollout;
         result.skips_changes |= schemas.describes_other_format();
         result
+    }
+
+    /// Drops violations that were not requested and attaches the rest to their schemas.
+    fn attach_wanted(
+        &self,
+        pair: &Arc<SchemaPair>,
+        found: Vec<Violation<AvroNode>>,
+    ) -> Vec<AnyViolation> {
+        let request = self.request;
+        let has_problem = found
+            .iter()
+            .any(|violation| violation.node.problem().is_some());
+        let latest = has_problem
+            .then(|| self.latest_version(&pair.new))
+            .flatten();
+        let examples = pair.example_source(&found);
+        let is_avro_data = !pair.describes_other_format();
+
+        let mut violations = Vec::new();
+        for mut violation in found {
+            // Only report guessed renames against the latest version. Older versions differ too much
+            // for the guess to be reliable.
+            let is_plausible = request.is_latest() || !violation.node.is_guess();
+            if violation.class.is_about_reading()
+                || (is_avro_data && is_plausible && request.is_wanted(violation.rule))
+            {
+                if is_avro_data {
+                    violation.pulsar_rejection = (self.checker)(&violation);
+                }
+                violations.push(pair.attach_with_details(
+                    violation,
+                    examples.clone(),
+                    latest.clone(),
+                ));
+            }
+        }
+        violations
+    }
+
+    /// Returns the latest version of a schema that changed since then, if an earlier one is compared.
+    fn latest_version(&self, new: &TopLevelSchema) -> Option<Arc<AvroSchema>> {
+        let mut pairs = self.latest.as_ref()?.pairs.iter();
+        let same = pairs.find(|pair| {
+            pair.new.schema.name() == new.schema.name() && pair.new.file == new.file
+        })?;
+        Some(Arc::clone(&same.old.as_ref()?.schema))
     }
 }
 
@@ -339,33 +392,6 @@ fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Vi
         encoding: old.encoding,
     };
     compare(schemas, &options)
-}
-
-/// Drops violations that were not requested and attaches the rest to their schemas.
-fn attach_wanted(
-    request: &ComparisonRequest<'_>,
-    pair: &Arc<SchemaPair>,
-    found: Vec<Violation<AvroNode>>,
-    checker: RejectionChecker,
-) -> Vec<AnyViolation> {
-    let examples = pair.example_source(&found);
-    let is_avro_data = !pair.describes_other_format();
-
-    let mut violations = Vec::new();
-    for mut violation in found {
-        // Only report guessed renames against the latest version. Older versions differ too much
-        // for the guess to be reliable.
-        let is_plausible = request.is_latest() || !violation.node.is_guess();
-        if violation.class.is_about_reading()
-            || (is_avro_data && is_plausible && request.is_wanted(violation.rule))
-        {
-            if is_avro_data {
-                violation.pulsar_rejection = checker(&violation);
-            }
-            violations.push(pair.attach_with_examples(violation, examples.clone()));
-        }
-    }
-    violations
 }
 
 /// Returns a note if a new schema has a default that does not match its type.

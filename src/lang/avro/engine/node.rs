@@ -8,12 +8,12 @@ use itertools::Itertools;
 
 use crate::lang::Language;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
+use crate::lang::avro::explain::advice::AvroAdvice;
 use crate::lang::avro::explain::example::ExampleSource;
 use crate::lang::avro::explain::fix::{MissingDefault, reorder_union};
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::AvroEncoding;
-use crate::lang::avro::rules::avro_default_missing;
 use crate::lang::avro::rules::violation::AvroNode;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::model::{
@@ -91,7 +91,7 @@ impl SchemaPair {
     }
 
     pub fn attach(self: &Arc<Self>, violation: Violation<AvroNode>) -> AnyViolation {
-        self.attach_with_examples(violation, None)
+        self.attach_with_details(violation, None, None)
     }
 
     /// Returns the data needed to build example values for `violations`. Examples are only
@@ -114,16 +114,18 @@ impl SchemaPair {
         Some(Arc::new(ExampleSource::new(schemas, problems.count())))
     }
 
-    pub(super) fn attach_with_examples(
+    pub(super) fn attach_with_details(
         self: &Arc<Self>,
         violation: Violation<AvroNode>,
         examples: Option<Arc<ExampleSource>>,
+        latest: Option<Arc<AvroSchema>>,
     ) -> AnyViolation {
         let element = violation.element.clone();
         violation
             .map_node(|node| EngineNode {
                 pair: Arc::clone(self),
                 examples,
+                latest,
                 element,
                 node,
             })
@@ -147,6 +149,8 @@ impl SchemaPair {
 struct EngineNode {
     pair: Arc<SchemaPair>,
     examples: Option<Arc<ExampleSource>>,
+    /// The version before the new one, unless that is the old one.
+    latest: Option<Arc<AvroSchema>>,
     element: String,
     node: AvroNode,
 }
@@ -157,13 +161,14 @@ impl EngineNode {
         MissingDefault::new(self.node.problem()?, &new.schema, new.document.as_deref())
     }
 
-    fn union_order_help(&self) -> Option<String> {
-        let new = &self.pair.new;
-        let problem = self
-            .node
-            .problem()
-            .filter(|_| !self.node.is_about_rename())?;
-        reorder_union(problem, &new.schema, new.document.as_deref())
+    fn advice(&self) -> Option<AvroAdvice<'_>> {
+        Some(AvroAdvice {
+            problem: self.node.problem()?,
+            rename: self.node.rename.as_deref(),
+            schemas: self.pair.schemas()?,
+            latest: self.latest.as_deref(),
+            encoding: self.pair.old.as_ref()?.encoding,
+        })
     }
 
     /// Returns the old version of the type that is or contains the element. If no type has its
@@ -228,16 +233,24 @@ impl Node for EngineNode {
     }
 
     fn describe(&self, violation: &AnyViolation) -> Description {
-        match self.missing_default().and_then(|missing| missing.help()) {
-            Some(help) if !self.node.is_about_rename() => {
-                avro_default_missing::describe_new_field(&self.element, &help)
-            }
-            _ => {
-                let mut description = self.node.describe(violation);
-                description.alternatives.extend(self.union_order_help());
-                description
-            }
+        let mut description = self.node.describe(violation);
+        let Some(advice) = self.advice() else {
+            return description;
+        };
+
+        let add_default = || self.missing_default()?.help(advice.latest_field());
+        if let Some(help) = advice.help().or_else(add_default) {
+            return description.with_only_help(help);
         }
+
+        let new = &self.pair.new;
+        let reorder = reorder_union(advice.problem, &new.schema, new.document.as_deref());
+        description.alternatives.extend(reorder);
+        description
+    }
+
+    fn backward_repair(&self) -> Option<String> {
+        self.advice()?.backward_repair()
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {
@@ -245,7 +258,7 @@ impl Node for EngineNode {
     }
 
     fn fixable(&self) -> Option<&dyn Fixable> {
-        if self.missing_default()?.accepts_null() && !self.node.is_about_rename() {
+        if self.missing_default()?.accepts_null() && self.node.rename.is_none() {
             Some(self)
         } else {
             None

@@ -3,3 +3,4 @@
 pub mod example;
 pub mod users;
 pub mod fix;
+pub mod advice;

@@ -22,20 +22,15 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             "use a `default` of that type, such as an unquoted `null` for a nullable union",
         )
         .labels("", "new field"),
-        (Direction::Backward, _) => describe_new_field(
-            element,
+        (Direction::Backward, _) => Description::new(
+            format!("new field `{element}` has no default"),
             "make the type a union that starts with `null`, and default it to `null`",
-        ),
+        )
+        .labels("", "new field without a default"),
         (Direction::Forward, _) => Description::new(
             format!("field `{element}` was removed, but old readers have no valid default for it"),
             "keep the field until all readers have a `default` for it",
         )
         .labels("no valid default", ""),
     }
-}
-
-/// Describes a new field without a default. The best `help` depends on its type.
-pub(in crate::lang::avro) fn describe_new_field(element: &str, help: &str) -> Description {
-    Description::new(format!("new field `{element}` has no default"), help)
-        .labels("", "new field without a default")
 }

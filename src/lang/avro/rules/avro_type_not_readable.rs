@@ -22,13 +22,13 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         ProblemKind::Root => Description::new(
             format!("the schema changed from {old} to {new}"),
-            "keep the type",
+            "restore the type",
         )
         .or("use a new topic")
         .label_values(problem.change.texts()),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            format!("keep the type and add a new field of type {new} with a default"),
+            format!("restore the type and add a new field of type {new} with a default"),
         )
         .label_values(problem.change.texts()),
     }

@@ -3,7 +3,7 @@
 //! See `AVRO_UNION_NOT_READABLE.md` for the user documentation.
 
 use crate::lang::avro::readability::Problem;
-use crate::model::{Description, Direction, OldNew, Rule, rule};
+use crate::model::{Description, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
     AVRO_UNION_NOT_READABLE,
@@ -20,11 +20,6 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         Some(members) => format!("the union `{element}` {members}"),
         None => format!("`{element}` changed from {old} to {new}"),
     };
-    let help = "keep the type and add a new field with a default";
-    let description = Description::new(message, help).label_values(problem.change.texts());
-    match problem.direction {
-        Direction::Backward => description
-            .or("if a type was renamed, add its old name to `aliases` and upgrade readers first"),
-        Direction::Forward => description,
-    }
+    let help = "restore the type and add a new field with a default";
+    Description::new(message, help).label_values(problem.change.texts())
 }

@@ -29,7 +29,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{new}`"),
-            "keep it in the union as long as old data contains it",
+            format!("restore `{old}`, and keep it in the union as long as old data contains it"),
         ),
         (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{old}`"),
@@ -42,10 +42,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             format!("restore the name `{old}`"),
-        )
-        .or(format!(
-            "add `\"{old}\"` to the record's `aliases`, which only new readers use"
-        )),
+        ),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(
                 "the default of the new field `{element}` does not match its type \
@@ -63,7 +60,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         // The only remaining case is a changed scale or unit.
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            "keep the type and add a new field with a default",
+            "restore the type and add a new field with a default",
         ),
     }
 }

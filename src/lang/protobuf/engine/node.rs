@@ -139,6 +139,9 @@ impl Node for EngineNode {
                     .collect()
             },
             earlier: engine.earlier_in_git.get().map_or(&[], Vec::as_slice),
+            latest: (self.indices.old + 1 < self.indices.new)
+                .then(|| engine.pool(self.indices.new - 1))
+                .flatten(),
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),
         };

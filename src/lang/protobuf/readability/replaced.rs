@@ -152,7 +152,8 @@ fn describe(
     let message = format!("{} changed from `{old}` to `{new}`", context.subject());
     let help = match context.node.declarations.new {
         Some(ElementId::Method(..)) => {
-            format!("keep `{old}` and add a new method that uses `{new}`")
+            let advice = format!("keep `{old}` and add a new method that uses `{new}`");
+            context.restoring_type(types.old, advice)
         }
         _ => context.add_field_instead(),
     };

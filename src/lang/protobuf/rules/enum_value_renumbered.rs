@@ -3,6 +3,7 @@
 //! See `ENUM_VALUE_RENUMBERED.md` for the user documentation.
 
 use super::prelude::*;
+use crate::lang::protobuf::compare::diff::TypeDiff;
 
 pub static RULE: Rule = rule!(
     ENUM_VALUE_RENUMBERED,
@@ -21,28 +22,42 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
                 && old.number != new.number
                 && old.name != new.name
             {
-                violations.add(violation(diff.pools, edit, old, &types.members.new));
+                violations.add(violation(diff, edit, old, types));
             }
         }
     }
 }
 
 fn violation(
-    pools: OldNew<&Pool>,
+    diff: &Diff<'_>,
     edit: &Edit,
     old_value: Member<'_>,
-    new_values: &Members<'_>,
+    types: &TypeDiff<'_>,
 ) -> ProtobufViolation {
     let old_name = old_value.name.to_owned();
-    let read_as = match new_values.numbered(old_value.number) {
+    let read_as = match types.members.new.numbered(old_value.number) {
         Some(value) => format!("`{}`", value.name),
         None => "an unknown value".to_owned(),
     };
 
     let changes = edit.changes_among(&[Property::Number, Property::Name]);
-    Violation::about(&RULE, pools, edit.node, changes, move |context| {
-        describe(context, &old_name, &read_as)
+    let replaced = (!diff.matching.are_versions(types.ids)).then_some(types.ids);
+    Violation::about(&RULE, diff.pools, edit.node, changes, move |context| {
+        let description = describe(context, &old_name, &read_as);
+        match replaced {
+            Some(enums) => description.with_only_help(switch_back(context, enums)),
+            None => description,
+        }
     })
+}
+
+/// Returns the help for a field that switched to another enum. That enum may have other users, so
+/// its numbers have to stay.
+fn switch_back(context: &Context<'_, '_>, enums: OldNew<Target>) -> String {
+    let OldNew { old, new } = context.pools.type_names(enums).unwrap_or_default();
+    let advice =
+        format!("keep `{old}` in the fields that had it, and add new ones of type `{new}`");
+    context.restoring_type(enums.old, advice)
 }
 
 /// Describes a renumbered enum value. `read_as` explains how the new version interprets the old

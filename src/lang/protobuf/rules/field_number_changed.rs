@@ -65,8 +65,11 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
     let help = if let Some(help) = context.undo_retirement() {
         help
     } else if context.has_other_type() {
+        let old_field = context.fields().old;
+        let step = old_field.and_then(|field| context.step_to_free(field.number));
+        let step = step.map(|step| format!(", {step}")).unwrap_or_default();
         format!(
-            "keep `{}` with its old type and number {old}, \
+            "keep `{}` with its old type and number {old}{step}, \
              and give the new field a different name and an unused number",
             context.name()
         )

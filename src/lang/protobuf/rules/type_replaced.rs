@@ -152,6 +152,6 @@ fn describe(
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
-        "keep the old type while other programs rely on it",
+        "restore the old type if other programs rely on it",
     )
 }

@@ -43,6 +43,7 @@ pub struct AvroEdit {
     pub changes: Vec<Change>,
 }
 
+#[derive(Clone, Debug)]
 pub struct AvroFieldRename {
     /// Indices into the edit list. They are equal if an alias links the two names. Otherwise the
     /// rename is a guess that pairs a removal with an addition.

@@ -11,6 +11,7 @@ use crate::lang::avro::compiler::{
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Direction, Fix, FixEffect};
+use crate::wording;
 
 /// A field in the proposed schema that is missing a required default.
 pub struct MissingDefault<'a> {
@@ -35,8 +36,17 @@ impl<'a> MissingDefault<'a> {
         })
     }
 
-    /// Returns help text with a default to paste, or `None` if the type has no short value.
-    pub fn help(&self) -> Option<String> {
+    /// Returns help text with a default to paste, or `None` if the type has no short value. If the
+    /// field had a default in the `latest` version, any other would change how old data is read.
+    pub fn help(&self, latest: Option<&AvroField>) -> Option<String> {
+        let mut checker = DefaultChecker::new(self.schema, DefaultCriterion::Portable);
+        if let Some(dropped) = latest.and_then(|field| field.default.as_ref())
+            && checker.is_valid(dropped, self.field.type_id)
+        {
+            let default = self.syntax(&dropped.value.to_string());
+            return Some(format!("restore `{}`", wording::shorten(default)));
+        }
+
         let null = self.syntax("null");
         Some(match self.null_position() {
             Some(0) => format!("add `{null}`"),

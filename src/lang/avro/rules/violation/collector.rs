@@ -6,14 +6,11 @@ use foldhash::{HashMap, HashSet};
 
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
-use super::rename_help::RenameHelp;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::AvroSchema;
-use crate::lang::avro::readability::{
-    AvroEncoding, AvroReading, ChangeKey, Problem, ProblemKind, Trigger,
-};
+use crate::lang::avro::readability::{AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
 use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
 
 /// Creates violations and tracks which changes they cover.
@@ -65,16 +62,14 @@ impl<'a> AvroCollector<'a> {
         &mut self,
         reading: AvroReading,
         direction: Direction,
-        encoding: AvroEncoding,
     ) -> Vec<Violation<AvroNode>> {
         let mut problems = self.problems_with_renames(reading, direction);
         problems.sort_by_key(|(problem, _)| (!problem.kind.is_rejected(), problem.offsets.new));
 
         let mut violations = Vec::with_capacity(problems.len());
         for (mut problem, rename) in problems {
-            let help = rename.map(|rename| RenameHelp::new(rename, encoding));
             let causes = mem::take(&mut problem.causes);
-            let mut violation = problem.into_violation(help);
+            let mut violation = problem.into_violation(rename);
             for key in &causes {
                 self.give_changes(key, &mut violation);
             }

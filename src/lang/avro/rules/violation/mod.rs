@@ -4,7 +4,6 @@
 //! caused each violation, and `leftovers` classifies the remaining changes.
 
 mod problems;
-mod rename_help;
 mod node;
 mod unneeded_defaults;
 mod displaced_fields;

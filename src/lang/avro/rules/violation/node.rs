@@ -1,7 +1,7 @@
 //! The data that an Avro violation stores so that it can be located and described later.
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
-use super::rename_help::RenameHelp;
+use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::lang::avro::rules::avro_values_affected;
@@ -19,8 +19,8 @@ pub struct AvroNode {
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
     words: AvroWords,
-    /// Overrides the rule's help if the violation is caused by a field rename.
-    rename_help: Option<Box<RenameHelp>>,
+    /// The field rename that causes the violation. All of its violations get the same help.
+    pub(in crate::lang::avro) rename: Option<Box<AvroFieldRename>>,
 }
 
 /// The source of a violation's description.
@@ -33,19 +33,13 @@ enum AvroWords {
 }
 
 impl AvroNode {
-    /// Whether the field appears to have been renamed, in which case the help covers the whole
-    /// rename.
-    pub fn is_about_rename(&self) -> bool {
-        self.rename_help.is_some()
-    }
-
     /// Creates a node with a ready-made description.
     pub fn described(offsets: OldNew<Option<usize>>, description: Description) -> Self {
         let words = AvroWords::Given(Box::new(description));
         Self {
             offsets,
             words,
-            rename_help: None,
+            rename: None,
         }
     }
 
@@ -65,13 +59,7 @@ impl AvroNode {
         };
 
         match cause {
-            AvroCause::Reading(problem) => {
-                let description = (rule_for(problem.kind).describe)(problem);
-                match &self.rename_help {
-                    Some(help) => help.apply(description),
-                    None => description,
-                }
-            }
+            AvroCause::Reading(problem) => (rule_for(problem.kind).describe)(problem),
             AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
             AvroCause::Displaced { taker } => {
                 avro_values_affected::describe_displaced(element, taker)
@@ -161,7 +149,7 @@ impl AvroCause {
         let node = AvroNode {
             offsets,
             words: AvroWords::OfRule(self),
-            rename_help: None,
+            rename: None,
         };
         Violation::new(rule, element, changes, node)
     }
@@ -184,7 +172,7 @@ impl AvroCause {
 }
 
 impl Problem {
-    pub(super) fn into_violation(self, rename_help: Option<RenameHelp>) -> Violation<AvroNode> {
+    pub(super) fn into_violation(self, rename: Option<&AvroFieldRename>) -> Violation<AvroNode> {
         let Self {
             kind,
             direction,
@@ -198,7 +186,7 @@ impl Problem {
         violation.dedup_key = dedup_key_for(kind, violation.rule);
         violation.direction = Some(direction);
         violation.impact = impact_for(kind);
-        violation.node.rename_help = rename_help.map(Box::new);
+        violation.node.rename = rename.cloned().map(Box::new);
         violation
     }
 }
@@ -233,7 +221,7 @@ fn describe_default(element: &str, change: &Change, input: &str) -> Description 
         Some(new) => format!("is now read as `{}`", wording::cut(new)),
         None => "can no longer be read".to_owned(),
     };
-    let help = format!("keep the default `{}`", wording::cut(change.texts().old));
+    let help = format!("restore the default `{}`", wording::cut(change.texts().old));
     let edit = Description::of_change(element, change, "").message;
     Description::new(format!("{edit}, so {input} {effect}"), help)
 }

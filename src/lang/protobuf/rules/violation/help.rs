@@ -15,7 +15,7 @@ use crate::model::{OldNew, Rule};
 /// The highest version suffix to try in a suggested field name, such as `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
 
-impl Context<'_, '_> {
+impl<'c> Context<'c, '_> {
     /// Whether an edit reported by `rule` still passes the check, and is therefore safe to suggest.
     pub fn passes(&self, rule: &Rule) -> bool {
         self.suggester.passes(rule)
@@ -52,12 +52,62 @@ impl Context<'_, '_> {
         let pool = self.pools.old;
         let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
         if scopes.any(|id| pool.is_deprecated(id)) {
-            format!("keep it {duration}, then accept the change")
-        } else if self.is_reserved_now() == Some(true) {
-            format!("keep it instead of its reservation, marked as deprecated, {duration}")
-        } else {
-            format!("keep it, marked as deprecated, {duration}")
+            return format!("restore it and keep it {duration}, then accept the change");
         }
+        let restore = if self.is_reserved_now() == Some(true) {
+            "restore it instead of its reservation"
+        } else {
+            "restore it"
+        };
+        format!("{restore}, marked as deprecated, and keep it {duration}")
+    }
+
+    /// Returns the field or enum value in each version, if both have it.
+    fn member(&self) -> Option<OldNew<Member<'c>>> {
+        let sides = self.pools.zip(self.node.declarations);
+        sides.map(|(pool, id)| Member::of(pool, id?)).both()
+    }
+
+    /// Returns the members of the enclosing message or enum in each version.
+    fn siblings(&self) -> Option<OldNew<Members<'c>>> {
+        let ids = self.node.declarations.both()?;
+        let owners = self.pools.zip(ids).map(|(pool, id)| pool.owner(id));
+        Members::of_both(self.pools, owners)
+    }
+
+    /// For a break with an earlier version, suggests changing the name or number that the member
+    /// got since the latest one. Going back to the earlier version could break the latest.
+    pub(super) fn repair_since_latest(&mut self) -> Option<String> {
+        let pool = self.suggester.latest.clone()?;
+        let Member { name, number, .. } = self.member()?.new;
+        let OldNew { old, new } = self.siblings()?;
+        let mut owners = [new.owner_name(), old.owner_name()].into_iter();
+        let owner = owners.find_map(|owner| self.suggester.find_type(&pool, owner))?;
+        let latest = Members::of(&pool, owner)?;
+
+        if let Some(former) = latest.named(name) {
+            return (former.number != number).then(|| self.move_back(name, former.number));
+        }
+        let reuses_number = latest.numbered(number).is_none() && old.numbered(number).is_some();
+        let reuses_name = old.named(name).is_some() || latest.reserved.has_name(name);
+        match (reuses_number, reuses_name) {
+            (true, true) => Some(self.leave_number("a new name and a new number", number)),
+            (true, false) => Some(self.leave_number("a new number", number)),
+            (false, true) => Some(format!("use a new name instead of `{name}`")),
+            (false, false) => None,
+        }
+    }
+
+    /// Suggests using a `replacement` for the `number` of a removed member, and reserving that.
+    fn leave_number(&mut self, replacement: &str, number: i32) -> String {
+        if self
+            .member()
+            .is_some_and(|member| member.new.is_extension())
+        {
+            return format!("use {replacement}");
+        }
+        let example = self.example_number_above(0);
+        format!("use {replacement}{example}, and add `reserved {number};`")
     }
 
     /// Whether the number of a removed member is reserved. `None` for any other declaration.
@@ -73,30 +123,39 @@ impl Context<'_, '_> {
 
     /// Suggests restoring the old number of a field or enum value, including any prerequisite.
     pub fn restore_number(&self) -> String {
-        let number = self.values().old;
-        let advice = format!("change `{}` back to number {number}", self.name());
-
-        let advice = match self.conflict_with_old_number() {
-            Some(step) => format!("{advice} and {step}"),
-            None => advice,
+        let Some(member) = self.member() else {
+            return "restore the old number".to_owned();
         };
+        let advice = self.move_back(self.name(), member.old.number);
         match self.displaced_zero_value() {
             Some(zero) => format!("{advice}, with `{zero} = 0` as the first value"),
             None => advice,
         }
     }
 
-    /// Describes the step needed to free a member's old number, if any.
-    fn conflict_with_old_number(&self) -> Option<String> {
-        let ids = self.node.declarations.both()?;
-        let number = Member::of(self.pools.old, ids.old)?.number;
-        let members = Members::of(self.pools.new, self.pools.new.owner(ids.new))?;
+    fn move_back(&self, name: &str, number: i32) -> String {
+        let advice = format!("change `{name}` back to number {number}");
+        match self.step_to_free(number) {
+            Some(step) => format!("{advice} and {step}"),
+            None => advice,
+        }
+    }
 
-        if members.reserved.has_number(number) {
+    /// Describes the step needed before the member can have this number again, if any.
+    pub fn step_to_free(&self, number: i32) -> Option<String> {
+        let OldNew { old, new } = self.siblings()?;
+        if new.reserved.has_number(number) {
             return Some("remove the reservation".to_owned());
         }
-        let holder = members.numbered(number)?;
-        Some(format!("move `{}` off that number", holder.name))
+
+        let holder = new.numbered(number)?.name;
+        let had_it = old
+            .named(holder)
+            .is_some_and(|former| former.number == number);
+        if had_it && new.is_enum() {
+            return Some("set `option allow_alias = true;`".to_owned());
+        }
+        Some(format!("move `{holder}` off that number"))
     }
 
     /// Returns the old zero value of an enum, if this value had or took its number. An open enum
@@ -114,10 +173,8 @@ impl Context<'_, '_> {
     /// Suggests keeping a retired field's name, if a new field took it. Restoring the name alone
     /// would declare it twice.
     pub fn undo_retirement(&self) -> Option<String> {
-        let ids = self.node.declarations.both()?;
-        let owners = self.pools.zip(ids).map(|(pool, id)| pool.owner(id));
-        let members = Members::of_both(self.pools, owners)?;
-        let old = Member::of(self.pools.old, ids.old)?;
+        let members = self.siblings()?;
+        let old = self.member()?.old;
         let new = members.new.named(old.name)?;
 
         let Member { name, number, .. } = old;
@@ -128,21 +185,49 @@ impl Context<'_, '_> {
 
     /// Suggests adding a new field instead of changing the existing field.
     pub fn add_field_instead(&mut self) -> String {
-        let Some(fields) = self.fields().both() else {
+        let (Some(fields), Some(members)) = (self.fields().both(), self.siblings()) else {
             return format!("keep `{}` and add a new field", self.name());
         };
 
-        let OldNew { old, new } = fields.map(|field| &field.name);
-        if old != new {
-            let example = self.example_number_above(0);
-            return format!("keep `{old}` and give `{new}` a new number{example}");
+        let OldNew { old, new } = fields.map(|field| &*field.name);
+        let keep = self.restoring_type(fields.old.target, format!("keep `{old}`"));
+        if old == new {
+            let advice = format!("{keep} and add a new field");
+            return match self.declare_successor(fields) {
+                Some(declaration) => format!("{advice}, for example `{declaration}`"),
+                None => advice,
+            };
         }
 
-        let advice = format!("keep `{new}` and add a new field");
-        match self.declare_successor(fields) {
-            Some(declaration) => format!("{advice}, for example `{declaration}`"),
-            None => advice,
+        // Another field took the number. The two may also have moved, or the old one is retired.
+        if let Some(former) = members.old.named(new) {
+            return self.move_back(new, former.number);
         }
+        if members.new.reserved.has_name(old) {
+            return self.leave_number("a new number", fields.new.number);
+        }
+        let example = self.example_number_above(0);
+        if members.new.named(old).is_some() {
+            return format!("give `{new}` a new number{example}");
+        }
+        format!("{keep} and give `{new}` a new number{example}")
+    }
+
+    /// Puts restoring a type of the old version before the `advice` that needs it, if it was deleted.
+    pub fn restoring_type(&self, old: Target, advice: String) -> String {
+        let is_map = self.fields().old.is_some_and(|field| field.is_map);
+        let Some(name) = self.pools.old.target_name(old).filter(|_| !is_map) else {
+            return advice;
+        };
+        if self.suggester.find_type(self.pools.new, name).is_some() {
+            return advice;
+        }
+
+        // A library's file is only loaded while it is imported.
+        if name.starts_with("google.") {
+            return advice;
+        }
+        format!("restore `{name}`, then {advice}")
     }
 
     /// Formats a field declaration with the new type and an unused name and number: `int64 id_v2 =

@@ -121,14 +121,20 @@ impl ProtobufNode {
         places: &OldNew<String>,
         suggester: &mut Suggester<'_>,
     ) -> Description {
-        let mut description = (self.describe)(&mut Context {
+        let mut context = Context {
             pools,
             node: self.location,
             element: &violation.element,
             changes: &violation.changes,
             places,
             suggester,
-        });
+        };
+        let mut description = (self.describe)(&mut context);
+        if !violation.is_undecided
+            && let Some(help) = context.repair_since_latest()
+        {
+            description = description.with_only_help(help);
+        }
         if violation.class == RuleClass::Route {
             description.message += ", and clients of an HTTP route use JSON";
         }

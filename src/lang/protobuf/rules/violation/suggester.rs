@@ -1,6 +1,7 @@
 //! Picks unused field numbers and names for suggestions.
 
 use std::cell::OnceCell;
+use std::ptr;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -35,6 +36,8 @@ pub struct Suggester<'h> {
     pub compared: &'h dyn Fn() -> Vec<Arc<Pool>>,
     /// The versions found by the history search.
     pub earlier: &'h [Earlier],
+    /// The version before the new one, unless that is the old one.
+    pub latest: Option<Arc<Pool>>,
     pub levels: &'h LevelPolicy,
     pub suggestions: &'h mut Suggestions,
 }
@@ -82,6 +85,15 @@ impl Suggester<'_> {
     ) -> bool {
         self.taken_at(pools, node)
             .is_some_and(|taken| !taken.names.contains(name))
+    }
+
+    /// Finds a message or enum by its full name in one of the compared versions.
+    pub(super) fn find_type(&self, pool: &Pool, name: &str) -> Option<Target> {
+        let versions = &self.suggestions.versions;
+        let versions = versions.get_or_init(|| versions_by_name(&(self.compared)(), self.earlier));
+        let mut versions = versions.get(name)?.iter();
+        let version = versions.find(|version| ptr::eq(&*version.pool, pool))?;
+        Some(version.target)
     }
 
     /// Returns the numbers and names taken in the type at `node`, or `None` if the type is

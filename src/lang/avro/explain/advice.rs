@@ -1,0 +1,186 @@
+//! Help that depends on more than the rule: on the aliases of the proposed schema, and on the latest
+//! version if the break is with an earlier one.
+
+use itertools::Itertools;
+
+use crate::lang::avro::compare::diff::AvroFieldRename;
+use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, namespace_of};
+use crate::lang::avro::readability::{AvroEncoding, Problem, ProblemKind};
+use crate::model::{Direction, OldNew, WriterReader};
+use crate::wording::simple_name;
+
+/// A read problem, with all that decides how to repair it.
+pub(in crate::lang::avro) struct AvroAdvice<'a> {
+    pub problem: &'a Problem,
+    pub rename: Option<&'a AvroFieldRename>,
+    pub schemas: OldNew<&'a AvroSchema>,
+    /// The version before the new one, unless that is the old one.
+    pub latest: Option<&'a AvroSchema>,
+    pub encoding: AvroEncoding,
+}
+
+impl<'a> AvroAdvice<'a> {
+    /// Returns a replacement for the rule's help, if that would not work.
+    pub fn help(&self) -> Option<String> {
+        if self.needs_earlier_name() {
+            return self.add_alias();
+        }
+        if let Some(rename) = self.rename {
+            return Some(undo_rename(rename));
+        }
+
+        match self.problem.kind {
+            ProblemKind::RenamedRecord if self.renamed_type().is_none() => {
+                let OldNew { old, new } = self.problem.change.texts();
+                Some(format!(
+                    "keep using `{old}`, and add a new field of type `{new}` with a default"
+                ))
+            }
+            ProblemKind::UnknownSymbol if self.problem.direction == Direction::Backward => {
+                let dropped = self.latest_owner()?.kind.default_symbol()?;
+                let symbols = self.owner()?.kind.symbols();
+                let is_valid = symbols.iter().any(|symbol| **symbol == *dropped);
+                is_valid.then(|| format!("restore the enum's default `{dropped}`"))
+            }
+            ProblemKind::Type | ProblemKind::UnionMember | ProblemKind::Scale => {
+                let name = simple_name(&self.problem.element);
+                let is_added = self.latest_owner().is_some() && self.latest_field().is_none();
+                is_added.then(|| format!("use a new name instead of `{name}`"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Suggests an alias as an alternative to the help. Only new readers use it.
+    pub fn backward_repair(&self) -> Option<String> {
+        self.add_alias().filter(|_| !self.needs_earlier_name())
+    }
+
+    /// Returns the field as the latest version has it.
+    pub fn latest_field(&self) -> Option<&'a AvroField> {
+        find_field(self.latest_owner()?, simple_name(&self.problem.element))
+    }
+
+    /// Whether new readers lack a name that the latest version has already given up. Restoring it
+    /// would break that version.
+    fn needs_earlier_name(&self) -> bool {
+        let Some(latest) = self.latest else {
+            return false;
+        };
+        let is_gone = match (self.rename, self.renamed_type()) {
+            (Some(rename), _) => self
+                .latest_owner()
+                .is_some_and(|record| find_field(record, &rename.names.old).is_none()),
+            (None, Some(types)) => find_type(latest, types.old.label()).is_none(),
+            (None, None) => false,
+        };
+        is_gone && self.problem.direction == Direction::Backward && self.add_alias().is_some()
+    }
+
+    /// Suggests the old name as an alias, unless it already is one or would not help.
+    fn add_alias(&self) -> Option<String> {
+        // JSON readers ignore aliases.
+        if self.encoding == AvroEncoding::Json {
+            return None;
+        }
+        if let Some(rename) = self.rename {
+            let name = &rename.names.old;
+            let helps = !rename.has_alias() && rename.old_type.is_none();
+            return helps.then(|| format!("add `\"{name}\"` to the field's `aliases`"));
+        }
+
+        let types = self.renamed_type()?;
+        let OldNew { old, new } = types.map(AvroType::label);
+        if types.new.has_alias(old) {
+            return None;
+        }
+
+        // An alias without a dot is in the namespace of its type.
+        // https://avro.apache.org/docs/1.12.0/specification/#aliases
+        let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
+        let dot = if is_ambiguous { "." } else { "" };
+        let edit = format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`");
+        Some(match self.problem.kind {
+            ProblemKind::RenamedRecord => edit,
+            _ => format!("if the type was only renamed, {edit}"),
+        })
+    }
+
+    /// Returns the one type that disappeared where the problem is, and the one that appeared.
+    fn renamed_type(&self) -> Option<OldNew<&'a AvroType>> {
+        let names = match self.problem.kind {
+            ProblemKind::RenamedRecord => self.problem.change.texts().map(|name| vec![name]),
+            ProblemKind::Type | ProblemKind::Root | ProblemKind::UnionMember => {
+                self.used_names()?
+            }
+            _ => return None,
+        };
+
+        let OldNew { old, new } = self.schemas;
+        let only_in = |schema, names: Vec<&str>, other| {
+            let missing = names.iter().filter(|name| find_type(other, name).is_none());
+            find_type(schema, missing.exactly_one().ok()?)
+        };
+        let types = OldNew {
+            old: only_in(old, names.old, new)?,
+            new: only_in(new, names.new, old)?,
+        };
+        (types.old.kind.keyword() == types.new.kind.keyword()).then_some(types)
+    }
+
+    /// Returns the names in the type of the problem's field, or else of the root.
+    fn used_names(&self) -> Option<OldNew<Vec<&'a str>>> {
+        let direction = self.problem.direction;
+        let schemas = WriterReader::from_versions(self.schemas, direction);
+        let ids = match self.problem.trigger?.field {
+            Some(field) => field.types(schemas).both()?,
+            None => schemas.map(|schema| schema.root),
+        };
+
+        let names = schemas.zip(ids).map(|(schema, id)| {
+            let named = schema.named_types_in(id).into_iter();
+            named.map(|id| schema.types[id].label()).collect()
+        });
+        Some(names.versions(direction))
+    }
+
+    /// Returns the record or enum that declares the element in the new version.
+    fn owner(&self) -> Option<&'a AvroType> {
+        find_type(self.schemas.new, namespace_of(&self.problem.element))
+    }
+
+    fn latest_owner(&self) -> Option<&'a AvroType> {
+        let owner = self.owner()?;
+        let mut named = self
+            .latest?
+            .types
+            .iter()
+            .filter(|other| other.name.is_some());
+        named.find(|other| other.label() == owner.label() || owner.has_alias(other.label()))
+    }
+}
+
+fn undo_rename(rename: &AvroFieldRename) -> String {
+    let OldNew { old, new } = &rename.names;
+    match &rename.old_type {
+        None => format!("restore the name `{old}`"),
+        Some(old_type) if rename.has_alias() => {
+            format!("restore the name `{old}` and the type {old_type}")
+        }
+        Some(old_type) => {
+            format!(
+                "restore `{old}` of type {old_type}, and keep `{new}` next to it, with a default"
+            )
+        }
+    }
+}
+
+fn find_type<'s>(schema: &'s AvroSchema, full_name: &str) -> Option<&'s AvroType> {
+    let mut types = schema.types.iter();
+    types.find(|avro_type| avro_type.full_name() == Some(full_name))
+}
+
+fn find_field<'s>(record: &'s AvroType, name: &str) -> Option<&'s AvroField> {
+    let mut fields = record.kind.fields().iter();
+    fields.find(|field| *field.name == *name)
+}
