@@ -94,12 +94,15 @@ fn describe(incompatibility: &AvroMismatch) -> Description {
     match incompatibility.kind {
         AvroMismatchKind::Type | AvroMismatchKind::UnionMember | AvroMismatchKind::Size => {
             let edit = format!("`{element}` changed from {old} to {new}");
-            describe_edit(&edit, "keep the type, and add a new field with a default")
-                .label_values(values)
+            describe_edit(
+                &edit,
+                "restore the type, and add a new field with a default",
+            )
+            .label_values(values)
         }
         AvroMismatchKind::Name => describe_edit(
             &format!("`{old}` was replaced by `{new}`"),
-            "keep the original type name",
+            "restore the original type name",
         ),
         AvroMismatchKind::MissingDefault => describe_edit(
             &format!("field `{element}` was added or removed without a default"),

@@ -1,10 +1,12 @@
 //! Help that depends on more than the rule: on the aliases of the proposed schema, and on the latest
 //! version if the break is with an earlier one.
 
+use std::iter;
+
 use itertools::Itertools;
 
 use crate::lang::avro::compare::diff::AvroFieldRename;
-use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, namespace_of};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::readability::{AvroEncoding, Problem, ProblemKind};
 use crate::model::{Direction, OldNew, WriterReader};
 use crate::wording::simple_name;
@@ -83,27 +85,30 @@ impl<'a> AvroAdvice<'a> {
         if self.encoding == AvroEncoding::Json {
             return None;
         }
-        if let Some(rename) = self.rename {
-            let name = &rename.names.old;
-            let helps = !rename.has_alias() && rename.old_type.is_none();
-            return helps.then(|| format!("add `\"{name}\"` to the field's `aliases`"));
-        }
-
-        let types = self.renamed_type()?;
-        let OldNew { old, new } = types.map(AvroType::label);
-        if types.new.has_alias(old) {
+        let Some(rename) = self.rename else {
+            let edit = add_type_alias(self.renamed_type()?)?;
+            return Some(match self.problem.kind {
+                ProblemKind::RenamedRecord => edit,
+                _ => format!("if the type was only renamed, {edit}"),
+            });
+        };
+        if rename.old_type.is_some() {
             return None;
         }
 
-        // An alias without a dot is in the namespace of its type.
-        // https://avro.apache.org/docs/1.12.0/specification/#aliases
-        let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
-        let dot = if is_ambiguous { "." } else { "" };
-        let edit = format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`");
-        Some(match self.problem.kind {
-            ProblemKind::RenamedRecord => edit,
-            _ => format!("if the type was only renamed, {edit}"),
-        })
+        // The aliases of a field only apply if its record is known by its old full name.
+        let fields = self.schemas.zip(rename.fields);
+        let records = fields.map(|(schema, field)| match field {
+            AvroDeclaration::Field { record, .. } => Some(&schema.types[record]),
+            _ => None,
+        });
+        let for_record = records.both().and_then(add_type_alias);
+        if rename.has_alias() {
+            return for_record;
+        }
+
+        let for_field = format!("add `\"{}\"` to the field's `aliases`", rename.names.old);
+        Some(iter::once(for_field).chain(for_record).join(", and "))
     }
 
     /// Returns the one type that disappeared where the problem is, and the one that appeared.
@@ -158,6 +163,20 @@ impl<'a> AvroAdvice<'a> {
             .filter(|other| other.name.is_some());
         named.find(|other| other.label() == owner.label() || owner.has_alias(other.label()))
     }
+}
+
+/// Returns `None` if the new type is already known by the old name.
+fn add_type_alias(types: OldNew<&AvroType>) -> Option<String> {
+    let OldNew { old, new } = types.map(AvroType::label);
+    if old == new || types.new.has_alias(old) {
+        return None;
+    }
+
+    // An alias without a dot is in the namespace of its type.
+    // https://avro.apache.org/docs/1.12.0/specification/#aliases
+    let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
+    let dot = if is_ambiguous { "." } else { "" };
+    Some(format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`"))
 }
 
 fn undo_rename(rename: &AvroFieldRename) -> String {

@@ -215,19 +215,29 @@ impl<'c> Context<'c, '_> {
 
     /// Puts restoring a type of the old version before the `advice` that needs it, if it was deleted.
     pub fn restoring_type(&self, old: Target, advice: String) -> String {
-        let is_map = self.fields().old.is_some_and(|field| field.is_map);
-        let Some(name) = self.pools.old.target_name(old).filter(|_| !is_map) else {
-            return advice;
-        };
-        if self.suggester.find_type(self.pools.new, name).is_some() {
-            return advice;
+        match self.deleted_type(old) {
+            Some(name) => format!("restore `{name}`, then {advice}"),
+            None => advice,
         }
+    }
 
-        // A library's file is only loaded while it is imported.
-        if name.starts_with("google.") {
-            return advice;
-        }
-        format!("restore `{name}`, then {advice}")
+    /// Returns the name of an old type, if it is certain to be gone. A file that is no longer
+    /// imported may not be loaded, and a new package renames all of its types.
+    fn deleted_type(&self, target: Target) -> Option<&'c str> {
+        let OldNew { old, new } = self.pools;
+        let members = Members::of(old, target)?;
+        let former = members.file();
+        let files = self.pools.files(self.node.declarations.both()?);
+        let file = if former.name == files.old.name {
+            files.new
+        } else {
+            &new[new.file_named(&former.name)?]
+        };
+
+        let name = members.owner_name();
+        let is_entry = target.message().is_some_and(|id| old[id].map_entry);
+        let is_missing = self.suggester.find_type(new, name).is_none();
+        (is_missing && !is_entry && file.package == former.package).then_some(name)
     }
 
     /// Formats a field declaration with the new type and an unused name and number: `int64 id_v2 =
