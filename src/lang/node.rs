@@ -68,6 +68,11 @@ pub trait Node: Any + Send + Sync {
         None
     }
 
+    /// If the element is excluded, returns the full name of a checked declaration that uses it.
+    fn checked_user(&self) -> Option<String> {
+        None
+    }
+
     /// Classifies this node's violation for matching against `[[allow]]` entries.
     fn change_class(&self, _violation: &AnyViolation) -> Option<ChangeClass> {
         None

@@ -70,7 +70,8 @@ pub fn list(style: Style) -> String {
             }
             out.end_line();
         }
-        out.line("Run `protoward explain RULE` for details on a rule, or `protoward explain PIP-246` for the core.");
+        out.put("Run `protoward explain RULE` for details on a rule, or `protoward explain PIP-246` for the core.")
+            .wrap(0);
     })
 }
 

@@ -24,6 +24,7 @@ use ci::{github, gitlab, junit, sarif};
 #[cfg(feature = "html")]
 pub use html::MAX_HTML_VERSIONS;
 pub use parts::document::escape_controls;
+use parts::listing::WarningForm;
 use parts::printer::Printer;
 pub use parts::printer::{Style, Verbosity, escape};
 pub use parts::view::{AuditLayout, ReportView};
@@ -203,7 +204,12 @@ fn print_input_errors(out: &mut Printer, report: ReportView<'_>) {
         usize::MAX
     };
     let errors = entry::errors(report).take(limit);
-    for section in listing::sections(errors, listing::ROOM_FOR_ERRORS, out.style) {
+    for section in listing::sections(
+        errors,
+        listing::ROOM_FOR_ERRORS,
+        WarningForm::Full,
+        out.style,
+    ) {
         text::print_section(out, &section);
     }
 }

@@ -6,11 +6,10 @@ use itertools::{Itertools, chain};
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
-use super::short;
 use crate::model::{CheckReport, Comparison, Finding, Origin, Profile, SubjectResult};
 use crate::output::parts::entry::{self, Entry, Severity};
-use crate::output::parts::listing::{self, ReportSection};
-use crate::output::parts::printer::{Color, Printer, Style};
+use crate::output::parts::listing::{self, ReportSection, WarningForm};
+use crate::output::parts::printer::{Color, HANGING_INDENT, Printer, Style};
 use crate::output::parts::view::ReportView;
 use crate::output::parts::{diagnostic, scope, summary};
 
@@ -56,21 +55,32 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         .partition(|entry| entry.severity == Severity::Info);
 
     let groups = entry::group_by_edit(&serious);
-    let shown = if out.style.is_verbose() {
-        serious
+    let (shown, form) = if out.style.is_verbose() {
+        (serious, WarningForm::Full)
     } else {
-        groups.iter().map(EditGroup::entry).collect()
+        let edits = groups.iter().map(EditGroup::entry).collect();
+        (edits, WarningForm::Brief)
     };
-    let mut sections = listing::sections(shown, listing::ROOM_FOR_FINDINGS, out.style);
+    let mut sections = listing::sections(shown, listing::ROOM_FOR_FINDINGS, form, out.style);
     // Accepted findings need no action, so print them first and let them scroll out of view.
     sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
-    for section in &sections {
+    let (warnings, others): (Vec<_>, Vec<_>) =
+        sections.iter().partition(|section| section.is_brief());
+    for section in others {
         print_section(out, section);
+    }
+
+    // Brief warnings form one paragraph, whatever their rules.
+    for section in &warnings {
+        print_warnings(out, section);
+    }
+    if !warnings.is_empty() {
+        out.end_line();
     }
 
     // Only `--verbose` shows harmless changes, so they need no limit.
     for entry in &harmless {
-        short::print_line(out, entry);
+        diagnostic::put_line(out, entry).wrap(HANGING_INDENT);
     }
     if !harmless.is_empty() {
         out.end_line();
@@ -83,23 +93,45 @@ pub(super) fn print_section(out: &mut Printer, section: &ReportSection<'_>) {
         diagnostic::print(out, entry);
     }
 
-    let rest = section.describe_rest();
-    if section.in_short().is_empty() && rest.is_none() {
+    if section.in_full().len() == section.entry_count() {
         return;
     }
     for entry in section.in_short() {
-        short::print_line(out, entry);
+        diagnostic::put_line(out, entry).wrap(2 * HANGING_INDENT);
         for Detail { keyword, text } in entry.related_details() {
-            out.line(format!("  {keyword}: {text}"));
+            out.put(format!("  {keyword}: {text}"))
+                .wrap(2 * HANGING_INDENT);
         }
     }
-    if let Some(rest) = rest {
+    print_rest(out, section);
+    out.end_line();
+}
+
+/// Prints the warnings of one rule. Help that applies to several in a row is printed once.
+fn print_warnings(out: &mut Printer, section: &ReportSection<'_>) {
+    let mut previous_help = None;
+    for &(mut entry) in section.in_full() {
+        let help = entry
+            .finding()
+            .map(|finding| finding.description.full_help());
+        if help == previous_help {
+            entry.help = None;
+        }
+        diagnostic::print_brief(out, &entry);
+        previous_help = help;
+    }
+    print_rest(out, section);
+}
+
+/// Counts the entries of a section that are not shown, if any.
+fn print_rest(out: &mut Printer, section: &ReportSection<'_>) {
+    if let Some(rest) = section.describe_rest() {
         let first = section.first();
         out.paint(first.severity.color(), first.heading())
             .put(": ")
-            .line(rest);
+            .put(rest)
+            .wrap(2 * HANGING_INDENT);
     }
-    out.end_line();
 }
 
 pub(super) fn print_notes(out: &mut Printer, report: ReportView<'_>) {
@@ -177,20 +209,19 @@ fn has_error_with_fix(subject: &SubjectResult) -> bool {
 /// Prints the input log and the result of each comparison.
 pub(super) fn print_log(out: &mut Printer, report: ReportView<'_>) {
     for line in &report.inputs().lines {
-        out.line(line);
+        out.put(line).wrap(HANGING_INDENT);
     }
 
     for result in report.results() {
         let subject = result.subject();
-        out.line(format!(
-            "checked: {} ({})",
-            scope::schema(subject),
-            scope::settings(subject)
-        ));
+        let (schema, settings) = (scope::schema(subject), scope::settings(subject));
+        out.put(format!("checked: {schema} ({settings})"))
+            .wrap(HANGING_INDENT);
         if let Some(check) = result.as_check()
             && let Some(baseline) = &check.compared_with
         {
-            out.line(format!("baseline: {baseline}"));
+            out.put(format!("baseline: {baseline}"))
+                .wrap(HANGING_INDENT);
         }
 
         // Audits show their comparisons in the grid instead.
@@ -217,7 +248,8 @@ fn print_comparison(out: &mut Printer, comparison: &Comparison) {
     out.put(format!(", {}: ", comparison.direction));
 
     if comparison.identical {
-        out.line("identical, nothing to compare");
+        out.put("identical, nothing to compare")
+            .wrap(HANGING_INDENT);
         return;
     }
 
@@ -225,5 +257,5 @@ fn print_comparison(out: &mut Printer, comparison: &Comparison) {
     if let Some(work) = comparison.work {
         out.put(format!(", work {} of {}", work.total, work.limit));
     }
-    out.end_line();
+    out.wrap(HANGING_INDENT);
 }

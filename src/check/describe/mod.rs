@@ -142,6 +142,7 @@ impl<'a> Describer<'a> {
             fix: fix.map(Box::new),
             location,
             used_by: usage.map(|usage| usage.used_by.clone()),
+            checked_user: main.violation.node.checked_user(),
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,
         }

@@ -57,6 +57,8 @@ pub struct Finding {
     /// The messages that use the element, excluding its parent. Only set when comparing whole
     /// files.
     pub(crate) used_by: Option<UsedBy>,
+    /// For an excluded element, the full name of a checked declaration that uses it.
+    pub(crate) checked_user: Option<String>,
     /// The affected methods. Only set when comparing whole files.
     pub(crate) methods: Option<UsedBy>,
     /// The affected versions and directions, in comparison order. Never empty.

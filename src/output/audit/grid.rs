@@ -2,7 +2,7 @@
 
 use super::excerpt::AuditRoom;
 use super::history::{AuditedHistory, GridSign};
-use crate::output::parts::printer::{Color, Printer};
+use crate::output::parts::printer::{Color, HANGING_INDENT, Printer, UNBREAKABLE};
 use crate::output::parts::words;
 use crate::output::text;
 
@@ -23,7 +23,8 @@ pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: Audit
         out.paint(Color::Bold, root).put(": ");
     }
     out.put("rows are writers, columns are readers")
-        .end_paragraph();
+        .wrap(HANGING_INDENT);
+    out.end_line();
 
     let layout = GridLayout::new(history, room, out.style.width);
     print_head(out, history, &layout);
@@ -126,16 +127,17 @@ fn print_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayo
     }
 }
 
+/// Prints the meaning of each sign. Lines break only between two signs.
 fn print_legend(out: &mut Printer, signs: &[GridSign]) {
     for (index, &sign) in signs.iter().enumerate() {
         if index > 0 {
             out.put("   ");
         }
         out.paint(sign_color(sign), sign.symbol())
-            .put(" ")
-            .put(sign.meaning());
+            .put(UNBREAKABLE)
+            .put(sign.meaning().replace(' ', UNBREAKABLE));
     }
-    out.end_line();
+    out.wrap(0);
 }
 
 fn sign_color(sign: GridSign) -> Color {

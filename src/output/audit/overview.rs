@@ -8,7 +8,7 @@ use super::rejected_clients;
 use super::table::TableLayout;
 use crate::model::{AuditReport, AuditResult, RejectedClients, Summary, Verdict};
 use crate::output::parts::entry::Severity;
-use crate::output::parts::printer::Printer;
+use crate::output::parts::printer::{HANGING_INDENT, Printer};
 use crate::output::parts::verdict::verdict_color;
 use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::words;
@@ -40,7 +40,7 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
 
     if !out.style.is_quiet() && !report.histories.is_empty() {
         text::print_notes(out, ReportView::Audit(report, AuditLayout::Overview));
-        out.line(table.summary);
+        out.put(table.summary).wrap(HANGING_INDENT);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use crate::output::parts::printer::{Color, Printer};
+use crate::output::parts::printer::{Color, HANGING_INDENT, Printer};
 use crate::output::parts::words;
 
 /// The separator between columns.
@@ -54,6 +54,6 @@ impl<'a> TableLayout<'a> {
         out.paint(first_color, first)
             .put(GAP)
             .paint(other_color, others.trim_end())
-            .end_line();
+            .wrap(HANGING_INDENT);
     }
 }

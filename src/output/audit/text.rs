@@ -18,7 +18,7 @@ use crate::output::parts::printer::{Color, HANGING_INDENT, Printer};
 use crate::output::parts::verdict::{VerdictSentence, verdict_color};
 use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::{diagnostic, summary, words};
-use crate::output::{short, text};
+use crate::output::text;
 
 /// The output limits without `--verbose`.
 const ROOM: AuditRoom = AuditRoom {
@@ -113,8 +113,7 @@ fn print_other_results(out: &mut Printer, excerpt: &AuditExcerpt<'_>) {
             .wrap(HANGING_INDENT);
     }
     for warning in excerpt.other_warnings().take(MAX_OTHER_WARNINGS) {
-        out.put("  ");
-        short::print_line(out, &warning);
+        diagnostic::put_line(out.put("  "), &warning).wrap(2 * HANGING_INDENT);
     }
     out.end_line();
 }
@@ -141,7 +140,7 @@ fn print_answer(out: &mut Printer, answer: &AuditAnswer<'_>, room: AuditRoom) {
         }
         if let Some(others) = answer.describe_omitted(room.packages) {
             out.paint(Color::Dim, format!("{others} {SEE_VERBOSE}"))
-                .end_line();
+                .wrap(HANGING_INDENT);
         }
         out.end_line();
     }
@@ -163,7 +162,8 @@ fn print_summary(out: &mut Printer, report: &AuditReport) {
     let headline = summary::headline(view);
     let scope = answer::describe_scope(report);
     out.paint(verdict_color(report.verdict()), headline)
-        .line(format!(" in {scope}"));
+        .put(format!(" in {scope}"))
+        .wrap(HANGING_INDENT);
 }
 
 /// Prints the consumers and new versions that Pulsar's broker rejects, if any.
@@ -211,8 +211,7 @@ fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usiz
     print_sentence(out, &row.result);
 
     for entry in &row.entries {
-        out.put("  ");
-        short::print_without_position(out, entry);
+        diagnostic::put_headline(out.put("  "), entry).wrap(2 * HANGING_INDENT);
     }
     if row.omitted > 0 {
         out.paint(Color::Dim, format!("  and {} more", row.omitted))

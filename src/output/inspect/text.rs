@@ -7,7 +7,7 @@ use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
 use crate::compiler::descriptor::Kind;
 use crate::compiler::schema::{DefaultValue, Enum, Field, File, FileId, ImportKind, Message, Pool};
 use crate::output::parts::entry::Entry;
-use crate::output::parts::printer::{Color, Printer, Style};
+use crate::output::parts::printer::{Color, HANGING_INDENT, Printer, Style};
 use crate::output::parts::{diagnostic, words};
 
 /// The width at which lists are wrapped.
@@ -47,7 +47,8 @@ pub fn text(inspections: &[Inspection], style: Style) -> String {
                 out.put(format!("{}: ", inspection.input));
                 out.paint(Color::Yellow, "unsupported")
                     .put(": ")
-                    .line(reason);
+                    .put(reason)
+                    .wrap(HANGING_INDENT);
             }
         }
     });
@@ -83,7 +84,8 @@ fn print_counts(out: &mut Printer, inspection: &Inspection) {
     let files = words::count(inspection.files().len(), "file");
     let messages = words::count(message_count, "message");
     let enums = words::count(enum_count, "enum");
-    out.line(format!("read: {input}: {files}, {messages}, {enums}"));
+    out.put(format!("read: {input}: {files}, {messages}, {enums}"))
+        .wrap(HANGING_INDENT);
 }
 
 /// Prints one line per construct that the broker cannot compare.
@@ -95,7 +97,8 @@ fn print_incomparable_briefly(out: &mut Printer, inspection: &Inspection) {
                 None => inspection.input.to_string(),
             };
             let path = path_with_field(part);
-            out.line(format!("{position}: {path}: {}", part.detail));
+            out.put(format!("{position}: {path}: {}", part.detail))
+                .wrap(HANGING_INDENT);
         }
     }
 }
@@ -183,10 +186,11 @@ fn print_files(out: &mut Printer, files: &[File]) {
         } else {
             &file.package
         };
-        out.line(format!(
+        out.put(format!(
             "  {:name_width$}  {:dialect_width$}  {package}",
             &*file.name, &*file.dialect
-        ));
+        ))
+        .wrap(2 * HANGING_INDENT);
         print_imports(out, file);
     }
 }
@@ -202,7 +206,8 @@ fn print_imports(out: &mut Printer, file: &File) {
             ImportKind::Weak => " (weak)",
             ImportKind::Option => " (only for options)",
         };
-        out.line(format!("    {label:label_width$} {}{remark}", import.path));
+        out.put(format!("    {label:label_width$} {}{remark}", import.path))
+            .wrap(2 * HANGING_INDENT);
     }
 }
 
@@ -216,7 +221,7 @@ fn print_incomparable(out: &mut Printer, parts: &[IncomparablePart]) {
 
     for part in parts {
         out.put("  ").line(path_with_field(part));
-        out.put("    ").line(&part.detail);
+        out.put("    ").put(&part.detail).wrap(2 * HANGING_INDENT);
         if let Some(location) = &part.location {
             let position = words::position(location);
             out.put("    ").paint(Color::Blue, "--> ").line(position);

@@ -14,7 +14,7 @@ use markup::{LINE_BREAK, prose, verdict_icon};
 use super::text;
 use crate::output::audit::answer;
 use crate::output::parts::entry::{self, Entry};
-use crate::output::parts::listing;
+use crate::output::parts::listing::{self, WarningForm};
 use crate::output::parts::printer::Style;
 use crate::output::parts::summary::{self, ShownSummaries};
 use crate::output::parts::view::{AuditLayout, ReportView};
@@ -25,7 +25,13 @@ pub(super) fn render(report: ReportView<'_>, style: Style, paths: &RepoPaths) ->
     let headline = summary::headline(report);
     let mut comment = MarkdownComment::new(format!("### {icon} protoward: {headline}\n"));
 
-    let sections = listing::sections(listed_entries(report), listing::ROOM_FOR_FINDINGS, style);
+    let entries = listed_entries(report);
+    let sections = listing::sections(
+        entries,
+        listing::ROOM_FOR_FINDINGS,
+        WarningForm::Full,
+        style,
+    );
     match report {
         ReportView::Check(_) => {
             add_summaries(&mut comment, report, style);

@@ -1,5 +1,5 @@
 //! Renders a finding or error as a rustc-style diagnostic, with source lines from both versions and
-//! help.
+//! help, or in one of its shorter forms.
 
 use std::ops::Range;
 
@@ -61,12 +61,56 @@ pub fn print(out: &mut Printer, entry: &Entry<'_>) {
     for (index, line) in drawing.lines().enumerate() {
         // Without a source line the renderer omits the gutter, which would put `-->` in the first
         // column. Indent everything below the title to compensate.
-        if highest_line_number.is_none() && index >= title_height {
-            out.put(" ");
-        }
-        out.raw_line(line);
+        let needs_gutter = highest_line_number.is_none() && index >= title_height;
+        let gutter = if needs_gutter { " " } else { "" };
+        out.raw_line(&format!("{gutter}{line}"));
     }
     out.end_line();
+}
+
+/// Prints an entry without its source lines, and without an empty line after it.
+///
+/// ```text
+/// order.proto:5:9: warning[NOT_RESERVED]: field `shop.Order.fax` was removed but not reserved
+///   = help: add `reserved 2; reserved "fax";`
+/// ```
+pub fn print_brief(out: &mut Printer, entry: &Entry<'_>) {
+    const BULLET: &str = "  = ";
+
+    put_line(out, entry).wrap(BULLET.len());
+    for Detail { keyword, text } in entry.brief_details() {
+        out.paint(Color::Blue, BULLET)
+            .paint(Color::Cyan, &keyword)
+            .put(": ")
+            .put(text)
+            .wrap(BULLET.len());
+    }
+}
+
+/// Appends an entry to the current line, after its position or input if it has one.
+///
+/// ```text
+/// order.proto:7:3: error[TYPE_CHANGED]: `shop.Order.id` changed from string to int64
+/// broken.proto:6:1: error: expected `;`, found `}`; add `;` after `1`
+/// ```
+pub fn put_line<'p>(out: &'p mut Printer, entry: &Entry<'_>) -> &'p mut Printer {
+    if let Some(position) = entry.position_or_input() {
+        out.put(position).put(": ");
+    }
+    put_headline(out, entry)
+}
+
+/// Like [`put_line`], but without the position.
+pub fn put_headline<'p>(out: &'p mut Printer, entry: &Entry<'_>) -> &'p mut Printer {
+    out.paint(entry.severity.color(), entry.heading())
+        .put(": ")
+        .put(entry.sentence());
+
+    // Include the help text for input errors, because they have no rule page to look up.
+    if let (None, Some(help)) = (entry.finding(), entry.help) {
+        out.put("; ").put(help);
+    }
+    out
 }
 
 /// Escapes text and wraps it to the width remaining after `indent` columns. The renderer indents

@@ -6,8 +6,8 @@
 
 use foldhash::HashMap;
 
-use super::entry::Entry;
-use super::printer::Style;
+use super::entry::{Entry, Severity};
+use super::printer::{Printer, Style};
 use super::{diagnostic, words};
 use crate::model::Level;
 use crate::wording;
@@ -23,6 +23,8 @@ pub const MAX_NOTES: usize = 8;
 
 /// The maximum number of findings shown in full per rule.
 const MAX_IN_FULL: usize = 2;
+/// The maximum number of further findings listed per rule.
+const MAX_IN_SHORT: usize = 10;
 /// The maximum number of omitted findings mentioned by name.
 const MAX_NAMED: usize = 3;
 /// The hint appended to every count of omitted items.
@@ -48,11 +50,11 @@ const QUOTAS: [Quota; 4] = [
     },
     Quota {
         in_full: 1,
-        in_short: 10,
+        in_short: MAX_IN_SHORT,
     },
     Quota {
         in_full: MAX_IN_FULL,
-        in_short: 10,
+        in_short: MAX_IN_SHORT,
     },
 ];
 
@@ -63,6 +65,15 @@ const VERBOSE_QUOTA: Quota = Quota {
     in_short: usize::MAX,
 };
 
+/// How a report shows warnings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum WarningForm {
+    /// Like errors.
+    Full,
+    /// With only their impact and help. That takes so little room that none needs a shorter form.
+    Brief,
+}
+
 /// A group of entries with the same severity and the same rule or error kind.
 pub struct ReportSection<'a> {
     /// The section's entries. Never empty.
@@ -70,6 +81,7 @@ pub struct ReportSection<'a> {
     /// The height in lines of the first few entries when shown in full.
     full_heights: Vec<usize>,
     quota: Quota,
+    warning_form: WarningForm,
 }
 
 /// Groups entries by severity and rule, in order of first appearance.
@@ -79,9 +91,10 @@ pub struct ReportSection<'a> {
 pub fn sections<'a>(
     entries: impl IntoIterator<Item = Entry<'a>>,
     room: usize,
+    warning_form: WarningForm,
     style: Style,
 ) -> Vec<ReportSection<'a>> {
-    let mut sections = group(entries);
+    let mut sections = group(entries, warning_form);
     if style.is_verbose() {
         for section in &mut sections {
             section.quota = VERBOSE_QUOTA;
@@ -110,7 +123,10 @@ pub fn sections<'a>(
 }
 
 /// Groups entries by severity and rule. Each section starts with a quota of zero.
-fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<'a>> {
+fn group<'a>(
+    entries: impl IntoIterator<Item = Entry<'a>>,
+    warning_form: WarningForm,
+) -> Vec<ReportSection<'a>> {
     let mut sections = Vec::new();
     let mut indices = HashMap::default();
     for entry in entries {
@@ -122,6 +138,7 @@ fn group<'a>(entries: impl IntoIterator<Item = Entry<'a>>) -> Vec<ReportSection<
                 entries: Vec::new(),
                 full_heights: Vec::new(),
                 quota: Quota::default(),
+                warning_form,
             });
         }
         sections[index].entries.push(entry);
@@ -140,10 +157,18 @@ impl<'a> ReportSection<'a> {
         self.entries.len()
     }
 
-    /// Returns the entries to show in full. Only errors and warnings qualify.
+    /// Whether the section has warnings that are shown without their source lines.
+    pub fn is_brief(&self) -> bool {
+        self.warning_form == WarningForm::Brief && self.first().severity == Severity::Warning
+    }
+
+    /// Returns the entries to show with their details. Only errors and warnings qualify.
     pub fn in_full(&self) -> &[Entry<'a>] {
         if !self.needs_action() {
             return &[];
+        }
+        if self.is_brief() {
+            return &self.entries[..self.shown_count()];
         }
         &self.entries[..self.quota.in_full.min(self.entries.len())]
     }
@@ -185,8 +210,13 @@ impl<'a> ReportSection<'a> {
         if !self.needs_action() {
             return;
         }
-        for entry in self.entries.iter().take(MAX_IN_FULL) {
-            let text = style.render(|out| diagnostic::print(out, entry));
+        let (print, limit): (fn(&mut Printer, &Entry<'_>), _) = if self.is_brief() {
+            (diagnostic::print_brief, MAX_IN_FULL + MAX_IN_SHORT)
+        } else {
+            (diagnostic::print, MAX_IN_FULL)
+        };
+        for entry in self.entries.iter().take(limit) {
+            let text = style.render(|out| print(out, entry));
             self.full_heights.push(text.lines().count());
         }
     }
@@ -198,7 +228,7 @@ impl<'a> ReportSection<'a> {
 
     /// Returns the section's height in lines, including the trailing blank line.
     fn height(&self) -> usize {
-        let in_full: usize = self.full_heights.iter().take(self.quota.in_full).sum();
+        let in_full: usize = self.full_heights.iter().take(self.in_full().len()).sum();
         let has_rest = self.shown_count() < self.entries.len();
         let related: usize = self
             .in_short()

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use textwrap::core::Word;
+use textwrap::core::{Word, display_width};
 use textwrap::{Options, WordSeparator, WordSplitter};
 
 /// A text style. All colors are readable on both light and dark terminals.
@@ -45,8 +45,8 @@ impl Color {
 /// The default indent for the continuation lines of a wrapped sentence.
 pub const HANGING_INDENT: usize = 2;
 
-/// A no-break space.
-const UNBREAKABLE: &str = "\u{a0}";
+/// A space at which [`Printer::wrap`] does not break. It is printed as an ordinary space.
+pub const UNBREAKABLE: &str = "\u{a0}";
 
 /// How much detail the text formats show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -125,9 +125,24 @@ impl Printer {
 
     /// Appends text that is already escaped and colored, and ends the line. Trailing whitespace is
     /// trimmed.
+    ///
+    /// A terminal would split a line that is too wide inside a word, so the last words move to a
+    /// line of their own, as far to the right as they fit.
     pub fn raw_line(&mut self, text: &str) {
-        self.text += text.trim_end();
-        self.end_line();
+        let options = wrap_options(self.style.width);
+        for (index, part) in textwrap::wrap(text.trim_end(), &options).iter().enumerate() {
+            let width = display_width(part);
+            if index > 0 {
+                self.text += &" ".repeat(options.width.saturating_sub(width));
+            }
+            self.text += &part.replace(UNBREAKABLE, " ");
+
+            // Nothing but the indent precedes a long name that was already alone on its line.
+            let is_only_indent = width == 0 && !text.trim().is_empty();
+            if !is_only_indent {
+                self.end_line();
+            }
+        }
     }
 
     pub fn end_line(&mut self) {
@@ -173,7 +188,9 @@ impl Printer {
                 }
             })
             .collect();
-        self.raw_line(&textwrap::fill(&spans.join("`"), options).replace(UNBREAKABLE, " "));
+        for part in textwrap::wrap(&spans.join("`"), options) {
+            self.raw_line(&part);
+        }
     }
 }
 
@@ -240,6 +257,16 @@ mod tests {
         let text =
             Style::default().render(|out| out.paint(Color::Red, "a\u{1b}[2J").line("\nb\u{202e}"));
         assert_eq!(text, "a\\u{1b}[2J\\nb\\u{202e}\n");
+    }
+
+    #[test]
+    fn a_long_name_gives_up_its_indent() {
+        let style = Style {
+            width: Some(30),
+            ..Style::default()
+        };
+        let text = style.render(|out| out.put("help: keep shop.v1.Order.delivery_note").wrap(6));
+        assert_eq!(text, "help: keep\n   shop.v1.Order.delivery_note\n");
     }
 
     #[test]

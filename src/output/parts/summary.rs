@@ -11,6 +11,7 @@ use super::scope::{self, ComparedScope};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
+use crate::model::rules::settings_changed;
 use crate::model::{
     ChangeKind, Diagnostics, Finding, Level, Origin, Property, Rejection, SubjectResult, Summary,
     UpgradeOrder, Verdict,
@@ -40,7 +41,7 @@ pub fn print(out: &mut Printer, report: ReportView<'_>) {
         summary.paint(out).wrap(HANGING_INDENT);
     }
     if let Some(omitted) = omitted {
-        out.line(omitted);
+        out.put(omitted).wrap(HANGING_INDENT);
     }
 
     let needs_total = match report.results().len() {
@@ -88,7 +89,7 @@ impl ShownSummaries {
 ///
 /// ```text
 /// 3 subjects: 1 incompatible, 2 compatible, 1 other error
-/// 2 subjects: 2 compatible; 1 breaking change outside of any subject
+/// 2 subjects: 2 compatible; 1 warning about settings
 /// ```
 fn print_total(out: &mut Printer, report: ReportView<'_>) {
     let worst_first = [
@@ -127,17 +128,24 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
     out.wrap(HANGING_INDENT);
 }
 
-/// Counts the run-level findings, if there are any: `1 breaking change outside of any subject`.
+/// Counts the run-level findings, if there are any: `1 warning about settings`.
 pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> {
     let findings = report.run_findings();
     let passing = PassingCounts::new(findings.iter());
     let problems = count_problems(findings.iter(), iter::empty(), 0);
     let counts =
         words::list_counts(&[&problems[..], &passing.serious(), &passing.minor()].concat())?;
+    let topics = findings.iter().map(|finding| {
+        if *finding.rule == settings_changed::RULE {
+            "settings"
+        } else {
+            "unchecked files"
+        }
+    });
     Some(VerdictSentence {
         verdict: Verdict::of(findings, &Diagnostics::default()),
         start: counts,
-        rest: " outside of any subject".to_owned(),
+        rest: format!(" about {}", topics.unique().join(" and ")),
     })
 }
 

@@ -249,7 +249,7 @@ fn every_format_reports_run_level_findings() {
     assert_eq!(json["findings"][0]["element"], "M.a");
     assert_eq!(json["summary"]["errors"], 1);
 
-    let total = "1 breaking change outside of any subject";
+    let total = "1 breaking change about unchecked files";
     assert!(written(Format::Github, &report).trim_end().ends_with(total));
     assert!(written(Format::Text, &report).contains("1 breaking change"));
     report.subjects.clear();

@@ -75,6 +75,7 @@ impl AvroEngine {
             let pair = stored(proposed).map(|new| {
                 Arc::new(SchemaPair {
                     users: None,
+                    excluded: Arc::default(),
                     old: existing.and_then(stored),
                     new,
                 })
@@ -304,6 +305,7 @@ impl CopyComparer for Comparer<'_> {
             old: Some(old),
             new,
             users: None,
+            excluded: Arc::default(),
         }))
     }
 

@@ -4,6 +4,7 @@ use std::any::Any;
 use std::iter;
 use std::sync::Arc;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::lang::Language;
@@ -79,6 +80,8 @@ pub struct SchemaPair {
     pub new: TopLevelSchema,
     /// The users of each type in the proposed version. `None` if that version is a single schema.
     pub(super) users: Option<Arc<TypeUsers>>,
+    /// The full names of the excluded types in the proposed version.
+    pub(super) excluded: Arc<HashSet<String>>,
 }
 
 impl SchemaPair {
@@ -331,6 +334,13 @@ impl Node for EngineNode {
             responses: UsedBy::none(UserKind::Method),
             is_in_request: false,
         })
+    }
+
+    fn checked_user(&self) -> Option<String> {
+        let is_excluded = |name: &str| self.pair.excluded.contains(name);
+        let root = self.pair.new.schema.name()?;
+        let is_in_excluded = is_excluded(&self.element) || is_excluded(namespace_of(&self.element));
+        (is_in_excluded && !is_excluded(root)).then(|| root.to_owned())
     }
 
     fn old_location(&self) -> Option<Location> {

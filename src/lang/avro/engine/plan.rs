@@ -82,6 +82,7 @@ impl AvroPlan {
                 .set
                 .and_then(AvroSet::files)
                 .map(TypeUsers::new),
+            excluded: Arc::default(),
             plan: Self::default(),
         };
         let result = match (options.found.get(versions.old.index), baseline) {
@@ -114,7 +115,13 @@ struct AvroPlanner<'a> {
     /// Deduplicates errors, since one error can affect many types.
     reported: HashSet<ErrorKey>,
     users: Option<Arc<TypeUsers>>,
+    excluded: Arc<HashSet<String>>,
     plan: AvroPlan,
+}
+
+fn excluded_names(types: &[VersionedType<'_>]) -> Arc<HashSet<String>> {
+    let excluded = types.iter().filter(|avro_type| avro_type.is_excluded);
+    Arc::new(excluded.map(VersionedType::element).collect())
 }
 
 impl AvroPlanner<'_> {
@@ -133,6 +140,7 @@ impl AvroPlanner<'_> {
         let files = self.scan_files(file_sets);
         let unions = self.union_files(&files);
         let types = list_types(sets, &files, unions, &options.exclusions);
+        self.excluded = excluded_names(&types.new);
         if let Some(pair) = only_schemas(sets, &files, &types) {
             if pair.old.is_selected() || pair.new.is_selected() {
                 self.add_changed(pair);
@@ -177,6 +185,7 @@ impl AvroPlanner<'_> {
             self.union_files(&files)
         };
         let types = list_types(sets, &files, unions, &options.exclusions);
+        self.excluded = excluded_names(&types.new);
         let origin = &options.versions[self.versions.new.index].origin;
         for pair in TypeChanges::of_found(&types, followed, successors, origin)?.changed {
             self.add_changed(pair);
@@ -307,10 +316,12 @@ impl AvroPlanner<'_> {
     }
 
     fn add_pair(&mut self, old: Option<TopLevelSchema>, new: TopLevelSchema) {
-        let users = self.users.clone();
-        self.plan
-            .pairs
-            .push(Arc::new(SchemaPair { old, new, users }));
+        self.plan.pairs.push(Arc::new(SchemaPair {
+            old,
+            new,
+            users: self.users.clone(),
+            excluded: Arc::clone(&self.excluded),
+        }));
     }
 
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {

@@ -21,7 +21,9 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             "keep the symbol if readers need to distinguish the two",
         ),
         ProblemKind::RenamedField => Description::new(
-            format!("field `{old}` was replaced by `{element}`, so its values are lost"),
+            format!(
+                "field `{old}` was replaced by `{element}`: if it was renamed, its values are lost"
+            ),
             "",
         ),
         // The only remaining case is a lossy promotion.

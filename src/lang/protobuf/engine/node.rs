@@ -279,6 +279,23 @@ impl Node for EngineNode {
             .with_users(self.indices.new, |users| users.usage(declaration))
     }
 
+    fn checked_user(&self) -> Option<String> {
+        let declaration = self.declarations().new?;
+        let files = self.engine.files(self.indices.new)?;
+        let pool = files.pool();
+        if !files.is_excluded(pool.file(declaration)) {
+            return None;
+        }
+
+        let users = self
+            .engine
+            .with_users(self.indices.new, |users| users.of(declaration))?;
+        let user = users
+            .into_iter()
+            .find(|&user| files.is_own(pool.file(user)))?;
+        Some(pool.full_name(user))
+    }
+
     fn change_class(&self, violation: &AnyViolation) -> Option<ChangeClass> {
         if enum_value_not_readable::is_ignorable_addition(violation, self.node.location) {
             Some(ChangeClass::EnumValueAdded)

@@ -102,6 +102,13 @@ impl Users {
     /// Returns the files whose messages or methods use a declaration. `None` if a limit was
     /// reached.
     pub fn files_using(&mut self, declaration: ElementId) -> Option<Vec<FileId>> {
+        let users = self.of(declaration)?.into_iter();
+        Some(users.map(|user| self.pool.file(user)).unique().collect())
+    }
+
+    /// Returns the messages that use a declaration, nearest first, and then the methods. `None` if
+    /// a limit was reached.
+    pub fn of(&mut self, declaration: ElementId) -> Option<Vec<ElementId>> {
         if self.steps_left == 0 {
             return None;
         }
@@ -120,10 +127,11 @@ impl Users {
 
         let users = messages
             .into_iter()
+            .filter(|&id| !self.pool[id].map_entry)
             .map(ElementId::Message)
             .chain(by_request)
             .chain(by_response);
-        Some(users.map(|user| self.pool.file(user)).unique().collect())
+        Some(users.collect())
     }
 
     /// Returns the messages that transitively contain a type, nearest first. A message is

@@ -132,22 +132,34 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
     };
     let correct = "fix the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
+    let routes = broken
+        .routes
+        .as_ref()
+        .map(|routes| wording::cut(&wording::join_or_none(routes, "; ")));
 
     let mut description = if broken.is_malformed {
         Description::new(
-            format!("{subject} changed, and the new route is malformed"),
+            format!(
+                "{subject} changed, and the new route is malformed: {}",
+                routes.new
+            ),
             correct,
         )
     } else if broken.routes.new.is_empty() {
-        Description::new(format!("{subject} was removed"), keep)
+        Description::new(format!("{subject} was removed: {}", routes.old), keep)
+    } else if old == new {
+        Description::new(
+            format!("{subject} refers to a changed field: {}", routes.old),
+            keep,
+        )
     } else {
-        Description::new(format!("{subject} changed"), keep)
+        Description::new(
+            format!("{subject} changed from {} to {}", routes.old, routes.new),
+            keep,
+        )
     };
     description.consequence = Some(broken.consequence.clone());
-
-    let routes = broken.routes.as_ref();
-    description
-        .label_values(routes.map(|routes| wording::cut(&wording::join_or_none(routes, "; "))))
+    description.label_values(routes)
 }
 
 fn describe_lost_get(context: &mut Context<'_, '_>) -> Description {

@@ -149,7 +149,12 @@ fn describe(
         _ => format!("is missing {names}"),
     };
 
-    let subject = context.subject();
+    let subject = match context.changes.first().map(|change| &change.property) {
+        Some(part @ (Property::Request | Property::Response)) => {
+            format!("the {part} of {}", context.subject())
+        }
+        _ => context.subject(),
+    };
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
         "keep the old type while other programs rely on it",

@@ -277,11 +277,17 @@ fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     let description = match (fields.old, fields.new) {
         (Some(_), None) => return describe_removed_field(context, proof),
         (None, Some(added)) => Description::new(
-            format!("the validation of {subject} rejects all old messages"),
+            format!(
+                "the validation of the new field {subject} rejects all old messages{}",
+                changed_rules(proof)
+            ),
             help_for_added_field(added),
         ),
         _ => Description::new(
-            format!("the validation of {subject} is tighter"),
+            format!(
+                "the validation of {subject} is tighter{}",
+                changed_rules(proof)
+            ),
             "keep the old rules until all clients and stored messages follow the new ones, \
              then accept the change",
         ),
@@ -294,6 +300,17 @@ fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
     description
         .label_values(labels)
         .consequence(valid_only_before(context, proof))
+}
+
+/// Continues a message with the rules that differ, if any.
+fn changed_rules(proof: &Proof) -> String {
+    let OldNew { old, new } = proof.rules.as_ref().map(wording::list);
+    match (old.is_empty(), new.is_empty()) {
+        (true, true) => String::new(),
+        (true, false) => format!(": it now has {new}"),
+        (false, true) => format!(": it no longer has {old}"),
+        (false, false) => format!(": it has {new} instead of {old}"),
+    }
 }
 
 /// States that only the old version accepts the counterexample.

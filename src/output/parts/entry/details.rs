@@ -21,8 +21,7 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     if let Some(reason) = finding.accepted() {
         details.push(Detail::new("accepted", reason.to_string()));
     }
-    let profile = subject.map_or(Profile::default(), |subject| subject.profile);
-    details.extend(impact::describe(finding, profile));
+    details.extend(essential_details(subject, finding));
     if let Some(reasons) = registry_reasons(finding) {
         details.push(Detail::new("registry", format!("rejected as {reasons}")));
     }
@@ -45,6 +44,17 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
         details.push(Detail::new("path", path));
     } else if let Some(component) = finding.component {
         details.push(Detail::new("component", component.to_string()));
+    }
+    details
+}
+
+/// Returns a finding's impact and, if its file is excluded, the reason for reporting it.
+pub(super) fn essential_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
+    let profile = subject.map_or(Profile::default(), |subject| subject.profile);
+    let mut details = impact::describe(finding, profile);
+    if let Some(user) = &finding.checked_user {
+        let reason = format!("excluded, but reported because `{user}` uses it");
+        details.push(Detail::new("note", reason));
     }
     details
 }

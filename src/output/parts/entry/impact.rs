@@ -33,8 +33,8 @@ pub fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
 
     if is_policy(finding) {
         let objector = match profile {
-            Profile::Pulsar => "Pulsar's contract",
-            _ => "a conservative rule",
+            Profile::Pulsar => "Pulsar's contract".to_owned(),
+            _ => format!("the rule {}", finding.rule.id),
         };
         let text = format!("no value is affected, but {objector} rejects the change");
         return vec![Detail::new(&with_directions("policy", &directions), text)];

@@ -7,7 +7,7 @@ mod details;
 mod distinct;
 mod related;
 
-use details::{finding_details, registry_reasons};
+use details::{essential_details, finding_details, registry_reasons};
 pub use distinct::distinct_findings;
 pub use impact::is_policy;
 pub use related::{EditGroup, group_by_edit};
@@ -212,6 +212,25 @@ impl<'a> Entry<'a> {
             EntrySource::Error(_) | EntrySource::Note => Vec::new(),
         };
         details.extend(self.related_details());
+        details.extend(self.help_details());
+        details
+    }
+
+    /// Returns the details that [`Self::sentence`] needs for the reader to act on it.
+    pub fn brief_details(&self) -> Vec<Detail> {
+        let mut details = match self.source {
+            EntrySource::Finding(result, finding) => {
+                essential_details(result.map(ResultView::subject), finding)
+            }
+            EntrySource::Error(_) | EntrySource::Note => Vec::new(),
+        };
+        details.extend(self.related_details());
+        details.extend(self.help_details());
+        details
+    }
+
+    fn help_details(&self) -> Vec<Detail> {
+        let mut details = Vec::new();
         if let Some(help) = self.help {
             details.push(Detail::new("help", help));
             let alternatives = self

@@ -30,7 +30,7 @@ pub struct VersionedType<'a> {
     pub(super) has_copies: bool,
     /// See [`PairedFile::checked_path`].
     checked_path: Option<&'a Path>,
-    is_excluded: bool,
+    pub is_excluded: bool,
     /// Whether the file is in a new version of a history, which reports its additions.
     pub(super) is_in_version: bool,
 }
