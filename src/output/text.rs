@@ -66,15 +66,16 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
     let (warnings, others): (Vec<_>, Vec<_>) =
         sections.iter().partition(|section| section.is_brief());
-    for section in others {
+    for section in &others {
         print_section(out, section);
     }
 
-    // Brief warnings form one paragraph, whatever their rules.
+    // Brief warnings form one paragraph, whatever their rules. If they are all there is, the summary
+    // continues it.
     for section in &warnings {
         print_warnings(out, section);
     }
-    if !warnings.is_empty() {
+    if !warnings.is_empty() && !others.is_empty() {
         out.end_line();
     }
 

@@ -8,7 +8,7 @@ use super::rejected_clients;
 use super::table::TableLayout;
 use crate::model::{AuditReport, AuditResult, RejectedClients, Summary, Verdict};
 use crate::output::parts::entry::Severity;
-use crate::output::parts::printer::{HANGING_INDENT, Printer};
+use crate::output::parts::printer::{HANGING_INDENT, Printer, UNBREAKABLE};
 use crate::output::parts::verdict::verdict_color;
 use crate::output::parts::view::{AuditLayout, ReportView};
 use crate::output::parts::words;
@@ -40,7 +40,11 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
 
     if !out.style.is_quiet() && !report.histories.is_empty() {
         text::print_notes(out, ReportView::Audit(report, AuditLayout::Overview));
-        out.put(table.summary).wrap(HANGING_INDENT);
+        // The command stays on one line, so that it can be pasted.
+        let (counts, command) = table.summary.split_at(table.command_start);
+        out.put(counts)
+            .put(command.replace(' ', UNBREAKABLE))
+            .wrap(HANGING_INDENT);
     }
 }
 
@@ -51,6 +55,8 @@ pub struct OverviewTable<'a> {
     pub rows: Vec<OverviewRow<'a>>,
     /// The line below the table, with totals and the command to audit the first row in detail.
     pub summary: String,
+    /// The byte offset of the command in `summary`, or its length if there is none.
+    command_start: usize,
 }
 
 /// A topic or subject that has a problem.
@@ -74,7 +80,7 @@ impl<'a> OverviewTable<'a> {
 
         let counts = describe_counts(report, kind);
         let command = rows.first().map(|row| audit_command(row.result));
-        let summary = match command {
+        let summary = match &command {
             Some(command) => format!("{counts}. Details: {command}"),
             None => counts,
         };
@@ -82,6 +88,7 @@ impl<'a> OverviewTable<'a> {
         Self {
             head: kind.head().iter().map(ToString::to_string).collect(),
             rows,
+            command_start: summary.len() - command.map_or(0, |command| command.len()),
             summary,
         }
     }
