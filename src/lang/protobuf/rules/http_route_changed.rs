@@ -132,10 +132,8 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
     };
     let correct = "fix the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
-    let routes = broken
-        .routes
-        .as_ref()
-        .map(|routes| wording::cut(&wording::join_or_none(routes, "; ")));
+    let [old_text, new_text] = [old, new].map(|routes| wording::join_or_none(routes, "; "));
+    let routes = OldNew::from(wording::cut_alike(&old_text, &new_text));
 
     let mut description = if broken.is_malformed {
         Description::new(
