@@ -76,6 +76,7 @@ impl AvroEngine {
             let pair = stored(proposed).map(|new| {
                 Arc::new(SchemaPair {
                     users: None,
+                    excluded: Arc::default(),
                     old: existing.and_then(stored),
                     new,
                 })
@@ -357,6 +358,7 @@ impl CopyComparer for Comparer<'_> {
             old: Some(old),
             new,
             users: None,
+            excluded: Arc::default(),
         }))
     }
 
