@@ -37,7 +37,7 @@ impl FollowedType {
         let in_baseline = self.in_baseline.iter().map(|address| &address.name);
         let nested = in_baseline
             .chain([&self.name])
-            .filter_map(|own| name.strip_prefix(&**own))
+            .filter_map(|outer| name.strip_prefix(&**outer))
             .find(|rest| rest.is_empty() || rest.starts_with('.'))?;
         Some(format!("{}{nested}", self.in_found.name))
     }

@@ -89,7 +89,7 @@ impl TopLevelStatement {
             match token.kind {
                 TokenKind::Symbol(b';') => _ = statement.add(&words, scopes.last().copied()),
                 TokenKind::Symbol(b'{') => {
-                    scopes.push(statement.add(&words, scopes.last().copied()))
+                    scopes.push(statement.add(&words, scopes.last().copied()));
                 }
                 TokenKind::Symbol(b'}') => statement.is_unbalanced = scopes.pop().is_none(),
                 TokenKind::End if scopes.is_empty() => return None,

@@ -210,13 +210,14 @@ impl<'a> ReportSection<'a> {
         if !self.needs_action() {
             return;
         }
-        let (print, limit): (fn(&mut Printer, &Entry<'_>), _) = if self.is_brief() {
-            (diagnostic::print_brief, MAX_IN_FULL + MAX_IN_SHORT)
-        } else {
-            (diagnostic::print, MAX_IN_FULL)
-        };
+        let is_brief = self.is_brief();
+        let limit = MAX_IN_FULL + if is_brief { MAX_IN_SHORT } else { 0 };
         for entry in self.entries.iter().take(limit) {
-            let text = style.render(|out| print(out, entry));
+            let text = if is_brief {
+                style.render(|out| diagnostic::print_brief(out, entry))
+            } else {
+                style.render(|out| diagnostic::print(out, entry))
+            };
             self.full_heights.push(text.lines().count());
         }
     }

@@ -226,9 +226,7 @@ impl<'a> FaultDescriber<'a> {
             return types.map(|fixed_type| Some(fixed_type.kind.describe_size()));
         }
         if fault.node.is_top_level() {
-            return self
-                .schemas
-                .map(|schema| Some(schema.describe(schema.root)));
+            return self.describe_roots().map(Some);
         }
 
         let fields = self.fields(fault);
@@ -236,6 +234,18 @@ impl<'a> FaultDescriber<'a> {
             writer: describe_field_type(self.schemas.writer, fields.writer),
             reader: describe_field_type(self.schemas.reader, fields.reader),
         }
+    }
+
+    /// Names the root types. If their names are equal, adds their kinds: `fixed Id` and `record Id`.
+    fn describe_roots(&self) -> WriterReader<String> {
+        let names = self.schemas.map(|schema| schema.describe(schema.root));
+        if names.writer != names.reader {
+            return names;
+        }
+        self.schemas.map(|schema| {
+            let keyword = schema.types[schema.root].kind.keyword();
+            format!("{keyword} {}", names.reader)
+        })
     }
 
     /// Returns the records enclosing a fault, or the root types if there are none.

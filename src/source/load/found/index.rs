@@ -10,7 +10,7 @@ use itertools::Itertools;
 use super::commit::CommitChanges;
 use super::declaration::{Declaration, RepoPath};
 use crate::lang::Language;
-use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile, file_name};
+use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile, TypeUse, file_name};
 
 /// Files with the contents that they have in one state of the repository. `None` if that lacks them.
 pub type FileStates = BTreeMap<RepoPath, Option<ScannedFile>>;
@@ -126,9 +126,9 @@ impl RepositoryTypes {
 
     /// Returns the types that the fields and methods of `user` may have.
     pub fn used_by(&self, user: &Declaration) -> Vec<&Declaration> {
-        let uses = user.scanned.uses.iter();
-        uses.flat_map(|used| self.resolve(&used.name, &user.file, &user.name().namespace))
-            .collect()
+        let resolve =
+            |named: &TypeUse| self.resolve(&named.name, &user.file, &user.name().namespace);
+        user.scanned.uses.iter().flat_map(resolve).collect()
     }
 
     /// Returns the `start` types, and all that they use.

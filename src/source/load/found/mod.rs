@@ -34,7 +34,7 @@ use watch::Watch;
 
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
-use crate::model::{ErrorKind, MissingData, Result, ScannedFile, Version, with_slashes};
+use crate::model::{ErrorKind, MissingData, Origin, Result, ScannedFile, Version, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::{ChangeScope, Job, VersionSource};
@@ -48,7 +48,9 @@ const MAX_VERSIONS: usize = 1_000;
 const SCANS_PER_INPUT: u64 = 4;
 
 /// Returns the versions before the baseline of a `job`, oldest first, and what is missing from them.
-pub fn find(context: &LoadContext<'_>, job: &Job, has_baseline: bool) -> History {
+///
+/// A schema that the branch adds has no `baseline`, but may have existed before.
+pub fn find(context: &LoadContext<'_>, job: &Job, baseline: Option<&Origin>) -> History {
     let (Some(base), Some(changes)) = (&job.provenance.base, job.changes()) else {
         return History::default();
     };
@@ -66,7 +68,7 @@ pub fn find(context: &LoadContext<'_>, job: &Job, has_baseline: bool) -> History
         loaded_bytes: 0,
         scanned_bytes: 0,
     };
-    let outcome = search.run(job, &changes, has_baseline);
+    let outcome = search.run(job, &changes, baseline);
     search.finish(outcome)
 }
 
@@ -90,7 +92,7 @@ impl Search<'_> {
         &mut self,
         job: &Job,
         changes: &ChangeScope,
-        has_baseline: bool,
+        baseline: Option<&Origin>,
     ) -> Result<Option<HistoryGap>> {
         let repository = &self.base.repository;
         if repository.is_shallow()?
@@ -101,12 +103,10 @@ impl Search<'_> {
         if let VersionSource::File(file) = &job.versions[0].source
             && Language::of(&file.path).is_none()
         {
-            let path = if has_baseline {
-                &file.path
-            } else {
-                &changes.checked
-            };
-            return self.walk_file(with_slashes(path), has_baseline);
+            let path = baseline.map_or(&changes.checked, |_| &file.path);
+            let states = repository.states_of_file(self.base_id(), with_slashes(path))?;
+            // The newest state is the baseline, if there is one.
+            return self.walk_file(states.into_iter().skip(usize::from(baseline.is_some())));
         }
 
         let branch = BranchFiles::new(self.context, changes)?;
@@ -114,7 +114,7 @@ impl Search<'_> {
         let Some(mut watch) = branch.watch(&is_excluded)? else {
             return Ok(None);
         };
-        if !has_baseline {
+        if baseline.is_none() {
             watch.keep_only_added();
         }
         if watch.is_empty() {
@@ -226,9 +226,11 @@ impl Search<'_> {
     }
 
     /// Loads each distinct state of a file that cannot be scanned, such as a descriptor set.
-    fn walk_file(&mut self, path: String, has_baseline: bool) -> Result<Option<HistoryGap>> {
-        let states = self.base.repository.states_of_file(self.base_id(), path)?;
-        for (snapshot, path) in states.into_iter().skip(usize::from(has_baseline)) {
+    fn walk_file(
+        &mut self,
+        states: impl Iterator<Item = (Snapshot, String)>,
+    ) -> Result<Option<HistoryGap>> {
+        for (snapshot, path) in states {
             if self.is_at_limit() {
                 return Ok(Some(HistoryGap::TooLong));
             }
@@ -300,13 +302,14 @@ impl Search<'_> {
         let mut gap = match outcome {
             Ok(gap) => gap,
             Err(error) if error.kind == ErrorKind::TooLarge => Some(HistoryGap::TooLong),
-            Err(error) => match repository.incomplete_if_partial(MissingData::EarlierVersions) {
-                Ok(Some(partial)) => Some(HistoryGap::NotFetched(partial)),
-                Ok(None) | Err(_) => {
+            Err(error) => {
+                let partial = repository.incomplete_if_partial(MissingData::EarlierVersions);
+                let gap = partial.ok().flatten().map(HistoryGap::NotFetched);
+                if gap.is_none() {
                     diagnostics.push(error);
-                    None
                 }
-            },
+                gap
+            }
         };
 
         if matches!(gap, Some(HistoryGap::TooLong)) {

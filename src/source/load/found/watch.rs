@@ -217,19 +217,19 @@ impl<'a> Watch<'a> {
         })
     }
 
-    fn is_nested(&self, user: &Declaration, used: &TypeUse) -> bool {
-        self.targets(user, used)
+    fn is_nested(&self, owner: &Declaration, used: &TypeUse) -> bool {
+        self.targets(owner, used)
             .iter()
-            .any(|target| target.id() == user.id())
+            .any(|target| target.id() == owner.id())
     }
 
-    /// Resolves a use. An unknown name may be that of a type which is nested in its `user`.
-    fn targets<'t>(&'t self, user: &'t Declaration, used: &TypeUse) -> Vec<&'t Declaration> {
+    /// Resolves a use. An unknown name may be that of a type which is nested in its `owner`.
+    fn targets<'t>(&'t self, owner: &'t Declaration, used: &TypeUse) -> Vec<&'t Declaration> {
         let mut targets = self
             .types
-            .resolve(&used.name, &user.file, &user.name().namespace);
+            .resolve(&used.name, &owner.file, &owner.name().namespace);
         if targets.is_empty() {
-            targets.push(user);
+            targets.push(owner);
         }
         targets
     }

@@ -203,10 +203,13 @@ impl<'a> HistoryPlanner<'a> {
             _ => None,
         });
         let new_versions = new_versions.collect_vec();
-        let new_places: HashSet<_> = new_versions.iter().map(|new| &new.entry().place).collect();
+        let new_paths: HashSet<_> = new_versions
+            .iter()
+            .map(|new| &new.entry().place.path)
+            .collect();
         for new in new_versions {
             if new.history.declares(self.options.roots) {
-                self.add_version(new, |entry| new_places.contains(&entry.place));
+                self.add_version(new, |entry| new_paths.contains(&entry.place.path));
             }
         }
 

@@ -13,10 +13,16 @@ use crate::model::OldNew;
 
 /// Finds the proposed types by what the history before the branch knows about them.
 pub struct AvroSuccessors {
-    /// The path and the name of the successors, by address in the baseline.
-    kept: HashMap<TypeAddress, Vec<(PathBuf, String)>>,
+    /// By address in the baseline.
+    kept: HashMap<TypeAddress, Vec<Successor>>,
     /// The full names in the baseline.
     old_names: HashSet<String>,
+}
+
+/// A proposed type that continues one of the baseline.
+struct Successor {
+    path: PathBuf,
+    name: String,
 }
 
 impl AvroSuccessors {
@@ -24,7 +30,10 @@ impl AvroSuccessors {
     pub fn new(baseline: &[VersionedType<'_>], pairs: &[VersionedTypePair<'_>]) -> Self {
         let mut kept: HashMap<_, Vec<_>> = HashMap::default();
         for OldNew { old, new } in pairs {
-            let successor = (new.path.to_owned(), name_of(new).to_owned());
+            let successor = Successor {
+                path: new.path.to_owned(),
+                name: name_of(new).to_owned(),
+            };
             kept.entry(address_of(old)).or_default().push(successor);
         }
         let old_names = baseline.iter().map(|old| name_of(old).to_owned()).collect();
@@ -49,7 +58,9 @@ impl AvroSuccessors {
             };
             let pair = |new| OldNew { old, new };
             let kept = followed.in_baseline.iter();
-            for (path, name) in kept.filter_map(|address| self.kept.get(address)).flatten() {
+            for Successor { path, name } in
+                kept.filter_map(|address| self.kept.get(address)).flatten()
+            {
                 pairs.extend(named(name).filter(|new| new.path == path).map(pair));
             }
             if !followed.name.is_empty() && !self.old_names.contains(&*followed.name) {

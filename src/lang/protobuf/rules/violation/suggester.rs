@@ -92,7 +92,7 @@ impl Suggester<'_> {
         let versions = &self.suggestions.versions;
         let versions = versions.get_or_init(|| versions_by_name(&(self.compared)(), self.earlier));
         let mut versions = versions.get(name)?.iter();
-        let version = versions.find(|version| ptr::eq(&*version.pool, pool))?;
+        let version = versions.find(|version| ptr::eq(version.pool.as_ref(), pool))?;
         Some(version.target)
     }
 
