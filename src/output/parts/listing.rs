@@ -7,7 +7,7 @@
 use foldhash::HashMap;
 
 use super::entry::{Entry, Severity};
-use super::printer::{Printer, Style};
+use super::printer::Style;
 use super::{diagnostic, words};
 use crate::model::Level;
 use crate::wording;
