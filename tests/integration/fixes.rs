@@ -20,7 +20,9 @@ fn random_removals_are_reserved() {
         directory.write("old/a.proto", &old);
         directory.write("new/a.proto", &new);
         // A value of a closed enum is not reserved while its removal is a break.
-        directory.write("lenient.toml", "[rules]\nENUM_VALUE_NOT_READABLE = 'off'");
+        // A reserved name is only restored where names matter.
+        let rules = "[rules]\nENUM_VALUE_NOT_READABLE = 'off'\nNAME_REUSED = 'error'";
+        directory.write("rules.toml", rules);
         let (was, mut before) = (compile(&directory, "old"), compile(&directory, "new"));
         let fix = || {
             let output = directory.check(
@@ -30,7 +32,7 @@ fn random_removals_are_reserved() {
                     "--against",
                     "old/a.proto",
                     "--fix",
-                    "--config=lenient.toml",
+                    "--config=rules.toml",
                     "--format",
                     "short",
                 ],

@@ -232,7 +232,7 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Returns the first version with this violation, unless the proposed version added it.
+    /// Returns the version that added this violation, unless that is the proposed one.
     fn introduced_in(&mut self, leveled: LeveledViolation<'_>) -> Option<usize> {
         let context = self.context;
         let LeveledViolation {
@@ -251,9 +251,11 @@ impl<'a> Describer<'a> {
                 .contains(&key)
         };
 
-        let mut later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
-        let latest = later.next_back().filter(|&index| has_break(index))?;
-        Some(later.find(|&index| has_break(index)).unwrap_or(latest))
+        let later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
+        let later: Vec<_> = later.collect();
+        let (&latest, between) = later.split_last()?;
+        // Each step is a comparison. If the break came and went, any version that added it will do.
+        has_break(latest).then(|| later[between.partition_point(|&index| !has_break(index))])
     }
 
     /// Describes where and how a violation affects one existing version.
@@ -358,6 +360,7 @@ fn effect_of_fix(group: &ViolationGroup<'_>, fixable: &dyn Fixable) -> FixEffect
         .errors_and_warnings()
         .filter(|leveled| leveled.level == group.level())
         .chain([group.main()]);
+    // A reservation does not undo a removal.
     if violations.all(|leveled| {
         leveled.violation.rule.class != RuleClass::Removal
             && fixable.also_fixes(&*leveled.violation.node)

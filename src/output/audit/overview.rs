@@ -27,7 +27,7 @@ const NO_VALUE: &str = "-";
 /// 1 of 140 subjects is affected. Details: protoward audit …
 /// ```
 pub fn print(out: &mut Printer, report: &AuditReport) {
-    let table = OverviewTable::new(report);
+    let mut table = OverviewTable::new(report);
 
     if !table.rows.is_empty() {
         let layout = TableLayout::new(&table.head, table.rows.iter().map(|row| &row.cells));
@@ -41,10 +41,10 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     if !out.style.is_quiet() && !report.histories.is_empty() {
         text::print_notes(out, ReportView::Audit(report, AuditLayout::Overview));
         // The command stays on one line, so that it can be pasted.
-        let (counts, command) = table.summary.split_at(table.command_start);
-        out.put(counts)
-            .put(command.replace(' ', UNBREAKABLE))
-            .wrap(HANGING_INDENT);
+        table.command = table
+            .command
+            .map(|command| command.replace(' ', UNBREAKABLE));
+        out.put(table.summary()).wrap(HANGING_INDENT);
     }
 }
 
@@ -53,10 +53,9 @@ pub struct OverviewTable<'a> {
     /// The column headers.
     pub head: Vec<String>,
     pub rows: Vec<OverviewRow<'a>>,
-    /// The line below the table, with totals and the command to audit the first row in detail.
-    pub summary: String,
-    /// The byte offset of the command in `summary`, or its length if there is none.
-    command_start: usize,
+    counts: String,
+    /// The command to audit the first row in detail.
+    command: Option<String>,
 }
 
 /// A topic or subject that has a problem.
@@ -78,18 +77,19 @@ impl<'a> OverviewTable<'a> {
             .map(|result| OverviewRow::new(result, kind))
             .collect();
 
-        let counts = describe_counts(report, kind);
-        let command = rows.first().map(|row| audit_command(row.result));
-        let summary = match &command {
-            Some(command) => format!("{counts}. Details: {command}"),
-            None => counts,
-        };
-
         Self {
             head: kind.head().iter().map(ToString::to_string).collect(),
+            counts: describe_counts(report, kind),
+            command: rows.first().map(|row| audit_command(row.result)),
             rows,
-            command_start: summary.len() - command.map_or(0, |command| command.len()),
-            summary,
+        }
+    }
+
+    /// Returns the line below the table.
+    pub fn summary(&self) -> String {
+        match &self.command {
+            Some(command) => format!("{}. Details: {command}", self.counts),
+            None => self.counts.clone(),
         }
     }
 }

@@ -28,7 +28,7 @@ const ROOM: AuditRoom = AuditRoom {
 /// Adds the summary and table for an audit of many topics or subjects.
 pub(super) fn add_overview(comment: &mut MarkdownComment, report: &AuditReport) {
     let table = OverviewTable::new(report);
-    comment.add_lines([prose(&table.summary)]);
+    comment.add_lines([prose(&table.summary())]);
 
     let rows = table.rows.iter().map(|row| prose_row(&row.cells));
     comment.add_block(&table_head(&table.head), rows);

@@ -238,9 +238,9 @@ impl Project {
 
     fn arranged_like(&self, other: &Self) -> Self {
         let mut arranged = other.clone();
-        for (arranged, own) in arranged.types.iter_mut().zip(&self.types) {
-            arranged.is_present = own.is_present;
-            arranged.fields.clone_from(&own.fields);
+        for (arranged, source) in arranged.types.iter_mut().zip(&self.types) {
+            arranged.is_present = source.is_present;
+            arranged.fields.clone_from(&source.fields);
         }
         arranged
     }

@@ -13,9 +13,7 @@ help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
             <failure message="`shop.Order.customer` must now be valid UTF-8" type="UTF8_VALIDATION_ADDED">`shop.Order.customer` must now be valid UTF-8
 existing: history/v1.proto:6:12
 refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
-help: stay on proto2 to keep the old behavior
-help: or check that all stored text is valid UTF-8, then accept the change
-help: or accept it: it was introduced in v2.proto</failure>
+help: accept it: it was introduced in v2.proto</failure>
         </testcase>
         <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
             <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
@@ -59,9 +57,7 @@ help: keep `id` and add a new field, for example `string id_text = 7;`</failure>
 existing: history/v1.proto:6:12
 refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: stay on proto2 to keep the old behavior
-help: or check that all stored text is valid UTF-8, then accept the change
-help: or use a strategy without `_TRANSITIVE`: it was introduced in v2.proto</failure>
+help: use a strategy without `_TRANSITIVE`: it was introduced in v2.proto</failure>
         </testcase>
         <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
             <failure message="`shop.Order.note` changed from bytes to string" type="TYPE_CHANGED">`shop.Order.note` changed from bytes to string

@@ -242,6 +242,13 @@ impl Node for EngineNode {
         };
 
         let add_default = || self.missing_default()?.help(advice.latest_field());
+        if let Some(undo) = advice.help().filter(|_| advice.may_be_new_field())
+            && let Some(add_default) = add_default()
+        {
+            return description
+                .with_only_help(format!("if it is a new field, {add_default}"))
+                .or(undo);
+        }
         if let Some(help) = advice.help().or_else(add_default) {
             return description.with_only_help(help);
         }
@@ -315,7 +322,12 @@ impl Node for EngineNode {
                 .map(|alias| &**alias),
         );
 
-        let file = old.file.as_ref().map_or("", |file| &file.path);
+        // The file tells copies apart. A type is also compared as a part of the schemas that use it.
+        let mut old_types = old.schema.types.iter();
+        let file = old_types
+            .find(|avro_type| avro_type.full_name() == Some(owner_name))
+            .and_then(|declared| old.document.as_ref()?.file_at(declared.offset))
+            .map_or("", |(file, _)| file.origin.path());
         let names = members
             .iter()
             .map(|member| format!("{file} {owner_name} {member}"));

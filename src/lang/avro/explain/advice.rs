@@ -44,6 +44,15 @@ impl<'a> AvroAdvice<'a> {
                 let is_valid = symbols.iter().any(|symbol| **symbol == *dropped);
                 is_valid.then(|| format!("restore the enum's default `{dropped}`"))
             }
+            ProblemKind::MissingDefault if self.problem.direction == Direction::Forward => {
+                let field = self
+                    .latest_field()
+                    .filter(|field| field.default.is_some())?;
+                Some(format!(
+                    "restore `{}`, and keep it as long as this version has readers",
+                    field.name
+                ))
+            }
             ProblemKind::Type | ProblemKind::UnionMember | ProblemKind::Scale => {
                 let name = simple_name(&self.problem.element);
                 let is_added = self.latest_owner().is_some() && self.latest_field().is_none();
@@ -56,6 +65,18 @@ impl<'a> AvroAdvice<'a> {
     /// Suggests an alias as an alternative to the help. Only new readers use it.
     pub fn backward_repair(&self) -> Option<String> {
         self.add_alias().filter(|_| !self.needs_earlier_name())
+    }
+
+    /// Whether a guessed rename would also pass as a removal and an addition with a default.
+    pub fn may_be_new_field(&self) -> bool {
+        let Some(rename) = self.rename.filter(|rename| !rename.has_alias()) else {
+            return false;
+        };
+        let AvroDeclaration::Field { record, index } = rename.fields.old else {
+            return false;
+        };
+        let removed = &self.schemas.old.types[record].kind.fields()[index];
+        removed.default.is_some()
     }
 
     /// Returns the field as the latest version has it.

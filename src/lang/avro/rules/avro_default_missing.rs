@@ -19,8 +19,9 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     match (problem.direction, problem.kind) {
         (Direction::Backward, ProblemKind::InvalidDefault) => Description::new(
             format!("the default of the new field `{element}` does not match its type"),
-            "use a `default` of that type, such as an unquoted `null` for a nullable union",
+            format!("use a `default` of type {}", problem.change.texts().new),
         )
+        .or("make the type a union that starts with `null`, and default it to an unquoted `null`")
         .labels("", "new field"),
         (Direction::Backward, _) => Description::new(
             format!("new field `{element}` has no default"),

@@ -292,7 +292,7 @@ impl Node for EngineNode {
 
         let users = self
             .engine
-            .with_users(self.indices.new, |users| users.of(declaration))?;
+            .with_users(self.indices.new, |users| users.users_of(declaration))?;
         let user = users
             .into_iter()
             .find(|&user| files.is_own(pool.file(user)))?;

@@ -102,13 +102,13 @@ impl Users {
     /// Returns the files whose messages or methods use a declaration. `None` if a limit was
     /// reached.
     pub fn files_using(&mut self, declaration: ElementId) -> Option<Vec<FileId>> {
-        let users = self.of(declaration)?.into_iter();
+        let users = self.users_of(declaration)?.into_iter();
         Some(users.map(|user| self.pool.file(user)).unique().collect())
     }
 
     /// Returns the messages that use a declaration, nearest first, and then the methods. `None` if
     /// a limit was reached.
-    pub fn of(&mut self, declaration: ElementId) -> Option<Vec<ElementId>> {
+    pub fn users_of(&mut self, declaration: ElementId) -> Option<Vec<ElementId>> {
         if self.steps_left == 0 {
             return None;
         }

@@ -26,7 +26,7 @@ const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
 
 /// How the old methods use a message.
 #[derive(Clone, Copy, PartialEq)]
-enum Usage {
+enum MessageRole {
     Requests,
     OnlyResponses,
     /// No method uses it, but a service that is declared elsewhere might.
@@ -51,17 +51,17 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     });
 
     for types in diff.types_and_substitutes() {
-        let usage = || {
+        let role = || {
             if in_requests.contains(&types.ids.old) {
-                Usage::Requests
+                MessageRole::Requests
             } else if in_responses.contains(&types.ids.old) {
-                Usage::OnlyResponses
+                MessageRole::OnlyResponses
             } else {
-                Usage::Unknown
+                MessageRole::Unknown
             }
         };
         for edit in &types.edits {
-            if let Some(violation) = check_edit(diff, edit, usage) {
+            if let Some(violation) = check_edit(diff, edit, role) {
                 violations.add(violation);
             }
         }
@@ -71,11 +71,11 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 /// Checks the behaviors of a modified, added or removed field. Non-breaking changes are reported as
 /// `EDITED`.
 ///
-/// `usage` is that of the enclosing message. It is lazy because few edits need it.
+/// `role` is that of the enclosing message. It is lazy because few edits need it.
 fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,
-    usage: impl Fn() -> Usage,
+    role: impl Fn() -> MessageRole,
 ) -> Option<ProtobufViolation> {
     let members = diff.members_of(edit);
     let behaviors = members.map(|member| Some(member?.field?.behaviors));
@@ -83,16 +83,16 @@ fn check_edit(
 
     match (behaviors.old, behaviors.new) {
         (Some(old), Some(new)) if old != new => {
-            let Some(broken) = broken_expectation(old, new, usage()) else {
+            let Some(broken) = broken_expectation(old, new, role()) else {
                 return Some(edited::violation(diff, edit, &change()));
             };
             let describe = move |context: &mut Context<'_, '_>| broken.describe(context);
             Some(diff.violation(&RULE, edit, &change(), describe))
         }
-        (None, Some(new)) if new.has(Behavior::Required) && usage() == Usage::Requests => {
+        (None, Some(new)) if new.has(Behavior::Required) && role() == MessageRole::Requests => {
             Some(diff.violation(&RULE, edit, &change(), describe_added))
         }
-        (Some(old), None) if old.has(Behavior::Required) && usage() == Usage::Requests => {
+        (Some(old), None) if old.has(Behavior::Required) && role() == MessageRole::Requests => {
             let violation = diff.violation(&RULE, edit, &change(), describe_removed);
             Some(violation.rejected_by_old_readers())
         }
@@ -101,9 +101,13 @@ fn check_edit(
 }
 
 /// Returns the first breaking difference between two sets of behaviors.
-fn broken_expectation(old: Behaviors, new: Behaviors, usage: Usage) -> Option<BrokenExpectation> {
+fn broken_expectation(
+    old: Behaviors,
+    new: Behaviors,
+    role: MessageRole,
+) -> Option<BrokenExpectation> {
     // All behaviors but `INPUT_ONLY` say how a server treats requests.
-    let applies = |behavior| behavior == Behavior::InputOnly || usage != Usage::OnlyResponses;
+    let applies = |behavior| behavior == Behavior::InputOnly || role != MessageRole::OnlyResponses;
 
     for (behavior, consequence) in BREAKS_IF_GAINED {
         if applies(behavior) && new.has(behavior) && !old.has(behavior) {

@@ -2,6 +2,7 @@
 //!
 //! This rule is shared by all languages. See `model/rules/FIELD_REMOVED.md`.
 
+use super::name_reused;
 use super::prelude::*;
 use crate::model::RuleClass;
 use crate::model::rules::enum_value_removed;
@@ -18,7 +19,7 @@ pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
             continue;
         };
         if is_wanted {
-            violations.add(removal(&RULE, diff, edit, change, is_json));
+            report(&RULE, diff, edit, change, is_json, violations);
         } else {
             violations.silence(edit.node, change);
         }
@@ -26,13 +27,14 @@ pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
 }
 
 /// Reports a removed field or enum value. In JSON, removal is risky even with a reservation.
-pub(super) fn removal(
+pub(super) fn report(
     rule: &'static Rule,
     diff: &Diff<'_>,
     edit: &Edit,
     change: &Change,
     is_json: IsJson<'_>,
-) -> ProtobufViolation {
+    violations: &mut Collector<'_>,
+) {
     let owner = edit.removed().map(|id| diff.pools.old.owner(id));
     let violation = if owner.is_some_and(is_json) {
         Violation {
@@ -42,11 +44,12 @@ pub(super) fn removal(
     } else {
         diff.violation(rule, edit, change, describe)
     };
-    violation.with_fix(&[], name_to_reserve(diff, edit).as_slice())
+    let name = name_to_reserve(diff, edit).filter(|_| violations.wants(&name_reused::RULE));
+    violations.add(violation.with_fix(&[], name.as_slice()));
 }
 
 /// Returns the name of a removed member if only its number is reserved. `--fix` adds the name even
-/// where `NOT_RESERVED` does not require it.
+/// where `NOT_RESERVED` does not require it, unless `NAME_REUSED` is off.
 fn name_to_reserve<'a>(diff: &Diff<'a>, edit: &Edit) -> Option<&'a str> {
     let removed = diff.members_of(edit).old?;
     let owner = diff.pools.new.owner(edit.node.containers.new?);
@@ -66,7 +69,7 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
 
     // The reservation may come from `--fix`, so the help must not ask to undo it.
     if !context.is_reserved_now() {
-        Description::new(message, context.keep_removed(WHILE_USED))
+        Description::new(message, context.restore_removed(WHILE_USED))
     } else if passes(context) {
         Description::new(
             message,

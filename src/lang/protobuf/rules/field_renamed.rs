@@ -23,12 +23,11 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     let noun = context.node.noun();
     let old_name = context.values().old;
     let message = format!("{noun} `{old_name}` was renamed to `{}`", context.element);
-    if context.has_other_type() {
-        return Description::new(message, context.add_field_instead());
-    }
-
     if let Some(help) = context.undo_retirement() {
         return Description::new(message, help);
+    }
+    if context.has_other_type() {
+        return Description::new(message, context.add_field_instead());
     }
 
     let name = context.name();

@@ -58,6 +58,9 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
         return Description::new(message, set_json_name);
     };
 
+    if let Some(help) = context.undo_retirement() {
+        return Description::new(message, help);
+    }
     // If the field's type also changed, restoring the old name would give readers a value they
     // cannot parse, so suggest a new field.
     if context.has_other_type() {
@@ -65,9 +68,6 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
     }
     if old.name == new.name {
         return Description::new(message, set_json_name);
-    }
-    if let Some(help) = context.undo_retirement() {
-        return Description::new(message, help);
     }
     let restore = Description::new(message, format!("restore the name `{}`", old.name));
     if !context.passes(&field_renamed::RULE) {

@@ -17,7 +17,7 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
-    let keep = context.keep_removed("until no client calls it");
+    let keep = context.restore_removed("until no client calls it");
     Description::new(format!("method {} was removed", context.subject()), keep)
         .labels("", context.without() + " now")
         .consequence("old clients get an UNIMPLEMENTED error")

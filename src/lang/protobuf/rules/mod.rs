@@ -28,7 +28,9 @@ mod prelude {
 }
 
 // A rule may only depend on rules declared above it. The following rules come first because other
-// rules reuse their wording.
+// rules use them.
+pub mod name_reused;
+
 pub mod field_removed;
 pub mod field_renamed;
 pub mod json_name_changed;
@@ -56,7 +58,6 @@ pub mod json_form_changed;
 pub mod map_changed;
 pub mod method_removed;
 pub mod method_streaming_changed;
-pub mod name_reused;
 pub mod not_compared;
 pub mod not_reserved;
 pub mod number_reused;

@@ -1,4 +1,4 @@
-//! A field or enum value was removed, but its number or name is not reserved.
+//! A field or enum value was removed, but its number is not reserved, or its name where names matter.
 //!
 //! See `NOT_RESERVED.md` for the user documentation.
 
@@ -7,11 +7,7 @@ use super::name_reused;
 use super::prelude::*;
 use crate::model::rules::field_removed::WHILE_USED;
 
-pub static RULE: Rule = rule!(
-    NOT_RESERVED,
-    Risk,
-    "a removed number or name is not reserved"
-);
+pub static RULE: Rule = rule!(NOT_RESERVED, Risk, "a removed number is not reserved");
 
 /// Reports removed fields and enum values whose number or name could be reused, as well as removed
 /// reservations.
@@ -132,7 +128,7 @@ fn describe_removed(context: &Context<'_, '_>, state: &str, statements: &str) ->
     } else if context.is_reserved_now() {
         Description::new(message, add_and_accept)
     } else {
-        Description::new(message, context.keep_removed(WHILE_USED)).or(add_and_accept)
+        Description::new(message, context.restore_removed(WHILE_USED)).or(add_and_accept)
     };
     description.labels("", context.without() + " now")
 }

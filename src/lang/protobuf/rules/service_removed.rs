@@ -42,7 +42,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     } else {
         Description::new(
             format!("service {subject} was removed"),
-            context.keep_removed("until no client calls it"),
+            context.restore_removed("until no client calls it"),
         )
         .labels("", context.without() + " now")
     };

@@ -149,12 +149,7 @@ fn describe(
         _ => format!("is missing {names}"),
     };
 
-    let subject = match context.changes.first().map(|change| &change.property) {
-        Some(part @ (Property::Request | Property::Response)) => {
-            format!("the {part} of {}", context.subject())
-        }
-        _ => context.subject(),
-    };
+    let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
         "restore the old type if other programs rely on it",

@@ -289,9 +289,15 @@ impl<'a> AvroPairing<'a> {
         let candidates = candidates.into_group_map();
         let evidence =
             |pair: &VersionedTypePair<'a>| renames::evidence(*pair, &candidates[&pair.old.id]);
+        let predecessors = possible.iter().map(|pair| (pair.new.id, pair.old));
+        let predecessors = predecessors.into_group_map();
         let choice = RenameChoice::among(possible, names, evidence);
         for pair in choice.settled {
-            self.add(pair);
+            if renames::is_leftover(pair, &predecessors[&pair.new.id]) {
+                self.uncertain.push(pair);
+            } else {
+                self.add(pair);
+            }
         }
         self.uncertain.extend(choice.uncertain);
     }

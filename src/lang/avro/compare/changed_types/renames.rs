@@ -106,14 +106,13 @@ pub(super) fn find<'a>(
                 avro_type.is_rename_candidate() && is_among(avro_type, names)
             })
         });
+    let removed = unpaired.old.iter().filter_map(|old| old.name);
+    let removed = removed
+        .filter(|name| exclusive.old.contains(name))
+        .collect();
     let mut search = RenameSearch {
         added: candidates.new.collect(),
-        surviving: index_by_field(
-            types
-                .old
-                .iter()
-                .filter(|old| !is_among(old, &exclusive.old)),
-        ),
+        surviving: index_by_field(types.old.iter().filter(|old| !is_among(old, &removed))),
         steps: 0,
     };
 
@@ -142,7 +141,7 @@ fn index_by_field<'a>(
 
 struct RenameSearch<'a> {
     added: Vec<TypeRef<'a>>,
-    /// The records that exist in both versions, indexed by field.
+    /// The records that exist in both versions, under whatever name, indexed by field.
     surviving: HashMap<FieldKey, Vec<TypeRef<'a>>>,
     steps: usize,
 }
@@ -186,10 +185,26 @@ impl<'a> RenameSearch<'a> {
             return false;
         };
         self.steps += others.len() * fields.len();
-        others
-            .iter()
-            .any(|other| shared_fields([fields, other.fields()].into()).count() == fields.len())
+        others.iter().any(|other| has_all(other, fields))
     }
+}
+
+/// Whether a pair only shares a header that a sibling among the possible `predecessors` has, too. That the
+/// sibling has found another successor says nothing about this pair.
+pub(super) fn is_leftover(pair: OldNew<TypeRef<'_>>, predecessors: &[TypeRef<'_>]) -> bool {
+    let fields = pair.map(VersionedType::fields);
+    let shared: Vec<_> = shared_fields(fields).collect();
+    let is_sibling = |other: &TypeRef<'_>| {
+        other.simple_name() != pair.old.simple_name() && has_all(other, &shared)
+    };
+    shared != fields.old
+        && pair.old.simple_name() != pair.new.simple_name()
+        && predecessors.iter().any(is_sibling)
+}
+
+/// The `fields` must be sorted.
+fn has_all(record: &VersionedType<'_>, fields: &[FieldKey]) -> bool {
+    shared_fields([fields, record.fields()].into()).count() == fields.len()
 }
 
 /// `candidates` are all that the old type may have become.

@@ -3,7 +3,7 @@
 use super::suggester::Suggester;
 use crate::compiler::schema::{Field, Pool};
 use crate::lang::protobuf::compare::diff::NodePair;
-use crate::model::{Change, Description, OldNew};
+use crate::model::{Change, Description, OldNew, Property};
 use crate::wording::simple_name;
 
 /// A violation that is being described.
@@ -20,8 +20,13 @@ pub struct Context<'c, 'h> {
 
 impl<'c> Context<'c, '_> {
     /// Formats the element's name in backticks, followed by the old name if it is a renamed field.
+    /// For a change to the request or response of a method, says which.
     pub fn subject(&self) -> String {
         let element = self.element;
+        let property = self.changes.first().map(|change| &change.property);
+        if let Some(part @ (Property::Request | Property::Response)) = property {
+            return format!("the {part} of `{element}`");
+        }
         match self.fields().both() {
             Some(OldNew { old, new }) if old.name != new.name => {
                 format!("`{element}` (was `{}`)", old.name)

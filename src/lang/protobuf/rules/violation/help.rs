@@ -47,8 +47,8 @@ impl<'c> Context<'c, '_> {
         }
     }
 
-    /// Suggests keeping a removed declaration for a `duration`, such as `until no client calls it`.
-    pub fn keep_removed(&self, duration: &str) -> String {
+    /// Suggests restoring a removed declaration for a `duration`, such as `until no client calls it`.
+    pub fn restore_removed(&self, duration: &str) -> String {
         let pool = self.pools.old;
         let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
         if scopes.any(|id| pool.is_deprecated(id)) {
@@ -83,7 +83,11 @@ impl<'c> Context<'c, '_> {
         if let Some(former) = latest.named(name) {
             return (former.number != number).then(|| self.move_back(name, former.number));
         }
-        let reuses_number = latest.numbered(number).is_none() && old.numbered(number).is_some();
+        // A field that was only renamed since then inherits the break.
+        if latest.numbered(number).is_some() && old.numbered(number).is_some() {
+            return None;
+        }
+        let reuses_number = old.numbered(number).is_some();
         let reuses_name = old.named(name).is_some() || latest.reserved.has_name(name);
         match (reuses_number, reuses_name) {
             (true, true) => Some(self.leave_number("a new name and a new number", number)),
@@ -105,7 +109,7 @@ impl<'c> Context<'c, '_> {
         format!("use {replacement}{example}, and add `reserved {number};`")
     }
 
-    /// Whether the element is a removed field or enum value whose number is reserved.
+    /// Whether the element is a removed field or enum value whose number or name is reserved.
     pub fn is_reserved_now(&self) -> bool {
         let OldNew { old, new } = self.pools;
         let removed = self
@@ -120,7 +124,9 @@ impl<'c> Context<'c, '_> {
             .and_then(|id| Members::of(new, new.owner(id)));
         removed
             .zip(members)
-            .is_some_and(|(removed, members)| members.reserved.has_number(removed.number))
+            .is_some_and(|(removed, Members { reserved, .. })| {
+                reserved.has_number(removed.number) || reserved.has_name(removed.name)
+            })
     }
 
     /// Suggests restoring the old number of a field or enum value, including any prerequisite.

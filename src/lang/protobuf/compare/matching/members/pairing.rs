@@ -74,8 +74,14 @@ impl<'p> OldNew<Members<'p>> {
         };
 
         let has_new_name = self.old.named(renamed.name).is_none();
-        let is_retired = renamed.field.is_some_and(|field| field.is_deprecated)
-            || delimit_words(renamed.name).contains(&delimit_words(same_named.old.name));
+        let is_deprecated = renamed.field.is_some_and(|field| field.is_deprecated);
+        let recalls_name =
+            delimit_words(renamed.name).contains(&delimit_words(same_named.old.name));
+        // If the old type went along with the name, `billing_address` is no retired `address`.
+        let old_type = same_named.old.simple_type(self.old.pool);
+        let type_moved = renamed.simple_type(self.new.pool) != old_type
+            && same_named.new.simple_type(self.new.pool) == old_type;
+        let is_retired = is_deprecated || (recalls_name && !type_moved);
         // A message or enum may be renamed with the field. The two are then compared as usual.
         let shape = |member: Member<'_>| member.field.map(|field| (field.kind, field.is_repeated));
         has_new_name && is_retired && shape(renamed) == shape(same_named.old)

@@ -28,7 +28,7 @@ pub use self::found::Successors;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
 use self::names::{group_by_name, pair_in_place};
-use self::renamed_messages::Users;
+use self::renamed_messages::UsedIn;
 use self::services::MethodMatches;
 use super::Matching;
 use super::pairs::TypePairs;
@@ -428,7 +428,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_renamed_messages(&mut self, places: &Places<'p>) {
-        for users in [Users::None, Users::OnlyUnmatched] {
+        for users in [UsedIn::Nothing, UsedIn::Unmatched] {
             // A use is better evidence than the names of fields.
             self.follow_uses();
             let unmatched = without_namesakes(self.unmatched());

@@ -23,14 +23,14 @@ const MIN_SHARED_FIELDS: usize = 3;
 struct Unmatched<'p> {
     message: Candidate<'p>,
     fields: HashMap<&'p str, Rarity>,
-    users: Users,
+    users: UsedIn,
 }
 
-/// Which other messages have a field of a message's type.
+/// Which other messages have a field of a message's type. The greatest value that applies counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Users {
-    None,
-    OnlyUnmatched,
+pub(super) enum UsedIn {
+    Nothing,
+    Unmatched,
     Matched,
 }
 
@@ -48,7 +48,7 @@ enum Rarity {
 pub(super) fn find<'p>(
     files: OldNew<&'p FileSet>,
     unmatched: &OldNew<Vec<Candidate<'p>>>,
-    users: Users,
+    users: UsedIn,
     budget: &mut SearchBudget,
 ) -> RenameChoice<OldNew<ElementId>> {
     let mut old = describe(&unmatched.old, files.old, files.new);
@@ -133,7 +133,7 @@ fn describe<'p>(
         described.push(Unmatched {
             message,
             fields,
-            users: users.copied().unwrap_or(Users::None),
+            users: users.copied().unwrap_or(UsedIn::Nothing),
         });
     }
     described.retain(|unmatched| unmatched.fields.len() >= MIN_SHARED_FIELDS);
@@ -141,13 +141,13 @@ fn describe<'p>(
 }
 
 /// Finds the users of each type that has any, given the names of the `unmatched` messages.
-fn users_by_type(pool: &Pool, unmatched: &HashSet<&str>) -> HashMap<Target, Users> {
+fn users_by_type(pool: &Pool, unmatched: &HashSet<&str>) -> HashMap<Target, UsedIn> {
     let mut by_type = HashMap::default();
     for id in pool.message_ids().filter(|&id| !pool[id].map_entry) {
         let users = if unmatched.contains(&*pool[id].name) {
-            Users::OnlyUnmatched
+            UsedIn::Unmatched
         } else {
-            Users::Matched
+            UsedIn::Matched
         };
         let fields = pool[pool.with_extensions(id)].fields.iter();
         for used in fields.map(|field| pool.used_type(field)) {
@@ -244,8 +244,9 @@ fn stands_out_among<'p>(
         return false;
     }
     let is_rival = |other: &&Unmatched<'p>| {
-        let shared = fields.iter().filter(|name| has_field(other, name));
-        other.message.name != pair.new.message.name && shared.count() >= MIN_SHARED_FIELDS
+        let shared = fields.iter().filter(|name| has_field(other, name)).count();
+        let is_similar = shared >= MIN_SHARED_FIELDS || 2 * shared > fields.len();
+        other.message.name != pair.new.message.name && is_similar
     };
     stands_out(
         &fields,
