@@ -92,7 +92,9 @@ fn commit_history(scratch: &Scratch, language: Language, random: &mut Random) ->
     versions.push(project.clone());
 
     scratch.git("repo", &["checkout", "-qb", "topic"]);
-    if random.below(3) == 0 {
+    // An Avro schema that returns also answers for the old breaks of the types that it uses.
+    let may_restore = language == Language::Protobuf || !project.lacks_a_user();
+    if random.below(3) == 0 && may_restore {
         project.move_or_restore(random);
     }
     project.edit_fields(random);
@@ -227,6 +229,13 @@ impl Project {
             1..4 if !is_used && self.present().count() > 2 => self.types[index].is_present = false,
             _ => self.move_or_restore(random),
         }
+    }
+
+    /// Whether a deleted type has a field of another type.
+    fn lacks_a_user(&self) -> bool {
+        let absent = self.types.iter().filter(|known| !known.is_present);
+        let mut fields = absent.flat_map(|known| known.fields.values());
+        fields.any(|field| matches!(field, FieldType::Named(_)))
     }
 
     fn move_or_restore(&mut self, random: &mut Random) {
