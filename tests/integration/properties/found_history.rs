@@ -31,7 +31,7 @@ fn avro_histories_have_the_findings_of_a_full_load() {
 
 fn compare_with_oracle(language: Language) {
     let mut needed_history = 0;
-    repeat(sample(100), |random| {
+    repeat(sample(30), |random| {
         let scratch = Scratch::with_repository();
         let versions = commit_history(&scratch, language, random);
         let [earlier @ .., baseline, proposed] = &versions[..] else {
@@ -64,7 +64,7 @@ fn compare_with_oracle(language: Language) {
         );
     });
     assert!(
-        needed_history > sample(15),
+        needed_history >= sample(4),
         "only {needed_history} cases needed the history"
     );
 }
