@@ -37,6 +37,15 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     let new_routes = resolve_all(pools.new, declarations.new, &bindings.new);
     let resolve_old = |route| ResolvedRoute::new(pools.old, declarations.old, route);
 
+    // A repair corrects names. If a body becomes the whole message, clients must send other JSON.
+    let has_whole_body = routes(pools.new, declarations.new)
+        .iter()
+        .any(|route| route.body == HttpBody::WholeMessage);
+    let is_repair = |route: &Route| {
+        let widens_body = has_whole_body && route.body.field().is_some();
+        !widens_body && !route.can_be_served(pools.old, declarations.old)
+    };
+
     let mut lost = Vec::new();
     let mut kept_texts = HashSet::default();
     let mut first_consequence = None;
@@ -44,7 +53,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
         // We cannot tell which requests a malformed route accepted, so it is never reported as
         // broken.
         if let Binding::Valid(route) = binding
-            && route.can_be_served(pools.old, declarations.old)
+            && !is_repair(route)
             && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
         {
             lost.push(binding);
