@@ -44,10 +44,13 @@ impl Audit {
         let has_matrix = matrix::is_affordable(context);
 
         let runs = runs(context);
-        let rows = parallel::map(runs.clone(), MANY_RUNS, |run| {
+        // Neighbors are in the same run, or in the next one.
+        let needs_all_pairs = has_matrix || context.options.strategy.is_transitive();
+        let reach = if needs_all_pairs { runs.len() } else { 2 };
+        let rows = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
             let new_row = |existing| AuditRow::new(existing, has_matrix.then(MatrixRow::default));
-            let mut rows: Vec<AuditRow> = run.map(new_row).collect();
-            for proposed in &runs {
+            let mut rows: Vec<AuditRow> = runs[index].clone().map(new_row).collect();
+            for proposed in runs[index..].iter().take(reach) {
                 let mut shared = SharedResults::default();
                 for row in &mut rows {
                     row.compare_with_run(context, proposed.clone(), &mut shared);
