@@ -6,24 +6,41 @@ use super::old_breaks::OldBreaks;
 use crate::history::HistoryGap;
 use crate::lang::ComparisonResult;
 use crate::model::Comparison;
+use crate::registry::CheckRequest;
 
 /// The number of new violations at which the comparisons stop. Each version can repeat those of
 /// the others, and all are kept in memory.
 const MAX_VIOLATIONS: usize = 30_000;
 
-#[derive(Default)]
-pub struct FoundComparisons {
+/// The comparisons of a check with all versions, whether named or found.
+pub struct AllComparisons {
     /// Oldest first, and without old breaks.
     pub results: Vec<ComparisonResult>,
     /// Oldest first. Their verdicts include the old breaks.
     pub comparisons: Vec<Comparison>,
     /// A note that says where the comparisons stopped, if they reached the limit.
     pub stop: Option<String>,
+    pub omits_old_breaks: bool,
 }
 
+/// Adds the found versions to the `results` of a `request`, and leaves out the old breaks of both.
+///
 /// Compares one version at a time, newest first, so that its old breaks need not be kept.
-pub fn compare(context: &CheckContext<'_>, old_breaks: &OldBreaks<'_>) -> FoundComparisons {
-    let mut compared = FoundComparisons::default();
+pub fn complete(
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+    results: Vec<ComparisonResult>,
+) -> AllComparisons {
+    let before_branch = context.history.before_branch();
+    let old_breaks = OldBreaks::new(context, before_branch.as_ref());
+    let mut compared = AllComparisons {
+        results: Vec::new(),
+        comparisons: Vec::new(),
+        stop: None,
+        omits_old_breaks: old_breaks.are_possible(),
+    };
+    compared.prepend(context, &old_breaks, request, results);
+
     let mut violation_count = 0;
     for existing in (0..context.options.found.len()).rev() {
         if violation_count > MAX_VIOLATIONS {
@@ -39,14 +56,27 @@ pub fn compare(context: &CheckContext<'_>, old_breaks: &OldBreaks<'_>) -> FoundC
         let mut results = compare_with_rejections(context, &request);
         // The comparison with the baseline has the problems of the proposed version itself.
         results.retain(|result| result.existing.is_some());
-        let comparisons = results.iter().flat_map(|result| summarize(context, result));
-        compared.comparisons.splice(..0, comparisons);
-        old_breaks.remove(&request, &mut results);
-
-        for result in &results {
-            violation_count += result.violations.len() + result.opposite.len();
-        }
-        compared.results.splice(..0, results);
+        violation_count += compared.prepend(context, &old_breaks, &request, results);
     }
     compared
+}
+
+impl AllComparisons {
+    /// Adds the `results` for older versions, and returns the number of their new violations.
+    fn prepend(
+        &mut self,
+        context: &CheckContext<'_>,
+        old_breaks: &OldBreaks<'_>,
+        request: &CheckRequest,
+        mut results: Vec<ComparisonResult>,
+    ) -> usize {
+        let comparisons = results.iter().flat_map(|result| summarize(context, result));
+        self.comparisons.splice(..0, comparisons);
+
+        old_breaks.remove(request, &mut results);
+        let count = |result: &ComparisonResult| result.violations.len() + result.opposite.len();
+        let violation_count = results.iter().map(count).sum();
+        self.results.splice(..0, results);
+        violation_count
+    }
 }

@@ -8,11 +8,11 @@ use std::{mem, slice};
 
 use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections};
-use super::compare::{compare, summarize};
+use super::compare::compare;
 use super::context::CheckContext;
 use super::describe::Describer;
+use super::found_versions::AllComparisons;
 use super::merge::{ViolationGroup, merge};
-use super::old_breaks::OldBreaks;
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
 use crate::lang::{ComparisonResult, Mode};
@@ -183,15 +183,14 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     results.append(&mut registry.rejections);
     results.append(&mut registry.warnings);
 
-    let before_branch = context.history.before_branch();
-    let old_breaks = OldBreaks::new(context, before_branch.as_ref());
-    let found = found_versions::compare(context, &old_breaks);
-    let mut comparisons = found.comparisons;
-    comparisons.extend(results.iter().flat_map(|result| summarize(context, result)));
-    old_breaks.remove(&request, &mut results);
-    results.splice(..0, found.results);
-    let is_complete = found.stop.is_none();
-    diagnostics.extend(found.stop.map(Diagnostic::Note));
+    let AllComparisons {
+        mut results,
+        comparisons,
+        stop,
+        omits_old_breaks,
+    } = found_versions::complete(context, &request, results);
+    let is_complete = stop.is_none();
+    diagnostics.extend(stop.map(Diagnostic::Note));
     results.extend(validate::missing_history(context, &results));
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
@@ -215,7 +214,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
-        omits_old_breaks: old_breaks.are_possible(),
+        omits_old_breaks,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         has_removals: results.iter().any(|result| result.rollout.has_removals),

@@ -20,6 +20,8 @@ pub struct RenameEvidence {
     pub is_identical: bool,
     /// How much else the two have in common, in a unit that the caller chooses.
     pub support: usize,
+    /// Whether that is enough to settle the rename if it has no rival.
+    pub is_convincing: bool,
     /// See [`stands_out`].
     pub stands_out: bool,
 }
@@ -45,8 +47,8 @@ pub struct RenameChoice<T> {
 }
 
 impl<T> RenameChoice<T> {
-    /// Settles each rename that has no rival with as much `evidence`. Copies have the same `names`, and so
-    /// are no rivals.
+    /// Settles each convincing rename that has no rival with as much `evidence`. Copies have the same
+    /// `names`, and so are no rivals.
     pub fn among<N: Copy + Eq + Hash>(
         possible: Vec<T>,
         names: impl Fn(&T) -> OldNew<N>,
@@ -73,21 +75,29 @@ impl<T> RenameChoice<T> {
 
             for rename in rivals {
                 let names = names(&rename);
-                if successors[&names.old] == 1 && predecessors[&names.new] == 1 {
-                    choice.settled.push(rename);
-                } else if !evidence.is_identical {
-                    choice.uncertain.push(rename);
-                } else if is_open(&decided, names) {
-                    // Identical rivals are interchangeable.
+                let has_rival = successors[&names.old] > 1 || predecessors[&names.new] > 1;
+                // Identical rivals are interchangeable, so the first one wins.
+                if has_rival && evidence.is_identical && !is_open(&decided, names) {
+                    continue;
+                }
+                if evidence.is_convincing && (evidence.is_identical || !has_rival) {
                     choice.settled.push(rename);
                 } else {
-                    continue;
+                    choice.uncertain.push(rename);
                 }
                 decided.old.insert(names.old);
                 decided.new.insert(names.new);
             }
         }
         choice
+    }
+
+    /// Replaces each rename with any number of others, such as the types of a moved file.
+    pub fn flat_map<I: IntoIterator>(self, convert: impl Fn(T) -> I) -> RenameChoice<I::Item> {
+        RenameChoice {
+            settled: self.settled.into_iter().flat_map(&convert).collect(),
+            uncertain: self.uncertain.into_iter().flat_map(&convert).collect(),
+        }
     }
 }
 

@@ -184,18 +184,9 @@ impl Branch {
         own_versions.retain(|version| version.starts_with(&path));
 
         let edits = self.tracked_edits(|file, change| {
-            let is_input = is_input_name(file)
-                || self
-                    .diff
-                    .files
-                    .links
-                    .iter()
-                    .any(|link| file == Path::new(&link.path));
-            let concerns =
-                |top: &Path| top.starts_with(file) || (is_input && file.starts_with(top));
-            (concerns(&path) || concerns(&real))
+            counts(change)
+                && (self.affects(file, &path) || self.affects(file, &real))
                 && !own_versions.iter().any(|version| file.starts_with(version))
-                && counts(change)
         })?;
         if edits.is_empty() {
             return Ok(None);
@@ -212,6 +203,13 @@ impl Branch {
             &self.base.name,
             contents,
         )))
+    }
+
+    /// Whether a changed `file` is the input at `path`, a link on the way to it, or a part of it.
+    fn affects(&self, file: &Path, path: &Path) -> bool {
+        let mut links = self.diff.files.links.iter();
+        let may_be_input = is_input_name(file) || links.any(|link| file == Path::new(&link.path));
+        path.starts_with(file) || (may_be_input && file.starts_with(path))
     }
 
     /// Returns the tracked files that differ and are wanted.
@@ -251,7 +249,8 @@ fn fingerprint(file: &TreePath) -> Result<String> {
         Err(_) if file.tree.may_be_unfetched(&file.path)? => Some(Vec::new()),
         contents => contents?,
     };
-    // Comments do not count. The essence of an Avro file differs between runs.
+    // Comments in a `.proto` file do not count. An Avro file is taken as it is, because its summary
+    // is a hash with a random key, and an accept file must match in the next run.
     if Language::Protobuf.owns(&file.path) {
         contents = contents.map(|text| Language::Protobuf.scan_essence(&file.path, &text));
     }

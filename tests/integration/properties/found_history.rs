@@ -31,7 +31,7 @@ fn avro_histories_have_the_findings_of_a_full_load() {
 
 fn compare_with_oracle(language: Language) {
     let mut needed_history = 0;
-    repeat(sample(30), |random| {
+    repeat(sample(100), |random| {
         let scratch = Scratch::with_repository();
         let versions = commit_history(&scratch, language, random);
         let [earlier @ .., baseline, proposed] = &versions[..] else {
@@ -64,7 +64,7 @@ fn compare_with_oracle(language: Language) {
         );
     });
     assert!(
-        needed_history >= sample(4),
+        needed_history > sample(15),
         "only {needed_history} cases needed the history"
     );
 }
@@ -92,9 +92,7 @@ fn commit_history(scratch: &Scratch, language: Language, random: &mut Random) ->
     versions.push(project.clone());
 
     scratch.git("repo", &["checkout", "-qb", "topic"]);
-    // An Avro schema that returns also answers for the old breaks of the types that it uses.
-    let may_restore = language == Language::Protobuf || !project.lacks_a_user();
-    if random.below(3) == 0 && may_restore {
+    if random.below(3) == 0 {
         project.move_or_restore(random);
     }
     project.edit_fields(random);
@@ -229,13 +227,6 @@ impl Project {
             1..4 if !is_used && self.present().count() > 2 => self.types[index].is_present = false,
             _ => self.move_or_restore(random),
         }
-    }
-
-    /// Whether a deleted type has a field of another type.
-    fn lacks_a_user(&self) -> bool {
-        let absent = self.types.iter().filter(|known| !known.is_present);
-        let mut fields = absent.flat_map(|known| known.fields.values());
-        fields.any(|field| matches!(field, FieldType::Named(_)))
     }
 
     fn move_or_restore(&mut self, random: &mut Random) {

@@ -29,7 +29,7 @@ const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
 enum MessageRole {
     Requests,
     OnlyResponses,
-    /// No method uses it, but a service that is declared elsewhere might.
+    /// It is part of a message that no method uses. A service that is declared elsewhere might.
     Unknown,
 }
 
@@ -45,16 +45,13 @@ struct BrokenExpectation {
 /// request.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
-    let in_responses = LazyCell::new(|| {
-        let responses = diff.pools.old.methods().map(|method| method.response);
-        HashSet::from_iter(diff.pools.old.reachable_types(responses))
-    });
+    let only_in_responses = LazyCell::new(|| types_only_in_responses(diff.pools.old));
 
     for types in diff.types_and_substitutes() {
         let role = || {
             if in_requests.contains(&types.ids.old) {
                 MessageRole::Requests
-            } else if in_responses.contains(&types.ids.old) {
+            } else if only_in_responses.contains(&types.ids.old) {
                 MessageRole::OnlyResponses
             } else {
                 MessageRole::Unknown
@@ -66,6 +63,18 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             }
         }
     }
+}
+
+/// Returns the types in responses that no other message has.
+fn types_only_in_responses(pool: &Pool) -> HashSet<Target> {
+    let responses = pool.methods().map(|method| method.response);
+    let mut types = HashSet::from_iter(pool.reachable_types(responses));
+
+    let is_other = |&id: &MessageId| !pool[id].map_entry && !types.contains(&Target::Message(id));
+    for used_elsewhere in pool.reachable_types(pool.message_ids().filter(is_other)) {
+        types.remove(&used_elsewhere);
+    }
+    types
 }
 
 /// Checks the behaviors of a modified, added or removed field. Non-breaking changes are reported as

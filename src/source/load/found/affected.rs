@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::declaration::{Declaration, DeclarationId};
 use super::index::{FileStates, RepositoryTypes};
-use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile};
+use crate::model::{OldNew, ScannedExtension, ScannedFile};
 
 /// What a branch does to the types of the repository.
 pub struct BranchEdits {
@@ -30,17 +30,9 @@ pub struct AffectedTypes {
 impl BranchEdits {
     /// Compares the `files` that differ between the baseline and the branch. A move is no edit.
     pub fn new(files: OldNew<&FileStates>) -> Self {
-        let old_types = present(files.old).flat_map(|(path, file)| Declaration::all_in(path, file));
-        let old_types: HashMap<FullName, Vec<Declaration>> = old_types
-            .into_group_map_by(|old| old.name().clone())
-            .into_iter()
-            .collect();
-        let is_unchanged = |new: &Declaration| {
-            let copies = old_types.get(new.name()).map_or(&[][..], Vec::as_slice);
-            let old = copies.iter().find(|old| old.file == new.file);
-            old.or(copies.first())
-                .is_some_and(|old| old.scanned.digest == new.scanned.digest)
-        };
+        let old_types = present(files.old)
+            .flat_map(|(path, file)| Declaration::all_in(path, file))
+            .into_group_map_by(|old| old.name().clone());
         let old_extensions: HashSet<u64> = present(files.old)
             .flat_map(|(_, file)| &file.extensions)
             .map(|extension| extension.statement.digest)
@@ -55,8 +47,12 @@ impl BranchEdits {
             if matches!(files.old.get(path), Some(Some(old)) if old.has_errors) {
                 continue;
             }
-            let types = Declaration::all_in(path, file);
-            edits.changed.extend(types.filter(|new| !is_unchanged(new)));
+            for new in Declaration::all_in(path, file) {
+                let copies = old_types.get(new.name());
+                if !copies.is_some_and(|copies| is_unchanged(&new, copies)) {
+                    edits.changed.push(new);
+                }
+            }
             for extension in &file.extensions {
                 if !old_extensions.contains(&extension.statement.digest) {
                     edits.extensions.push((Arc::clone(path), extension.clone()));
@@ -101,6 +97,13 @@ impl BranchEdits {
             extended,
         }
     }
+}
+
+/// Whether a type is the same as its old copy in the same file or, if it moved, as the first one.
+fn is_unchanged(new: &Declaration, old_copies: &[Declaration]) -> bool {
+    let in_place = old_copies.iter().find(|old| old.file == new.file);
+    let old = in_place.or(old_copies.first());
+    old.is_some_and(|old| old.scanned.digest == new.scanned.digest)
 }
 
 /// The checked types, and all that they use.

@@ -90,6 +90,14 @@ impl RepositoryTypes {
         namesakes.filter(move |declaration| declaration.name() == name)
     }
 
+    /// Whether a `written` full name is that of a type which this commit lacks, but a later one has.
+    pub fn is_only_declared_later(&self, written: &str) -> bool {
+        let name = written.strip_prefix('.').map(FullName::parse);
+        name.is_some_and(|name| {
+            self.known_names.contains(&name) && self.named(&name).next().is_none()
+        })
+    }
+
     pub fn extensions(&self) -> impl Iterator<Item = (&RepoPath, &ScannedExtension)> {
         self.extending.iter().flat_map(|path| {
             let extensions = self.files[path].extensions.iter();

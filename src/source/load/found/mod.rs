@@ -30,7 +30,7 @@ use branch::BranchFiles;
 use foldhash::HashSet;
 use index::FileStates;
 use itertools::Itertools;
-use watch::Watch;
+use watch::{TypeState, Watch};
 
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
@@ -141,33 +141,49 @@ impl Search<'_> {
             }
             watch.undo(self.files_before(later)?);
             let snapshot = commit.snapshot(repository);
-            if later
-                .files
-                .iter()
-                .any(|file| watch.is_hidden_in(&file.path))
-            {
-                self.skipped.push(Arc::clone(&snapshot.name));
+            let mut changed_files = later.files.iter();
+            if changed_files.any(|file| watch.is_hidden_in(&file.path)) {
+                self.skip(&snapshot);
             }
 
             let mut states = watch.states();
             states.retain(|state| !compared.contains(&state.digest));
-            if !states.is_empty()
-                && let Some(version) = self.load_types(&watch, &snapshot, later)?
-            {
-                // What does not load here may load in an older commit.
-                let state_count = states.len();
-                states.retain(|state| loads(&version, &state.file));
-                if states.len() < state_count {
-                    self.skipped.push(Arc::clone(&snapshot.name));
-                }
-                if !states.is_empty() {
-                    compared.extend(states.iter().map(|state| state.digest));
-                    self.keep(version);
-                }
+            if !states.is_empty() {
+                let kept = self.keep_states(states, &watch, &snapshot, later)?;
+                compared.extend(kept.iter().map(|state| state.digest));
             }
             self.oldest = snapshot.name;
         }
         Ok(None)
+    }
+
+    /// Keeps a commit as a version if any of its new `states` load, and returns those. The others may
+    /// load in an older commit.
+    fn keep_states(
+        &mut self,
+        states: Vec<TypeState>,
+        watch: &Watch<'_>,
+        snapshot: &Snapshot,
+        later: &LoggedCommit,
+    ) -> Result<Vec<TypeState>> {
+        if watch.lacks_former_type() {
+            self.skip(snapshot);
+            return Ok(Vec::new());
+        }
+        let Some(version) = self.load_types(watch, snapshot, later)? else {
+            return Ok(Vec::new());
+        };
+
+        let (loaded, invalid): (Vec<_>, Vec<_>) = states
+            .into_iter()
+            .partition(|state| loads(&version, &state.file));
+        if !invalid.is_empty() {
+            self.skip(snapshot);
+        }
+        if !loaded.is_empty() {
+            self.keep(version);
+        }
+        Ok(loaded)
     }
 
     /// Scans the files that a commit changed, as they were before it.
@@ -211,12 +227,11 @@ impl Search<'_> {
             return Ok(None);
         }
 
+        // An Avro schema contains the types that it uses, so their files are compared with it.
+        let imported = needed.difference(&files).map(|file| PathBuf::from(&**file));
         let selection = LoadSelection {
             scope: SearchScope::Repository,
-            omitted: needed
-                .difference(&files)
-                .map(|file| PathBuf::from(&**file))
-                .collect(),
+            omitted: imported.filter(|file| !Language::Avro.owns(file)).collect(),
             ..LoadSelection::default()
         };
         let listed = needed.iter().map(ToString::to_string).collect();
@@ -240,7 +255,7 @@ impl Search<'_> {
             if version.is_valid() {
                 self.keep(version);
             } else {
-                self.skipped.push(Arc::clone(&snapshot.name));
+                self.skip(&snapshot);
             }
             self.oldest = snapshot.name;
         }
@@ -284,6 +299,10 @@ impl Search<'_> {
     fn keep(&mut self, version: LoadedVersion) {
         self.loaded_bytes += version.estimated_bytes();
         self.found.push(version);
+    }
+
+    fn skip(&mut self, snapshot: &Snapshot) {
+        self.skipped.push(Arc::clone(&snapshot.name));
     }
 
     fn base_id(&self) -> &str {

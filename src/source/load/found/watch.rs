@@ -163,23 +163,17 @@ impl<'a> Watch<'a> {
     /// Returns the states that can have a new break. A member that once had another type is compared with
     /// that, and with all that it used.
     pub fn states(&self) -> Vec<TypeState> {
-        let present = self.present_ids();
         let mut states = Vec::new();
-        let mut former_types = Vec::new();
-        for watched in self.present() {
-            let declaration = &watched.trail.oldest;
-            let id = watched.trail.newest.id();
-            if watched.is_changed {
-                states.push(self.state((id, declaration.scanned.digest), &declaration.file));
-            }
-            for used in &declaration.scanned.uses {
-                if self.was_replaced(watched, used, &present) {
-                    states.push(self.state((id, used.member, &used.name), &declaration.file));
-                    former_types.extend(self.targets(declaration, used));
-                }
-            }
+        for watched in self.present().filter(|watched| watched.is_changed) {
+            let Declaration { file, scanned } = &watched.trail.oldest;
+            states.push(self.state((watched.trail.newest.id(), scanned.digest), file));
         }
 
+        let mut former_types = Vec::new();
+        for (Trail { newest, oldest, .. }, used) in self.replaced_uses() {
+            states.push(self.state((newest.id(), used.member, &used.name), &oldest.file));
+            former_types.extend(self.targets(oldest, used));
+        }
         for former in self.types.reachable_from(former_types) {
             states.push(self.state((former.name(), former.scanned.digest), &former.file));
         }
@@ -187,6 +181,27 @@ impl<'a> Watch<'a> {
             states.push(self.state(extension.statement.digest, file));
         }
         states
+    }
+
+    /// Whether a member once had a type that only later commits declare, as if its file were invalid. That
+    /// type could only be compared by name.
+    pub fn lacks_former_type(&self) -> bool {
+        let mut uses = self.replaced_uses().into_iter();
+        uses.any(|(_, used)| self.types.is_only_declared_later(&used.name))
+    }
+
+    /// Returns the uses of the types that a member had before its current one.
+    fn replaced_uses(&self) -> Vec<(&Trail, &TypeUse)> {
+        let present = self.present_ids();
+        let mut replaced = Vec::new();
+        for watched in self.present() {
+            for used in &watched.trail.oldest.scanned.uses {
+                if self.was_replaced(watched, used, &present) {
+                    replaced.push((&watched.trail, used));
+                }
+            }
+        }
+        replaced
     }
 
     fn state(&self, contents: impl Hash, file: &RepoPath) -> TypeState {

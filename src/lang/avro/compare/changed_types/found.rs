@@ -17,6 +17,8 @@ pub struct AvroSuccessors {
     kept: HashMap<TypeAddress, Vec<Successor>>,
     /// The full names in the baseline.
     old_names: HashSet<String>,
+    /// Those whose definitions the branch leaves as they are.
+    unchanged: HashSet<String>,
 }
 
 /// A proposed type that continues one of the baseline.
@@ -29,7 +31,11 @@ impl AvroSuccessors {
     /// `pairs` relate the types of the `baseline` to the proposed ones.
     pub fn new(baseline: &[VersionedType<'_>], pairs: &[VersionedTypePair<'_>]) -> Self {
         let mut kept: HashMap<_, Vec<_>> = HashMap::default();
-        for OldNew { old, new } in pairs {
+        let mut unchanged = HashSet::default();
+        for &OldNew { old, new } in pairs {
+            if old.name.is_some() && old.name == new.name && old.digest() == new.digest() {
+                unchanged.insert(name_of(old).to_owned());
+            }
             let successor = Successor {
                 path: new.path.to_owned(),
                 name: name_of(new).to_owned(),
@@ -37,38 +43,72 @@ impl AvroSuccessors {
             kept.entry(address_of(old)).or_default().push(successor);
         }
         let old_names = baseline.iter().map(|old| name_of(old).to_owned()).collect();
-        Self { kept, old_names }
+        Self {
+            kept,
+            old_names,
+            unchanged,
+        }
     }
 
-    /// Pairs the `followed` types of the found version with their selected successors.
+    /// Pairs the `followed` types of the found version, and the unchanged types that they use, with their
+    /// selected successors.
+    ///
+    /// A schema contains the types that it uses. Their old breaks are only recognized as such if the
+    /// baseline is also compared for them, even where it lacks the user.
     pub(super) fn pairs<'a>(
         &self,
         types: &'a OldNew<Vec<VersionedType<'a>>>,
         followed: &[FollowedType],
     ) -> Vec<VersionedTypePair<'a>> {
-        let found: HashMap<_, _> = types.old.iter().map(|old| (address_of(old), old)).collect();
+        let followed = followed
+            .iter()
+            .into_group_map_by(|followed| &followed.in_found);
         let selected = types.new.iter().filter(|new| new.is_selected());
         let by_name = selected.into_group_map_by(|new| name_of(new));
-        let named = |name: &str| by_name.get(name).into_iter().flatten().copied();
+        let named = |name: &str| by_name.get(name).map_or(&[][..], Vec::as_slice);
 
         let mut pairs = Vec::new();
-        for followed in followed {
-            let Some(&old) = found.get(&followed.in_found) else {
-                continue;
-            };
-            let pair = |new| OldNew { old, new };
-            let kept = followed.in_baseline.iter();
-            for Successor { path, name } in
-                kept.filter_map(|address| self.kept.get(address)).flatten()
+        for old in &types.old {
+            let mut successors = Vec::new();
+            if let Some(followed) = followed.get(&address_of(old)) {
+                for followed in followed {
+                    successors.extend(self.of(followed, named));
+                }
+            } else if self.unchanged.contains(name_of(old))
+                && let [only] = named(name_of(old))
             {
-                pairs.extend(named(name).filter(|new| new.path == path).map(pair));
+                successors.push(*only);
             }
-            if !followed.name.is_empty() && !self.old_names.contains(&*followed.name) {
-                pairs.extend(named(&followed.name).map(pair));
-            }
+            let successors = successors.into_iter().unique_by(|new| new.id);
+            pairs.extend(successors.map(|new| OldNew { old, new }));
         }
-        let ids = |pair: &VersionedTypePair<'_>| pair.map(|side| side.id);
-        pairs.into_iter().unique_by(ids).collect()
+        pairs
+    }
+
+    /// Returns the successors of a type, given the proposed types that are `named` in a certain way.
+    fn of<'a, 'n>(
+        &self,
+        followed: &FollowedType,
+        named: impl Fn(&str) -> &'n [&'a VersionedType<'a>],
+    ) -> Vec<&'a VersionedType<'a>>
+    where
+        'a: 'n,
+    {
+        let mut successors = Vec::new();
+        let kept = followed.in_baseline.as_ref();
+        for Successor { path, name } in kept
+            .and_then(|old| self.kept.get(old))
+            .into_iter()
+            .flatten()
+        {
+            successors.extend(named(name).iter().filter(|new| new.path == path));
+        }
+
+        let is_added = !followed.name.is_empty() && !self.old_names.contains(&*followed.name);
+        if is_added {
+            successors.extend(named(&followed.name));
+        }
+        successors
     }
 }
 

@@ -285,19 +285,10 @@ impl<'a> AvroPairing<'a> {
             return self.add(only);
         }
         let names = |pair: &VersionedTypePair<'a>| pair.map(|side| side.name.ok_or(side.id));
-        let candidates = possible.iter().map(|pair| (pair.old.id, pair.new));
-        let candidates = candidates.into_group_map();
-        let evidence =
-            |pair: &VersionedTypePair<'a>| renames::evidence(*pair, &candidates[&pair.old.id]);
-        let predecessors = possible.iter().map(|pair| (pair.new.id, pair.old));
-        let predecessors = predecessors.into_group_map();
-        let choice = RenameChoice::among(possible, names, evidence);
+        let rivals = renames::Rivals::new(&possible);
+        let choice = RenameChoice::among(possible, names, |pair| rivals.evidence(*pair));
         for pair in choice.settled {
-            if renames::is_leftover(pair, &predecessors[&pair.new.id]) {
-                self.uncertain.push(pair);
-            } else {
-                self.add(pair);
-            }
+            self.add(pair);
         }
         self.uncertain.extend(choice.uncertain);
     }

@@ -162,7 +162,7 @@ impl<'a> RenameSearch<'a> {
                 pairs.push(pair);
             }
         }
-        pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair, &[])));
+        pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair)));
         pairs.truncate(MAX_CANDIDATES);
         pairs
     }
@@ -189,39 +189,64 @@ impl<'a> RenameSearch<'a> {
     }
 }
 
-/// Whether a pair only shares a header that a sibling among the possible `predecessors` has, too. That the
-/// sibling has found another successor says nothing about this pair.
-pub(super) fn is_leftover(pair: OldNew<TypeRef<'_>>, predecessors: &[TypeRef<'_>]) -> bool {
-    let fields = pair.map(VersionedType::fields);
-    let shared: Vec<_> = shared_fields(fields).collect();
-    let is_sibling = |other: &TypeRef<'_>| {
-        other.simple_name() != pair.old.simple_name() && has_all(other, &shared)
-    };
-    shared != fields.old
-        && pair.old.simple_name() != pair.new.simple_name()
-        && predecessors.iter().any(is_sibling)
-}
-
 /// The `fields` must be sorted.
 fn has_all(record: &VersionedType<'_>, fields: &[FieldKey]) -> bool {
     shared_fields([fields, record.fields()].into()).count() == fields.len()
 }
 
-/// `candidates` are all that the old type may have become.
-pub(super) fn evidence<'a>(
-    pair: OldNew<TypeRef<'a>>,
-    candidates: &[TypeRef<'a>],
-) -> RenameEvidence {
-    let mut rivals = candidates.to_vec();
-    rivals.retain(|rival| rival.name != pair.new.name);
-    let has_field =
-        |record: &TypeRef<'_>, field: &FieldKey| record.fields().binary_search(field).is_ok();
-
+/// Returns what speaks for a rename, whatever its rivals.
+fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
     let members = pair.map(|side| Some(side.definition?.shape.members_digest));
     RenameEvidence {
         is_same_series: !gains_version(pair.map(VersionedType::namespace)),
         is_identical: members.old == members.new,
         support: usize::from(pair.old.simple_name() == pair.new.simple_name()),
-        stands_out: stands_out(pair.old.fields(), &pair.new, &rivals, has_field),
+        is_convincing: true,
+        stands_out: false,
+    }
+}
+
+/// The possible renames of each type, by its ID.
+#[derive(Default)]
+pub(super) struct Rivals<'a> {
+    successors: HashMap<usize, Vec<TypeRef<'a>>>,
+    predecessors: HashMap<usize, Vec<TypeRef<'a>>>,
+}
+
+impl<'a> Rivals<'a> {
+    pub(super) fn new(possible: &[OldNew<TypeRef<'a>>]) -> Self {
+        let mut rivals = Self::default();
+        for &OldNew { old, new } in possible {
+            rivals.successors.entry(old.id).or_default().push(new);
+            rivals.predecessors.entry(new.id).or_default().push(old);
+        }
+        rivals
+    }
+
+    /// Returns what speaks for one of the possible renames.
+    pub(super) fn evidence(&self, pair: OldNew<TypeRef<'a>>) -> RenameEvidence {
+        let mut others = self.successors[&pair.old.id].clone();
+        others.retain(|other| other.name != pair.new.name);
+        let has_field =
+            |record: &TypeRef<'_>, field: &FieldKey| record.fields().binary_search(field).is_ok();
+
+        RenameEvidence {
+            is_convincing: !self.only_shares_header(pair),
+            stands_out: stands_out(pair.old.fields(), &pair.new, &others, has_field),
+            ..evidence(pair)
+        }
+    }
+
+    /// Whether a sibling of the old record also has all fields that a pair shares. That the sibling
+    /// finds a better successor says nothing about this pair.
+    fn only_shares_header(&self, pair: OldNew<TypeRef<'a>>) -> bool {
+        let fields = pair.map(VersionedType::fields);
+        let shared: Vec<_> = shared_fields(fields).collect();
+        let is_sibling = |other: &TypeRef<'_>| {
+            other.simple_name() != pair.old.simple_name() && has_all(other, &shared)
+        };
+        shared != fields.old
+            && pair.old.simple_name() != pair.new.simple_name()
+            && self.predecessors[&pair.new.id].iter().any(is_sibling)
     }
 }

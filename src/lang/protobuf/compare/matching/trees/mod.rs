@@ -20,6 +20,7 @@ use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
+use strum::VariantArray;
 
 use self::candidate::{Candidate, SearchBudget};
 pub(super) use self::extensions::CopiedExtensions;
@@ -28,7 +29,7 @@ pub use self::found::Successors;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
 use self::names::{group_by_name, pair_in_place};
-use self::renamed_messages::UsedIn;
+use self::renamed_messages::Used;
 use self::services::MethodMatches;
 use super::Matching;
 use super::pairs::TypePairs;
@@ -428,14 +429,14 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_renamed_messages(&mut self, places: &Places<'p>) {
-        for users in [UsedIn::Nothing, UsedIn::Unmatched] {
+        for &used in Used::VARIANTS {
             // A use is better evidence than the names of fields.
             self.follow_uses();
             let unmatched = without_namesakes(self.unmatched());
             if unmatched.old.is_empty() || unmatched.new.is_empty() {
                 return;
             }
-            let choice = renamed_messages::find(self.files, &unmatched, users, &mut self.budget);
+            let choice = renamed_messages::find(self.files, &unmatched, used, &mut self.budget);
             self.add_renamed(choice.settled, places);
             self.uncertain.extend(choice.uncertain);
         }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
@@ -59,33 +59,32 @@ pub(super) fn find<'p>(
     retain_substantial(&mut moves, search, &candidates.old);
 
     // The copies of a file start with the same declaration.
-    let first_names = candidates.as_ref().map(|side| {
-        let names = side
-            .iter()
-            .map(|candidate| (candidate.file_id, candidate.name));
-        names.into_grouping_map().min()
-    });
-    let names = |moved: &FileMove<'_, 'p>| {
-        first_names
-            .as_ref()
-            .zip(moved.first)
-            .map(|(names, side)| names[&side.file_id])
+    let first_names = candidates.as_ref().map(|side| first_name_by_file(side));
+    let names = |moved: &FileMove<'_, 'p>| OldNew {
+        old: first_names.old[&moved.first.old.file_id],
+        new: first_names.new[&moved.first.new.file_id],
     };
     let choice = RenameChoice::among(moves, names, FileMove::evidence);
 
     // The other declarations were only evidence.
     let open = unmatched.as_ref().map(|side| ids(side));
-    let open_pairs = |moves: Vec<FileMove<'_, 'p>>| {
-        let shared = moves.into_iter().flat_map(|moved| moved.shared);
-        shared
-            .map(|pair| pair.map(|side| side.id))
-            .filter(|ids| open.old.contains(&ids.old) && open.new.contains(&ids.new))
-            .collect()
-    };
-    RenameChoice {
-        settled: open_pairs(choice.settled),
-        uncertain: open_pairs(choice.uncertain),
+    let is_open =
+        |ids: &OldNew<ElementId>| open.old.contains(&ids.old) && open.new.contains(&ids.new);
+    choice.flat_map(|moved| {
+        let pairs = moved.shared.into_iter();
+        pairs.map(|pair| pair.map(|side| side.id)).filter(is_open)
+    })
+}
+
+fn first_name_by_file<'p>(candidates: &[&Candidate<'p>]) -> HashMap<FileId, &'p str> {
+    let mut first_names = HashMap::default();
+    for candidate in candidates {
+        let first = first_names
+            .entry(candidate.file_id)
+            .or_insert(candidate.name);
+        *first = candidate.name.min(first);
     }
+    first_names
 }
 
 fn ids(candidates: &[Candidate<'_>]) -> HashSet<ElementId> {
@@ -186,6 +185,7 @@ impl<'p> FileMove<'_, 'p> {
             is_same_series: !gains_version(self.first.map(Candidate::package)),
             is_identical: self.shared.iter().copied().all(have_same_members),
             support: self.shared.len(),
+            is_convincing: true,
             stands_out: false,
         }
     }

@@ -4,14 +4,17 @@
 //! package also have, such as `event_id`, are no evidence.
 //!
 //! If fields use a message, they say which type follows it. A similar type at a new number is how one is
-//! retired, and no reader sees the bytes of one as the other.
+//! retired, and no reader sees the bytes of one as the other. A message that only gains its first user or
+//! loses its last one is still recognized, but it must keep the name and the number of every field.
+
+use std::collections::BTreeSet;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use strum::VariantArray;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
-use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, stands_out, version_of};
 use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, file_name};
@@ -28,10 +31,19 @@ struct Unmatched<'p> {
 
 /// Which other messages have a field of a message's type. The greatest value that applies counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum UsedIn {
+enum UsedIn {
     Nothing,
     Unmatched,
     Matched,
+}
+
+/// Which of two messages are the type of a field. Each case has its own search, in this order.
+#[derive(Clone, Copy, VariantArray)]
+pub(super) enum Used {
+    Neither,
+    /// Only in messages that are unmatched themselves, and so say nothing.
+    Both,
+    OnlyOne,
 }
 
 /// Which other messages of the package have a field with the same name.
@@ -44,49 +56,76 @@ enum Rarity {
     Unique,
 }
 
-/// Finds the renames among the `unmatched` declarations that have the given `users`.
+/// Finds the renames among the `unmatched` declarations in which the messages are `used` in that way.
 pub(super) fn find<'p>(
     files: OldNew<&'p FileSet>,
     unmatched: &OldNew<Vec<Candidate<'p>>>,
-    users: UsedIn,
+    used: Used,
     budget: &mut SearchBudget,
 ) -> RenameChoice<OldNew<ElementId>> {
     let mut old = describe(&unmatched.old, files.old, files.new);
     let mut new = describe(&unmatched.new, files.new, files.old);
-    old.retain(|message| message.users == users);
-    new.retain(|message| message.users == users);
+    old.retain(|message| used.allows(message.users));
+    new.retain(|message| used.allows(message.users));
 
-    let possible = possible_renames(&old, &new, budget);
-    let ids = |pair: OldNew<&Unmatched<'_>>| pair.map(|side| side.message.id);
-    let outstanding: HashSet<_> = possible
-        .iter()
-        .filter(|pair| stands_out_among(**pair, &new, budget))
-        .map(|pair| ids(*pair))
-        .collect();
-    let is_convincing = |pair| {
-        is_related(pair) && (share_most(pair, Rarity::Unique) || outstanding.contains(&ids(pair)))
-    };
-
-    let evidence = |&pair: &_| RenameEvidence {
-        is_same_series: true,
-        is_identical: have_same_members(OldNew::map(pair, |side: &Unmatched<'_>| &side.message)),
-        support: usize::from(is_convincing(pair)),
-        stands_out: outstanding.contains(&ids(pair)),
-    };
-    let choice = RenameChoice::among(
-        possible,
-        |pair| pair.map(|side| side.message.name),
-        evidence,
-    );
-
-    let (settled, weak): (Vec<_>, Vec<_>) = choice
-        .settled
-        .into_iter()
-        .partition(|pair| is_convincing(*pair));
-    RenameChoice {
-        settled: settled.into_iter().map(ids).collect(),
-        uncertain: weak.into_iter().chain(choice.uncertain).map(ids).collect(),
+    let mut rated = Vec::new();
+    for pair in possible_renames(&old, &new, budget) {
+        let evidence = match used {
+            Used::Neither | Used::Both => evidence(pair, &new, budget),
+            Used::OnlyOne if only_changes_use(pair) => {
+                let evidence = evidence(pair, &new, budget);
+                RenameEvidence {
+                    is_convincing: evidence.is_convincing && evidence.is_identical,
+                    ..evidence
+                }
+            }
+            Used::OnlyOne => continue,
+        };
+        rated.push((pair.map(|side| side.message), evidence));
     }
+
+    let choice = RenameChoice::among(
+        rated,
+        |(pair, _)| pair.map(|side| side.name),
+        |(_, evidence)| *evidence,
+    );
+    choice.flat_map(|(pair, _)| [pair.map(|side| side.id)])
+}
+
+impl Used {
+    fn allows(self, users: UsedIn) -> bool {
+        match self {
+            Self::Neither => users == UsedIn::Nothing,
+            Self::Both => users == UsedIn::Unmatched,
+            Self::OnlyOne => true,
+        }
+    }
+}
+
+/// Returns what speaks for a rename. `others` are all new messages that are being searched.
+fn evidence<'p>(
+    pair: OldNew<&Unmatched<'p>>,
+    others: &[Unmatched<'p>],
+    budget: &mut SearchBudget,
+) -> RenameEvidence {
+    let stands_out = stands_out_among(pair, others, budget);
+    RenameEvidence {
+        is_same_series: true,
+        is_identical: have_same_members(pair.map(|side| &side.message)),
+        support: 0,
+        is_convincing: is_related(pair) && (stands_out || share_most(pair, Rarity::Unique)),
+        stands_out,
+    }
+}
+
+/// Whether fields use only one of two messages, which have the same field names and numbers.
+fn only_changes_use(pair: OldNew<&Unmatched<'_>>) -> bool {
+    let is_used = pair.map(|side| side.users != UsedIn::Nothing);
+    let layouts = pair.map(|side| {
+        let fields = fields_of(&side.message).iter();
+        BTreeSet::from_iter(fields.map(|field| (field.number, &*field.name)))
+    });
+    is_used.old != is_used.new && layouts.old == layouts.new
 }
 
 /// Rates the fields of the `unmatched` messages in `files`, except for those with a copy in the `other` version.
@@ -99,45 +138,55 @@ fn describe<'p>(
         .iter()
         .map(|copy| (copy.name, copy.role()))
         .collect();
-    let unmatched = unmatched
-        .iter()
-        .filter(|message| !copies.contains(&(message.name, message.role())))
-        .collect_vec();
+    let mut unmatched = unmatched.to_vec();
+    unmatched.retain(|message| !copies.contains(&(message.name, message.role())));
+
     let names: HashSet<&str> = unmatched.iter().map(|message| message.name).collect();
     let packages: HashSet<&str> = unmatched.iter().map(|message| message.package()).collect();
-
-    // Maps each package and field name to the first message that has it, and its rarity.
-    let mut seen = HashMap::default();
-    for message in Candidate::messages(files)
-        .iter()
-        .filter(|message| packages.contains(message.package()))
-    {
-        for field in field_names(message) {
-            let (first, rarity) = seen
-                .entry((message.package(), field))
-                .or_insert((message.name, Rarity::Unique));
-            if !names.contains(message.name) {
-                *rarity = Rarity::Common;
-            } else if *first != message.name {
-                *rarity = Rarity::AmongRivals.min(*rarity);
-            }
-        }
-    }
-
+    let rarities = rate_fields(files, &packages, &names);
     let users = users_by_type(files.pool(), &names);
+
     let mut described = Vec::new();
-    for &message in unmatched {
-        let rate = |field| Some((field, seen.get(&(message.package(), field))?.1));
-        let fields = field_names(&message).filter_map(rate).collect();
+    for message in unmatched {
+        let rate = |field| Some((field, *rarities.get(&(message.package(), field))?));
         let users = users.get(&files.pool().owner(message.id));
         described.push(Unmatched {
             message,
-            fields,
+            fields: field_names(&message).filter_map(rate).collect(),
             users: users.copied().unwrap_or(UsedIn::Nothing),
         });
     }
     described.retain(|unmatched| unmatched.fields.len() >= MIN_SHARED_FIELDS);
     described
+}
+
+/// Returns the rarity of each field name in each of the `packages`, given the names of the `unmatched`
+/// messages.
+fn rate_fields<'p>(
+    files: &'p FileSet,
+    packages: &HashSet<&str>,
+    unmatched: &HashSet<&str>,
+) -> HashMap<(&'p str, &'p str), Rarity> {
+    let mut messages = Candidate::messages(files);
+    messages.retain(|message| packages.contains(message.package()));
+
+    let mut rarities = HashMap::default();
+    let mut first_owners = HashMap::default();
+    for message in &messages {
+        for field in field_names(message) {
+            let key = (message.package(), field);
+            let rarity = if !unmatched.contains(message.name) {
+                Rarity::Common
+            } else if *first_owners.entry(key).or_insert(message.name) == message.name {
+                Rarity::Unique
+            } else {
+                Rarity::AmongRivals
+            };
+            let lowest = rarities.entry(key).or_insert(rarity);
+            *lowest = rarity.min(*lowest);
+        }
+    }
+    rarities
 }
 
 /// Finds the users of each type that has any, given the names of the `unmatched` messages.
@@ -160,12 +209,15 @@ fn users_by_type(pool: &Pool, unmatched: &HashSet<&str>) -> HashMap<Target, Used
     by_type
 }
 
-fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> + use<'p> {
-    let fields = match candidate.id {
-        ElementId::Message(id) => &candidate.files.pool()[id].fields[..],
+fn fields_of<'p>(candidate: &Candidate<'p>) -> &'p [Field] {
+    match candidate.id {
+        ElementId::Message(id) => &candidate.files.pool()[id].fields,
         _ => &[],
-    };
-    fields.iter().map(|field| &*field.name)
+    }
+}
+
+fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> + use<'p> {
+    fields_of(candidate).iter().map(|field| &*field.name)
 }
 
 /// Returns the pairs that share most of their fields.
