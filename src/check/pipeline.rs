@@ -133,7 +133,7 @@ fn report_outside_jobs(
     let request = context.request(0);
     let mut diagnostics = validate::enforce_denied_rules(
         context.history.remarks.diagnostics.clone(),
-        context.levels(),
+        context.subject,
         &context.version(0).origin,
     );
     let results = validate::uncompared(context, &request, &mut diagnostics);
@@ -241,7 +241,7 @@ fn notes(
 
 fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) -> Diagnostics {
     let proposed = context.version(context.last());
-    validate::enforce_denied_rules(diagnostics, context.levels(), &proposed.origin)
+    validate::enforce_denied_rules(diagnostics, context.subject, &proposed.origin)
 }
 
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {

@@ -28,6 +28,8 @@ pub struct Subject {
     pub levels: Vec<(&'static Rule, Level)>,
     /// Whether warnings become errors.
     pub denies_warnings: bool,
+    /// The rules in `--deny`, which also fail the check if the clone lacks the history that they need.
+    pub(crate) denied_rules: Vec<&'static Rule>,
     /// Emulates a Pulsar broker. Requires a single root message and the `pulsar` profile.
     pub broker: Option<Broker>,
     /// Whether harmless additions can be counted instead of listed, which is much faster when there

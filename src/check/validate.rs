@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
+use super::subject::Subject;
 use crate::history::{Baseline, HistoryGap};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{
@@ -13,7 +14,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    LevelPolicy, MissingData, Origin, Rule, Version,
+    MissingData, Origin, Profile, Rule, Version,
 };
 use crate::registry::CheckRequest;
 use crate::vfs::{repository_top, shell_quote};
@@ -205,7 +206,7 @@ pub fn missing_history(
 /// data.
 pub fn enforce_denied_rules(
     diagnostics: Diagnostics,
-    levels: &LevelPolicy,
+    subject: &Subject,
     origin: &Origin,
 ) -> Diagnostics {
     let enforce = |diagnostic| {
@@ -217,8 +218,7 @@ pub fn enforce_denied_rules(
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }
-        let mut rules = rules_that_need(&incomplete.what).into_iter();
-        let Some(denied) = rules.find(|rule| levels.level_of(rule) == Some(Level::Error)) else {
+        let Some(denied) = denied_rule_that_needs(&incomplete.what, subject) else {
             return diagnostic;
         };
 
@@ -268,16 +268,24 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
     })
 }
 
-/// Returns the rules that cannot run without the missing data.
-fn rules_that_need(part: &MissingData) -> Vec<&'static Rule> {
+/// Returns a rule that the user insists on, but that cannot run without the missing data.
+fn denied_rule_that_needs(part: &MissingData, subject: &Subject) -> Option<&'static Rule> {
     match part {
-        MissingData::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
-        MissingData::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
+        // A level in the settings also applies to shallow clones, where it would stop every addition.
+        MissingData::EarlierVersions => [&number_reused::RULE, &name_reused::RULE]
+            .into_iter()
+            .find(|rule| subject.denied_rules.contains(rule)),
+        MissingData::Settings => {
+            let levels = subject.level_policy(Profile::default());
+            [&settings_changed::RULE, &file_skipped::RULE]
+                .into_iter()
+                .find(|rule| levels.level_of(rule) == Some(Level::Error))
+        }
         // All rules still run on the remaining data.
         MissingData::Commits(_)
         | MissingData::Tags
         | MissingData::AcceptedBreaks
-        | MissingData::Files(_) => Vec::new(),
+        | MissingData::Files(_) => None,
     }
 }
 

@@ -20,9 +20,8 @@ use std::process::ExitCode;
 
 use args::{Cli, Command};
 use clap::error::ContextKind;
-use clap::{ColorChoice, CommandFactory, Parser};
-use clap_complete::Shell;
-use commands::{accept, audit, check, diff, explain, init, inspect, man};
+use clap::{ColorChoice, Parser};
+use commands::{accept, audit, check, completions, diff, explain, init, inspect, man};
 use runner_commands::Syntax;
 use terminal::{Stream, print, print_details};
 
@@ -85,7 +84,7 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
             succeed_with(&explain::run(&rule.join(" "), style)?)
         }
         Command::Man { page } => succeed_with(&man::page(page.as_deref())?),
-        Command::Completions { shell } => succeed_with(&completion_script(shell)?),
+        Command::Completions { shell } => succeed_with(&completions::script(shell)?),
     }
 }
 
@@ -93,10 +92,4 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
 fn succeed_with(text: &str) -> anyhow::Result<Verdict> {
     print(text, Syntax::Text)?;
     Ok(Verdict::Compatible)
-}
-
-fn completion_script(shell: Shell) -> anyhow::Result<String> {
-    let mut script = Vec::new();
-    clap_complete::generate(shell, &mut Cli::command(), "protoward", &mut script);
-    Ok(String::from_utf8(script)?)
 }

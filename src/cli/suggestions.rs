@@ -13,9 +13,10 @@ use itertools::Itertools;
 
 use self::Equivalent::{Advice, Baseline, Flag, Format, Operand, Renamed};
 use super::args::{Cli, Command};
-use crate::model::Rule;
+use crate::model::{Profile, Rule};
 use crate::output;
 use crate::vfs::shell_quote;
+use crate::wording::is_same_name;
 
 /// What takes the place of a foreign option.
 #[derive(Clone, Copy)]
@@ -68,6 +69,12 @@ const EQUIVALENTS: &[(&[&str], Equivalent)] = &[
             "errors always fail the check; to fail on more, pass `--deny warnings` or `--deny RULE`",
         ),
     ),
+    (
+        &["--exit-zero"],
+        Advice(
+            "to list changes without failing, run `protoward diff`\nhelp: or append `|| true`, or set `continue-on-error` or `allow_failure` in CI",
+        ),
+    ),
     (&["--cached"], Flag(&["--staged"])),
     (&["--strict"], Flag(&["--deny", "warnings"])),
     (
@@ -89,6 +96,13 @@ const FORMATS: [(&str, &str); 3] = [
     ("msvs", "short"),
 ];
 
+/// The categories of `buf breaking`, and the profiles that are closest to them.
+const BUF_CATEGORIES: [(&str, Profile); 3] = [
+    ("WIRE_JSON", Profile::Json),
+    ("PACKAGE", Profile::Api),
+    ("FILE", Profile::Api),
+];
+
 fn equivalent(option: &str) -> Option<Equivalent> {
     let (_, equivalent) = EQUIVALENTS
         .iter()
@@ -106,6 +120,7 @@ pub fn for_error(error: &clap::Error) -> Option<String> {
     let (noun, context) = match error.kind() {
         ErrorKind::InvalidSubcommand => ("command", ContextKind::InvalidSubcommand),
         ErrorKind::UnknownArgument => ("option", ContextKind::InvalidArg),
+        ErrorKind::InvalidValue => return for_buf_category(error),
         _ => return None,
     };
     let name = error.get(context)?.to_string();
@@ -126,6 +141,21 @@ pub fn for_error(error: &clap::Error) -> Option<String> {
     Some(format!(
         "error: unknown {noun} `{}`\nhelp: {help}\n",
         output::escape(&name)
+    ))
+}
+
+/// Returns a message for `--profile WIRE_JSON`.
+fn for_buf_category(error: &clap::Error) -> Option<String> {
+    let option = error.get(ContextKind::InvalidArg)?.to_string();
+    let value = error.get(ContextKind::InvalidValue)?.to_string();
+    let is_meant = |category| option.starts_with("--profile") && is_same_name(category, &value);
+    let (category, profile) = BUF_CATEGORIES
+        .into_iter()
+        .find(|(name, _)| is_meant(name))?;
+    Some(format!(
+        "error: `{category}` is a category of buf, not a profile\n\
+         help: the closest profile is `--profile {profile}`\n\
+         help: to translate buf.yaml exactly, run `protoward init`\n"
     ))
 }
 

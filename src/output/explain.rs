@@ -3,7 +3,9 @@
 use std::iter::Peekable;
 use std::str::Lines;
 
-use crate::model::{Choice, Level, Profile, Rule, RuleClass};
+use strum::EnumMessage;
+
+use crate::model::{Choice, Level, Profile, Rule, RuleClass, Strategy};
 use crate::output::parts::printer::{Color, Printer, Style};
 use crate::rules;
 
@@ -84,6 +86,13 @@ pub fn page(rule: &Rule, style: Style) -> String {
         markdown += &item;
     }
     document(&markdown, style)
+}
+
+/// Returns the meaning of a strategy, followed by a page about all of them.
+pub fn strategy(strategy: Strategy, style: Style) -> String {
+    let meaning = strategy.get_documentation().unwrap_or_default().trim();
+    let page = include_str!("strategies.md");
+    document(&format!("# {strategy}\n\n{meaning}\n\n{page}"), style)
 }
 
 /// Formats a page for terminals, and leaves it as Markdown otherwise.

@@ -62,6 +62,7 @@ impl SubjectLayers<'_> {
             levels: self.levels(),
             broker,
             allow_entries: self.allow_entries(),
+            denied_rules: self.template.denied_rules.clone(),
             ..*self.template
         })
     }

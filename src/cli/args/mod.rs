@@ -18,7 +18,7 @@ use itertools::{Itertools, chain};
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs, new_workspace};
 use shared::{OUTPUT, REGISTRIES, option};
 pub use values::{Denial, InspectFormat, ReportFile};
-use values::{one_of, parse_reason};
+use values::{command_name, one_of, parse_reason, topic};
 
 use super::examples;
 use crate::compiler::PROTOC;
@@ -78,10 +78,11 @@ pub enum Command {
     /// Explain a rule, with examples.
     #[command(after_long_help = examples::help("explain"))]
     Explain {
-        /// A rule name, a `buf breaking` rule, or a broker error. Omit to list all rules.
+        /// A rule, a strategy, a `buf breaking` rule, or a broker error. Omit to list all rules.
         ///
         /// Findings show the rule name in brackets, for example `error[TYPE_CHANGED]`.
         /// Case-insensitive; `-` and `_` are interchangeable.
+        #[arg(value_parser = topic(), hide_possible_values = true)]
         rule: Vec<String>,
         /// When to use colors.
         ///
@@ -94,7 +95,7 @@ pub enum Command {
     #[command(after_long_help = examples::help("man"))]
     Man {
         /// Print this command's page instead of the main page.
-        #[arg(value_name = "COMMAND")]
+        #[arg(value_name = "COMMAND", value_parser = command_name(), hide_possible_values = true)]
         page: Option<String>,
     },
     /// Print a completion script for a shell.

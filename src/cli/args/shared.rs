@@ -8,12 +8,12 @@ use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ColorChoice, ValueHint};
 use itertools::chain;
 
-use super::values::{Denial, one_of, settings_path};
+use super::values::{Denial, denial, one_of, settings_path, strategy};
 use crate::check::Subject;
 use crate::cli::terminal::Stream;
 use crate::client::Registries;
 use crate::model::rules::settings_changed;
-use crate::model::{Level, Profile, Strategy};
+use crate::model::{Level, Profile, Rule, Strategy};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
 use crate::source::{FILE_TYPES, InputType, Inputs, Source};
@@ -37,11 +37,12 @@ pub struct ComparisonArgs {
     ///
     /// BACKWARD: new readers can read old data. FORWARD: the reverse. FULL: both. Add _TRANSITIVE
     /// to compare with all earlier versions: by default, the commits in git.
-    #[arg(long, help_heading = RULES)]
+    #[arg(long, value_parser = strategy(), hide_possible_values = true, help_heading = RULES)]
     pub strategy: Option<Strategy>,
 
     /// Fail on a rule, `warnings` or `accepted`.
-    #[arg(long, value_name = "RULE", value_parser = Denial::parse, help_heading = RULES)]
+    #[arg(long, value_name = "RULE", value_parser = denial(), hide_possible_values = true)]
+    #[arg(help_heading = RULES)]
     pub deny: Vec<Denial>,
 
     /// Check only this message, and the types it uses.
@@ -75,11 +76,8 @@ impl ComparisonArgs {
             ..Settings::default()
         };
 
-        for denial in &self.deny {
-            if let Denial::Rule(rule) = *denial {
-                settings.rules.push((rule, Level::Error));
-            }
-        }
+        let denied = self.denied_rules().map(|rule| (rule, Level::Error));
+        settings.rules.extend(denied);
 
         // An empty list would override the list in the settings file.
         if !self.exclude.is_empty() {
@@ -99,8 +97,16 @@ impl ComparisonArgs {
                 ..self.reading.inputs()
             },
             denies_warnings: self.deny.contains(&Denial::Warnings),
+            denied_rules: self.denied_rules().collect(),
             ..Subject::default()
         }
+    }
+
+    fn denied_rules(&self) -> impl Iterator<Item = &'static Rule> {
+        self.deny.iter().filter_map(|denial| match denial {
+            Denial::Rule(rule) => Some(*rule),
+            Denial::Warnings | Denial::Accepted => None,
+        })
     }
 
     /// Spells these options for a suggested command, without the denials that `accept` refuses.

@@ -1,11 +1,15 @@
 //! Option value types and their parsers.
 
+use std::ffi::OsStr;
 use std::path::PathBuf;
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::builder::{PossibleValue, PossibleValuesParser, StringValueParser, TypedValueParser};
+use clap::{Arg, Command, CommandFactory};
+use itertools::chain;
 use strum::EnumMessage;
 
-use crate::model::{Choice, Rule, UnknownName};
+use super::Cli;
+use crate::model::{Choice, Rule, Strategy, UnknownName};
 use crate::settings::NonBlank;
 
 pub(super) fn parse_reason(text: &str) -> Result<NonBlank, String> {
@@ -27,15 +31,95 @@ pub(super) fn settings_path(path: PathBuf) -> Result<PathBuf, &'static str> {
 
 /// Parses a `Choice` by name. Shell completions show each variant's doc comment.
 pub(super) fn one_of<T: Choice + EnumMessage + Send + Sync>() -> impl TypedValueParser<Value = T> {
-    let values = T::listed().map(|value| {
+    PossibleValuesParser::new(choices::<T>()).try_map(|name| T::named(&name))
+}
+
+fn choices<T: Choice + EnumMessage>() -> Vec<PossibleValue> {
+    let describe = |value: T| {
         let help = value
             .get_documentation()
             .map(|text| text.trim().trim_end_matches('.'));
         PossibleValue::new(value.to_string())
             .aliases(value.alias())
             .help(help)
-    });
-    PossibleValuesParser::new(values).try_map(|name| T::named(&name))
+    };
+    T::listed().map(describe).collect()
+}
+
+fn rule_names() -> impl Iterator<Item = PossibleValue> {
+    Rule::all().map(|rule| PossibleValue::new(rule.id).help(rule.summary))
+}
+
+/// A parser that accepts more than the `values` that shells offer for it, such as other spellings.
+#[derive(Clone)]
+struct Offering<P> {
+    parser: P,
+    values: fn() -> Vec<PossibleValue>,
+}
+
+impl<P: TypedValueParser> TypedValueParser for Offering<P> {
+    type Value = P::Value;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        argument: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<P::Value, clap::Error> {
+        self.parser.parse_ref(command, argument, value)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new((self.values)().into_iter()))
+    }
+}
+
+pub(super) fn strategy() -> impl TypedValueParser<Value = Strategy> {
+    Offering {
+        parser: Strategy::named,
+        values: choices::<Strategy>,
+    }
+}
+
+pub(super) fn denial() -> impl TypedValueParser<Value = Denial> {
+    let values = || {
+        let groups = [
+            PossibleValue::new("warnings").help("all warnings"),
+            PossibleValue::new("accepted").help("breaks that this branch accepts"),
+        ];
+        groups.into_iter().chain(rule_names()).collect()
+    };
+    Offering {
+        parser: Denial::parse,
+        values,
+    }
+}
+
+/// Parses a word of the argument of `explain`, which can be any text.
+pub(super) fn topic() -> impl TypedValueParser<Value = String> {
+    let values = || {
+        let core = PossibleValue::new("PIP-246").help("the core rules");
+        chain!(rule_names(), choices::<Strategy>(), [core]).collect()
+    };
+    Offering {
+        parser: StringValueParser::new(),
+        values,
+    }
+}
+
+/// Parses the name of a command, which `man` looks up.
+pub(super) fn command_name() -> impl TypedValueParser<Value = String> {
+    let values = || {
+        let program = Cli::command();
+        let names = program.get_subcommands().map(Command::get_name);
+        names
+            .map(|name| PossibleValue::new(name.to_owned()))
+            .collect()
+    };
+    Offering {
+        parser: StringValueParser::new(),
+        values,
+    }
 }
 
 #[derive(
@@ -59,7 +143,7 @@ pub enum Denial {
 }
 
 impl Denial {
-    pub(super) fn parse(name: &str) -> Result<Self, UnknownName> {
+    fn parse(name: &str) -> Result<Self, UnknownName> {
         if name.eq_ignore_ascii_case("warnings") {
             return Ok(Self::Warnings);
         }

@@ -9,7 +9,7 @@ use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
 use crate::model::rules::settings_changed;
-use crate::model::{AcceptFile, CheckReport, CheckResult, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, Origin, Profile, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
@@ -46,24 +46,58 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     let mut run = fix(&mut args, run)?;
     if let Some(commit) = &commit
         && args.staged
-        && run.report.verdict() != Verdict::Compatible
     {
-        let environment = args.comparison.reading.inputs().environment;
-        for file in commit.unstaged_inputs()? {
-            let argument = shell_quote(file.path());
-            run.report.diagnostics.note(if environment.is_partial_commit() {
-                format!("`{file}` is not part of this commit; to include it, run `git add {argument}` and name it, too")
-            } else {
-                format!("unstaged changes are ignored; to include them, run `git add {argument}`")
-            });
-        }
-        if environment.is_partial_commit() {
-            run.report.diagnostics.note(
-                "`git commit PATH` only includes an accepted break if you also name `.protoward`",
-            );
+        for note in notes_on_unstaged(commit, &args, run.report.verdict())? {
+            run.report.diagnostics.note(note);
         }
     }
     finish(&args, run)
+}
+
+/// Names the files that the user may have forgotten to stage. A check that passes only names imports.
+fn notes_on_unstaged(
+    commit: &NextCommit<'_>,
+    args: &CheckArgs,
+    verdict: Verdict,
+) -> anyhow::Result<Vec<String>> {
+    let is_partial = args
+        .comparison
+        .reading
+        .inputs()
+        .environment
+        .is_partial_commit();
+    let help = |file: &Origin| {
+        let also = if is_partial { " and name it, too" } else { "" };
+        format!("run `git add {}`{also}", shell_quote(file.path()))
+    };
+
+    let imported = commit.untracked_imports()?;
+    let mut notes = Vec::new();
+    for file in &imported {
+        let help = help(file);
+        notes.push(format!(
+            "`{file}` is imported, but is not part of this commit: {help}"
+        ));
+    }
+    if verdict == Verdict::Compatible {
+        return Ok(notes);
+    }
+
+    let unstaged = commit.unstaged_inputs()?;
+    for file in unstaged.iter().filter(|file| !imported.contains(file)) {
+        let help = help(file);
+        notes.push(if is_partial {
+            format!("`{file}` is not part of this commit; to include it, {help}")
+        } else {
+            format!("unstaged changes are ignored; to include them, {help}")
+        });
+    }
+    if is_partial {
+        let note =
+            "`git commit PATH` only includes an accepted break if you also name `.protoward`";
+        notes.push(note.to_owned());
+    }
+    Ok(notes)
 }
 
 /// Returns the pending commit in a commit hook or with `--staged`. In CI, `--staged` alone returns

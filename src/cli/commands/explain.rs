@@ -3,7 +3,7 @@
 
 use anyhow::bail;
 
-use crate::model::Rule;
+use crate::model::{Choice, Rule, Strategy};
 use crate::output::{Style, explain};
 use crate::settings::BufRule;
 use crate::{pip246, wording};
@@ -42,7 +42,7 @@ AVRO_DEFAULT_MISSING, AVRO_TYPE_NOT_READABLE and AVRO_UNION_NOT_READABLE. To fin
     protoward check SCHEMA.avsc --against pulsar:TENANT/NAMESPACE/TOPIC
 ";
 
-/// Returns the page for a rule name or a pasted error, or the list of rules if `query` is empty.
+/// Returns the page for a rule, a strategy or a pasted error, or the list of rules if `query` is empty.
 pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
     if query.is_empty() {
         return Ok(explain::list(style));
@@ -52,6 +52,9 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
         .eq_ignore_ascii_case("pip246")
     {
         return Ok(explain::document(pip246::PAGE, style));
+    }
+    if let Ok(strategy) = Strategy::named(query) {
+        return Ok(explain::strategy(strategy, style));
     }
     if let Some(rule) = BufRule::named(query) {
         return Ok(explain_buf_rule(rule, style));

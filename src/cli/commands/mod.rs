@@ -10,3 +10,4 @@ pub mod inspect;
 pub mod init;
 pub mod explain;
 pub mod man;
+pub mod completions;

@@ -44,7 +44,7 @@ pub(super) fn branch_changes(
             if inputs.against.is_empty() || denies_changed_settings(selection) {
                 changes
                     .violations
-                    .extend(changed_baselines(&branch, subjects)?);
+                    .extend(changed_baselines(&branch, selection, subjects)?);
             }
             // Settings shared between repositories are not expected to cover every schema.
             let repository = &branch.base.repository;
@@ -68,6 +68,7 @@ pub(super) fn branch_changes(
 
 fn changed_baselines(
     branch: &Branch,
+    selection: &Selection,
     subjects: &[Subject],
 ) -> Result<Vec<FileViolation>, InputError> {
     let mut violations = Vec::new();
@@ -75,8 +76,10 @@ fn changed_baselines(
         let inputs = &subject.inputs;
         for baseline in &inputs.against {
             // A new version displaces the latest one, unless the strategy compares with all of them.
+            // Even then, an untrusted branch could add another form of an existing version.
             let keeps_versions = LazyCell::new(|| {
-                subject.strategy.is_some_and(Strategy::is_transitive)
+                !denies_changed_settings(selection)
+                    && subject.strategy.is_some_and(Strategy::is_transitive)
                     && holds_histories(inputs, &branch.on_target(baseline)) == Ok(true)
             });
             let counts = |change| change != FileChange::Added || !*keeps_versions;

@@ -44,3 +44,19 @@ pub fn is_json(file: &Origin, contents: &str, help: &str) -> FileViolation {
     let message = format!("`{file}` contains {contents}, but was not compared");
     FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }
+
+/// Reports a changed file for `pulsar-admin schemas upload`. `command` checks it.
+pub fn is_upload(file: &Origin, command: &str) -> FileViolation {
+    let message = format!("`{file}` contains a schema for a Pulsar topic, but was not compared");
+    let description = Description::new(message, format!("run `{command}`"))
+        .or("add a `[[subject]]` that proposes the file");
+    FileViolation::file_level(&RULE, file.path(), description).in_file(file)
+}
+
+/// Reports an updated or removed submodule that cannot be read, but that nothing points at.
+pub fn is_submodule(path: &str) -> FileViolation {
+    let message = format!("submodule `{path}` changed, but was not compared");
+    let help = format!("if it has no schemas, add `\"{path}/\"` to `exclude` in protoward.toml");
+    let description = Description::new(message, help).or("check it out with its history");
+    FileViolation::file_level(&RULE, path, description)
+}

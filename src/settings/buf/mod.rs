@@ -21,7 +21,6 @@ pub use rules::BufRule;
 use workspace::{BufModule, BufWorkspace};
 
 use crate::model::Result;
-use crate::source;
 use crate::vfs::{disk, path_below};
 
 const TITLE: &str = "Settings for `protoward`, translated from the buf configuration.";
@@ -49,7 +48,7 @@ impl Translation {
             return Ok(None);
         }
         workspace.drop_empty_directories()?;
-        let schemas = source::proto_files_in(Path::new("."))?;
+        let schemas = workspace.schemas_in(Path::new("."))?;
         Ok(Some(Self::new(workspace, &schemas)))
     }
 
@@ -68,6 +67,7 @@ impl Translation {
             modules,
             import_paths,
             mut notes,
+            ..
         } = workspace;
 
         let subjects: Vec<ModuleSubject> = modules

@@ -39,6 +39,8 @@ pub struct BufWorkspace {
     pub import_paths: BTreeSet<PathBuf>,
     /// Notes about settings that cannot be translated.
     pub notes: TranslationNotes,
+    /// Shared by all lookups, so that git lists the repository only once.
+    inputs: Inputs,
 }
 
 /// A directory that buf checks. All other paths in this struct are inside `path`.
@@ -112,8 +114,11 @@ impl BufWorkspace {
     /// subdirectories.
     pub fn find() -> Result<Self> {
         let mut workspace = Self::default();
-        for file in SettingsFile::below(Path::new(""), &[WORKSPACE_FILE, MODULE_FILE], MAX_DEPTH)? {
-            if !is_ignored(&file.path.with_file_name(""))? {
+        workspace.inputs.workspace = Some(workspace.inputs.workspace());
+
+        let names = [WORKSPACE_FILE, MODULE_FILE];
+        for file in SettingsFile::below(Path::new(""), &names, MAX_DEPTH, &workspace.inputs)? {
+            if !workspace.is_ignored(&file.path.with_file_name(""))? {
                 workspace.add_file(&file.path, &file.bytes)?;
             }
         }
@@ -127,11 +132,11 @@ impl BufWorkspace {
         for module in &self.modules {
             for path in module.directories() {
                 let is_working_directory = path.as_os_str().is_empty();
-                if is_ignored(path)? {
+                if self.is_ignored(path)? {
                     self.import_paths.insert(module.path.clone());
                     empty.insert(path.clone());
                 } else if !is_working_directory
-                    && (!path.is_dir() || proto_files_in(path)?.is_empty())
+                    && (!path.is_dir() || self.schemas_in(path)?.is_empty())
                 {
                     self.notes.add(&format!(
                         "skipped `{}`: it contains no schemas",
@@ -162,6 +167,21 @@ impl BufWorkspace {
         Ok(())
     }
 
+    /// Returns the `.proto` files below a directory, relative to it.
+    pub fn schemas_in(&self, directory: &Path) -> Result<Vec<PathBuf>> {
+        proto_files_in(directory, &self.inputs)
+    }
+
+    /// Whether git ignores a subdirectory. Its contents differ between machines, so they must not affect the settings.
+    fn is_ignored(&self, directory: &Path) -> Result<bool> {
+        let here = Path::new("");
+        Ok(directory != here
+            && self
+                .inputs
+                .workspace()
+                .ignores_schemas_in(directory, here)?)
+    }
+
     /// Adds the modules of a `buf.yaml` or `buf.work.yaml`.
     pub fn add_file(&mut self, path: &Path, bytes: &[u8]) -> Result<()> {
         let file = self.read(path, bytes)?;
@@ -171,8 +191,8 @@ impl BufWorkspace {
 
         for directory in &file.directories {
             let directory = resolve(path, directory)?;
-            match SettingsFile::below(&directory, &[MODULE_FILE], 0)?.pop() {
-                Some(SettingsFile { path, bytes, .. }) if !is_ignored(&directory)? => {
+            match SettingsFile::below(&directory, &[MODULE_FILE], 0, &self.inputs)?.pop() {
+                Some(SettingsFile { path, bytes, .. }) if !self.is_ignored(&directory)? => {
                     let file = self.read(&path, &bytes)?;
                     self.add_modules(&path, file)?;
                 }
@@ -302,15 +322,6 @@ impl BuildSection {
         }
         modules
     }
-}
-
-/// Whether git ignores a subdirectory. Its contents differ between machines, so they must not affect the settings.
-fn is_ignored(directory: &Path) -> Result<bool> {
-    let here = Path::new("");
-    Ok(directory != here
-        && Inputs::default()
-            .workspace()
-            .ignores_schemas_in(directory, here)?)
 }
 
 /// Converts a path relative to `file` to a path relative to the working directory.

@@ -87,12 +87,9 @@ impl<'a> NameResolver<'a> {
 
     fn repository(&self) -> Result<Option<Arc<Repository>>> {
         if let Some(path) = self.proposed.iter().find_map(Source::path)
-            && let Some(located) = self
-                .workspace
-                .repositories()
-                .try_locate(&self.base.join(path))?
+            && let Some(tracked) = self.workspace.try_track(&self.base.join(path))?
         {
-            return Ok(Some(located.repository));
+            return Ok(Some(tracked.repository));
         }
         match self.workspace.repositories().open(Path::new(".")) {
             Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),

@@ -57,7 +57,7 @@ impl InputType {
         }
         let path = Path::new(input.path());
         let named = Self::of_name(path);
-        if named == Some(Self::Avro) {
+        if named == Some(Self::Avro) && !envelope::is_upload(bytes) {
             return Ok(Self::Avro);
         }
 

@@ -9,4 +9,4 @@ pub mod accept_file;
 
 pub use reader::Reader;
 
-pub use crate::registry::pulsar::envelope::is_json_schema;
+pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};

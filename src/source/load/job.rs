@@ -122,7 +122,7 @@ impl<'a> JobLoader<'a> {
             // The search for uncompared links reports the same error.
             omitted
                 .old
-                .extend(links::replaced_files(&changes).unwrap_or_default());
+                .extend(links::replaced_files(self.context, &changes).unwrap_or_default());
         }
 
         // On error, fall back to reading every file, which attributes the error to the right version.

@@ -1,6 +1,6 @@
 //! Turns the arguments of an audit into one job per history.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use itertools::Itertools;
@@ -10,7 +10,7 @@ use super::directories::entries::{
     covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error,
+    DeclaredTypes, Intent, Series, VersionName, is_hidden_or_document, naming_error,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
@@ -21,7 +21,8 @@ use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
+use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath, shell_quote};
+use crate::wording;
 
 pub(super) fn audit_jobs(
     context: &LoadContext<'_>,
@@ -77,7 +78,8 @@ fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Op
 
     let series = Series::in_directory(context, &directory, Intent::Versions, |_| true)?;
     let is_mixed = children.iter().any(is_hidden_or_document)
-        || series.iter().filter(|series| series.is_history()).count() > 1;
+        || (series.iter().filter(|series| series.is_history()).count() > 1
+            && !is_one_sequence(&series));
     Ok(is_mixed.then_some(directory))
 }
 
@@ -93,6 +95,7 @@ fn of_directory(
         ensure_one_version(context, directory, &series)?;
     }
 
+    let split = notes_on_split(&series)?;
     let histories = covered_histories(context, directory, series, roots)?;
     let plan = |history: &Series| Job {
         provenance: Provenance {
@@ -106,10 +109,54 @@ fn of_directory(
     };
     if !histories.is_empty() {
         let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
+        notes.extend(split);
         notes.extend(note_on_other_files(directory, &histories)?);
         diagnostics.extend(notes.into_iter().map(Diagnostic::Note));
     }
     Ok(histories.iter().map(plan).collect())
+}
+
+/// Whether the entries of several `series` could be one history, if their packages or types did not differ.
+fn is_one_sequence(series: &[Series]) -> bool {
+    let names = || {
+        series
+            .iter()
+            .flat_map(|series| &series.entries)
+            .map(|entry| &entry.name)
+    };
+    let orders: BTreeSet<_> = names().map(VersionName::order).collect();
+    names().map(|name| &name.prefix).all_equal() && orders.len() == names().count()
+}
+
+/// Returns a note for each sequence of versions that was split into several histories.
+fn notes_on_split(series: &[Series]) -> Result<Vec<String>> {
+    let are_alike = |one: &Series, other: &Series| {
+        one.directory == other.directory && one.latest().name.prefix == other.latest().name.prefix
+    };
+    let mut notes = Vec::new();
+    for alike in series.chunk_by(are_alike) {
+        if alike.len() > 1 && alike.iter().any(Series::is_history) && is_one_sequence(alike) {
+            notes.push(format!(
+                "{} have different packages, and were not compared with each other; to compare \
+                 them, run `protoward audit {}`",
+                wording::list(alike.iter().map(Series::title)),
+                arguments(alike)?
+            ));
+        }
+    }
+    Ok(notes)
+}
+
+/// Spells the entries of several `series` in one directory, with a glob if there is nothing else.
+fn arguments(series: &[Series]) -> Result<String> {
+    let directory = &series[0].directory;
+    let children = directory.tree.list(&directory.path)?;
+    let visible = children.iter().filter(|child| !child.name.starts_with('.'));
+    let entry_count: usize = series.iter().map(|series| series.entries.len()).sum();
+    if visible.count() == entry_count && !directory.origin().is_in_git() {
+        return Ok(format!("{}/*", shell_quote(directory.origin().path())));
+    }
+    Ok(series.iter().map(Series::arguments).join(" "))
 }
 
 fn ensure_one_version(

@@ -83,10 +83,14 @@ impl Operands {
     /// Switches the sources from the working tree to the git index. Untracked baselines, such as a
     /// saved registry response, are still read from disk, as are generated inputs in a commit hook.
     fn read_from_index(&mut self, context: &LoadContext<'_>) -> Result<()> {
+        let workspace = context.workspace();
         let is_hook = context.inputs.environment.is_commit_hook();
+        let compares_commits = Source::are_bare_revisions(&self.against);
         for source in &mut self.proposed {
             match source.path() {
-                Some(path) if is_hook && is_never_staged(path, context.workspace())? => {}
+                Some(path) if is_hook && is_never_staged(path, workspace)? => {}
+                // The index only has a submodule's commit, which says nothing against other baselines.
+                Some(path) if !compares_commits && is_in_submodule(path, workspace)? => {}
                 None if !is_hook => {
                     return Err(usage(
                         source,
@@ -99,8 +103,9 @@ impl Operands {
 
         for source in &mut self.against {
             if let Some(path) = source.path()
+                && !is_in_submodule(path, workspace)?
                 && let Some(LocatedPath { repository, path }) =
-                    context.workspace().repositories().try_locate(path)?
+                    workspace.repositories().try_locate(path)?
                 && Snapshot::of_index(&repository)?.exists(&path)?
             {
                 *source = source.at_revision(&Revision::Index);
@@ -164,6 +169,13 @@ fn is_in_bare_repository(context: &LoadContext<'_>, path: &Path) -> bool {
         .repositories()
         .open(directory)
         .is_ok_and(|repository| repository.top.is_none())
+}
+
+fn is_in_submodule(path: &Path, workspace: &Workspace) -> Result<bool> {
+    match workspace.try_track(path)? {
+        Some(tracked) => Ok(tracked.enclosing_submodule()?.is_some()),
+        None => Ok(false),
+    }
 }
 
 /// Whether a path is ignored, or outside any repository.

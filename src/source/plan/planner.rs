@@ -12,7 +12,7 @@
 //! leave out no changed file.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use super::audits::audit_jobs;
@@ -20,6 +20,7 @@ use super::defaults::{Against, Operands};
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
+use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -40,7 +41,7 @@ pub struct SubjectPlan {
     pub jobs: Vec<Job>,
     /// The violations that belong to no job, such as an edit to an old version of a history.
     pub violations: Vec<FileViolation>,
-    /// For each checked path that leads into a submodule, the changes of the repository that has it.
+    /// For each checked symlink that leads into a submodule, the changes of the repository that has it.
     pub outer_changes: Vec<ChangeScope>,
     pub diagnostics: Diagnostics,
     /// The latest commit that any proposed schema is compared with.
@@ -149,14 +150,14 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// If `source` leads into a submodule, returns the changes of the repository that has
+    /// If `source` is a symlink into a submodule, returns the changes of the repository that has
     /// the link. Only that records where the link led before.
     fn changes_around_link(
         &self,
         source: &Source,
         operands: &Operands,
     ) -> Result<Vec<ChangeScope>> {
-        let Some((link, target)) = link_into_other_repository(self.context, source)? else {
+        let Some(link) = symlink_into_other_repository(self.context, source)? else {
             return Ok(Vec::new());
         };
         let mut directory = Source::Path(link.top().path);
@@ -164,21 +165,12 @@ impl Planner<'_> {
             directory = directory.at_revision(revision);
         }
 
-        let head = target.commit_id()?;
         let mut scopes = Vec::new();
         for against in operands.baselines(self.context, &directory)? {
-            if let Some(scope) = self
-                .follow(&directory, &against)?
-                .and_then(|top| top.changes)
-            {
-                // The jobs compare the edits on top of a submodule's old commit.
-                let mut links = scope.diff.files.links.iter();
-                if !links.any(|changed| {
-                    link.path == Path::new(&changed.path) && head.as_ref() == Some(&changed.ids.old)
-                }) {
-                    let checked = link.path.clone();
-                    scopes.push(ChangeScope { checked, ..scope });
-                }
+            let top = self.follow(&directory, &against)?;
+            if let Some(scope) = top.and_then(|top| top.changes) {
+                let checked = link.path.clone();
+                scopes.push(ChangeScope { checked, ..scope });
             }
         }
         Ok(scopes)
@@ -199,6 +191,14 @@ impl Planner<'_> {
 
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
+        if let Some(followed) = &followed
+            && let Some(job) = submodule::job(self.context, self.options, followed, against)?
+        {
+            self.plan.base.clone_from(&job.provenance.base);
+            self.plan.jobs.push(job);
+            return Ok(());
+        }
+
         let mut whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.provenance.base);
         let changes = whole.changes();
@@ -389,31 +389,23 @@ impl Planner<'_> {
     }
 }
 
-/// Finds a tracked symlink or submodule in the path of `source` that leads out of its repository, and its target.
-fn link_into_other_repository(
+/// Finds a tracked symlink in the path of `source` that leads out of its repository.
+fn symlink_into_other_repository(
     context: &LoadContext<'_>,
     source: &Source,
-) -> Result<Option<(TrackedPath, TrackedPath)>> {
+) -> Result<Option<TrackedPath>> {
     let disk = context.workspace().disk();
     let Some(path) = place_of(source) else {
         return Ok(None);
     };
-    let here = disk.absolute(Path::new("."));
     for link in disk.absolute(&path).ancestors() {
-        // Working in a submodule, or naming a baseline for it, asks about its own commits.
-        let may_be_submodule = context.inputs.against.is_empty()
-            && !here.starts_with(link)
-            && disk.exists(&link.join(".git"))?;
-        if (may_be_submodule || disk.is_symlink(link)?)
+        if disk.is_symlink(link)?
             && let (Some(parent), Some(name)) = (link.parent(), link.file_name())
             && let (Some(mut outer), Some(inner)) = (disk.track(parent)?, disk.track(link)?)
             && !Arc::ptr_eq(&outer.repository, &inner.repository)
         {
             outer.path.push(name);
-            return Ok(outer
-                .repository
-                .is_tracked(&outer.path)?
-                .then_some((outer, inner)));
+            return Ok(outer.repository.is_tracked(&outer.path)?.then_some(outer));
         }
     }
     Ok(None)

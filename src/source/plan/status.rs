@@ -10,12 +10,16 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::job::{ChangeScope, Job, SkipReason, VersionSource};
+use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use crate::lang::{Language, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
-use crate::model::{Diagnostics, FileViolation, Origin};
-use crate::vfs::{FileChange, Snapshot, TreeDiff, TreePath, path_below, relative_to_here};
+use crate::model::{Diagnostics, FileViolation, Origin, SourceFile, with_slashes};
+use crate::source::formats::is_upload;
+use crate::vfs::{
+    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, has_suffix, path_below,
+    relative_to_here, shell_quote,
+};
 
 /// Everything that one run compares.
 #[derive(Debug)]
@@ -56,14 +60,14 @@ impl Plan {
     /// Returns each changed schema file once. Reads files to tell whether they really changed.
     pub fn files(&self) -> Vec<PlannedFile<'_>> {
         let claims = Claims::new(self);
-        claims.describe(self.candidates())
+        claims.describe(self.candidates(is_schema))
     }
 
     /// Returns the violations that belong to no job: edited settings, and files that nothing checks.
     pub fn violations(&self) -> Vec<FileViolation> {
         let claims = Claims::new(self);
         let moved = LazyCell::new(|| self.harmless_moves(&claims));
-        let unchecked = self.candidates().filter(|file| {
+        let unchecked = self.candidates(is_schema).filter(|file| {
             claims.jobs_for(file).next().is_none()
                 && match claims.skip_reason(file) {
                     Some(SkipReason::NotSelected) => false,
@@ -92,7 +96,23 @@ impl Plan {
                 }
             }
         }
+        violations.extend(self.skipped_uploads(&claims));
         violations
+    }
+
+    /// Reports the changed files for `pulsar-admin schemas upload`, which are only compared by name. In a
+    /// directory, a `.json` file is not read, and an `.avsc` file passes for a plain reference to a type.
+    fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
+        let mut uploads = self.candidates(may_be_upload).collect_vec();
+        uploads.retain(|file| claims.should_be_compared(file) && file.is_changed_upload());
+        let Some(first) = uploads.first() else {
+            return Vec::new();
+        };
+
+        let moved = first.diff.moved_files(may_be_upload);
+        uploads.retain(|file| !moved.contains(file.path));
+        let uploads = uploads.iter().unique_by(|file| &file.location);
+        uploads.map(ChangedSchema::report_as_upload).collect()
     }
 
     /// Returns both paths of each schema that only moved, unless it left a subject and is no longer checked.
@@ -100,7 +120,7 @@ impl Plan {
         let Some(diff) = &self.branch.diff else {
             return HashSet::default();
         };
-        let was_checked: HashSet<_> = ChangedSchema::list(diff, None)
+        let was_checked: HashSet<_> = ChangedSchema::list(diff, None, is_schema)
             .filter(|file| {
                 file.change == FileChange::Deleted && claims.jobs_for(file).next().is_some()
             })
@@ -109,9 +129,9 @@ impl Plan {
         diff.moved_files(|file| is_schema(file) && !was_checked.contains(file))
     }
 
-    /// Lists the schemas that may have changed: those of each subject since its own baseline, and
+    /// Lists the matching files that may have changed: those of each subject since its own baseline, and
     /// then the branch's other ones.
-    fn candidates(&self) -> impl Iterator<Item = ChangedSchema<'_>> {
+    fn candidates(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let selected: HashSet<PathBuf> = scopes
             .clone()
@@ -119,12 +139,12 @@ impl Plan {
             .collect();
 
         let inside = scopes
-            .flat_map(|ChangeScope { diff, checked }| ChangedSchema::list(diff, Some(checked)));
+            .flat_map(move |scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), filter));
         let outside = self
             .branch
             .diff
             .iter()
-            .flat_map(|diff| ChangedSchema::list(diff, None));
+            .flat_map(move |diff| ChangedSchema::list(diff, None, filter));
         inside.chain(outside.filter(move |file| {
             !file
                 .location
@@ -146,12 +166,16 @@ struct ChangedSchema<'p> {
 }
 
 impl<'p> ChangedSchema<'p> {
-    fn list(diff: &'p TreeDiff, checked: Option<&'p Path>) -> impl Iterator<Item = Self> {
+    fn list(
+        diff: &'p TreeDiff,
+        checked: Option<&'p Path>,
+        filter: FileFilter,
+    ) -> impl Iterator<Item = Self> {
         let root = diff.roots.new.location();
         let schemas = diff
             .files
             .below(checked.unwrap_or(Path::new("")))
-            .filter(|(path, _)| is_schema(path) && !diff.files.is_mirrored(path));
+            .filter(move |(path, _)| filter(path) && !diff.files.is_mirrored(path));
         schemas.map(move |(path, change)| Self {
             diff,
             path,
@@ -160,6 +184,31 @@ impl<'p> ChangedSchema<'p> {
             location: root.join(path),
             namespace: OnceCell::new(),
         })
+    }
+
+    /// A file that cannot be read is not one: a partial clone lacks many unrelated `.json` files.
+    fn is_changed_upload(&self) -> bool {
+        let text = self.diff.roots.new.join(self.path).read(MaxSize::default());
+        text.is_ok_and(|text| is_upload(&text)) && self.diff.differs(self.path)
+    }
+
+    fn report_as_upload(&self) -> FileViolation {
+        let origin = self.origin();
+        let mut command = format!("protoward check {}", shell_quote(&origin.argument()));
+        let old = self.diff.roots.old.join(self.path).origin();
+        if !old.is_in_git() && self.change == FileChange::Edited {
+            command += &format!(" --against {}", shell_quote(&old.argument()));
+        }
+
+        let inside = self
+            .checked
+            .and_then(|top| self.path.strip_prefix(top).ok());
+        let file = SourceFile::new(with_slashes(inside.unwrap_or(self.path)), "");
+        file_skipped::is_upload(&origin, &command).affecting([file])
+    }
+
+    fn origin(&self) -> Origin {
+        Origin::from(&*relative_to_here(&self.location))
     }
 
     /// Whether `subject` excludes the file. The old package counts, so that a file cannot exclude itself.
@@ -191,6 +240,10 @@ impl<'p> ChangedSchema<'p> {
                 .as_ref()
                 .is_some_and(|namespace| exclusions.has_namespace(namespace))
     }
+}
+
+fn may_be_upload(file: &Path) -> bool {
+    has_suffix(file, ".json") || has_suffix(file, ".avsc")
 }
 
 /// A job that reads the files at some location.
@@ -263,7 +316,7 @@ impl<'p> Claims<'p> {
         let changed = candidates
             .filter(|file| file.change != FileChange::Edited || file.diff.differs(file.path));
         let describe = |file: ChangedSchema<'_>| PlannedFile {
-            origin: Origin::from(&*relative_to_here(&file.location)),
+            origin: file.origin(),
             change: file.change,
             status: self.status(&file),
         };
@@ -280,15 +333,26 @@ impl<'p> Claims<'p> {
         {
             return Some(FileStatus::Checked(claim.job));
         }
-        if self
-            .plan
-            .subjects
-            .iter()
-            .any(|subject| file.is_excluded_by(subject))
-        {
+        if self.is_excluded(file) {
             return Some(FileStatus::Excluded);
         }
         self.skip_reason(file).map(FileStatus::Skipped)
+    }
+
+    fn is_excluded(&self, file: &ChangedSchema<'_>) -> bool {
+        let mut subjects = self.plan.subjects.iter();
+        subjects.any(|subject| file.is_excluded_by(subject))
+    }
+
+    /// Whether the run covers a file, although no job has just that file as a version.
+    fn should_be_compared(&self, file: &ChangedSchema<'_>) -> bool {
+        let is_covered = match self.skip_reason(file) {
+            None | Some(SkipReason::InputError) => true,
+            // A source already gets a warning for that.
+            Some(SkipReason::NoSubject) => !is_schema(file.path),
+            Some(_) => false,
+        };
+        is_covered && !self.by_location.contains_key(&file.location) && !self.is_excluded(file)
     }
 
     /// Returns the jobs that would notice the change to `file`, the most specific first.

@@ -15,8 +15,8 @@ use crate::model::{
 };
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, MaxSize, NamedCommits,
-    Repository, Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
+    BaseCommit, CheckedPath, CheckedRevision, FileChange, MaxSize, NamedCommits, Repository,
+    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
 };
 use crate::wording;
 
@@ -60,11 +60,8 @@ impl Branch {
         let Some(place) = place_in_repository(inputs, settings) else {
             return Ok(BranchSearch::Nothing);
         };
-        let mut project = match inputs.workspace().track(&GitPath::OnDisk(place)) {
-            Err(error) if error.kind == ErrorKind::NoRepository => {
-                return Ok(BranchSearch::Nothing);
-            }
-            project => project?,
+        let Some(mut project) = inputs.workspace().try_track(&place)? else {
+            return Ok(BranchSearch::Nothing);
         };
         if inputs.staged {
             project = project.in_snapshot(&Snapshot::of_index(&project.repository)?);

@@ -1,12 +1,15 @@
 //! Inspects staged changes so that a hook only blocks commits that affect schemas.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::lang::is_schema;
+use itertools::Itertools;
+
+use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
-use crate::source::formats::is_json_schema;
+use crate::source::formats::{is_json_schema, is_upload};
 use crate::vfs::{ChangedPath, Repository, Workspace};
 
 /// The staged commit in the current repository.
@@ -26,14 +29,13 @@ impl<'a> NextCommit<'a> {
         checked: &[&Path],
         others: &[&Path],
     ) -> Result<Option<Self>> {
-        let repositories = workspace.repositories();
-        let Some(here) = repositories.try_locate(Path::new("."))? else {
+        let Some(here) = workspace.try_track(Path::new("."))? else {
             return Ok(None);
         };
         let repository = here.repository;
         for path in checked {
-            if repositories
-                .try_locate(path)?
+            if workspace
+                .try_track(path)?
                 .is_some_and(|other| other.repository.git_dir != repository.git_dir)
             {
                 return Ok(None);
@@ -74,6 +76,42 @@ impl<'a> NextCommit<'a> {
             .collect())
     }
 
+    /// Returns the files that the staged changes import, but that are only in the working tree. A
+    /// missing import does not fail a check, because it may come from a dependency.
+    pub fn untracked_imports(&self) -> Result<Vec<Origin>> {
+        let files = self.repository.work_tree_files()?;
+        let mut untracked = files.untracked().map(Path::new).collect_vec();
+        untracked.retain(|file| is_schema(file));
+        if untracked.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let staged = self.repository.tracked_paths()?;
+        let mut imports = self.staged_imports()?;
+        imports.retain(|import| !staged.iter().any(|file| Path::new(file).ends_with(import)));
+        untracked.retain(|file| imports.iter().any(|import| file.ends_with(import)));
+        let origins = untracked.iter();
+        Ok(origins
+            .map(|file| self.repository.origin_on_disk(file))
+            .collect())
+    }
+
+    /// Returns the imports of the changed schemas, each as the end of a path.
+    fn staged_imports(&self) -> Result<BTreeSet<PathBuf>> {
+        let mut imports = BTreeSet::new();
+        for ChangedPath { path, kinds, ids } in self.repository.staged_changes()? {
+            // The check reports a file that cannot be read.
+            if let (Some(language), Some(_)) = (Language::of(path.as_ref()), kinds.new)
+                && let Ok(text) = self.repository.content(&ids.new)
+            {
+                for import in language.scan_file(path.as_ref(), &text).imports {
+                    imports.insert(import.trim_start_matches(['.', '/']).into());
+                }
+            }
+        }
+        Ok(imports)
+    }
+
     fn is_input(&self, path: &Path) -> bool {
         is_schema(path)
             || path.ends_with(self.settings_name)
@@ -103,6 +141,7 @@ impl<'a> NextCommit<'a> {
 
 fn is_schema_data(bytes: &[u8]) -> bool {
     is_json_schema(bytes)
+        || is_upload(bytes)
         || matches!(
             InputType::detect(bytes, &Origin::Stdin),
             Ok(InputType::Avro | InputType::Native | InputType::DescriptorSet)

@@ -7,11 +7,8 @@ use crate::model::Result;
 use crate::source::arguments::Inputs;
 
 /// Returns the `.proto` files that a check of `directory` would include, as relative paths.
-pub fn proto_files_in(directory: &Path) -> Result<Vec<PathBuf>> {
-    let files = Inputs::default()
-        .workspace()
-        .disk()
-        .files_below(directory)?;
+pub fn proto_files_in(directory: &Path, inputs: &Inputs) -> Result<Vec<PathBuf>> {
+    let files = inputs.workspace().disk().files_below(directory)?;
     let paths = files.into_iter().map(|file| PathBuf::from(file.name));
     Ok(paths.filter(|path| is_proto(path)).collect())
 }

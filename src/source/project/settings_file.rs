@@ -48,12 +48,17 @@ impl SettingsFile {
 
     /// Reads the first of `names` found in `directory`. If there is no match, searches
     /// subdirectories up to `depth` levels deep.
-    pub fn below(directory: &Path, names: &[&str], depth: u32) -> Result<Vec<Self>> {
-        let disk = Inputs::default().workspace().disk();
+    pub fn below(
+        directory: &Path,
+        names: &[&str],
+        depth: u32,
+        inputs: &Inputs,
+    ) -> Result<Vec<Self>> {
+        let disk = inputs.workspace().disk();
         for name in names {
             let path = directory.join(name);
             if disk.exists(&path)? {
-                return Ok(vec![Self::read(&path, &Inputs::default())?]);
+                return Ok(vec![Self::read(&path, inputs)?]);
             }
         }
         if depth == 0 {
@@ -63,7 +68,12 @@ impl SettingsFile {
         let mut files = Vec::new();
         for child in disk.list(&Path::new(".").join(directory))? {
             if child.is_dir && !child.path.is_symlink() && !is_foreign_directory(&child.name) {
-                files.extend(Self::below(&directory.join(&child.name), names, depth - 1)?);
+                files.extend(Self::below(
+                    &directory.join(&child.name),
+                    names,
+                    depth - 1,
+                    inputs,
+                )?);
             }
         }
         Ok(files)

@@ -2,7 +2,7 @@
 //!
 //! | checked | base |
 //! |---|---|
-//! | a pull request | where it left its target branch; if a shallow clone cannot tell, the commit that CI names |
+//! | a pull request | where it left its target branch; the commit that CI names, if that is newer or a shallow clone cannot tell |
 //! | a push to the default branch | the commit before the push |
 //! | a tag | the previous release |
 //! | anything else | the newest of: where it left the default branch of `origin`, the same for `upstream`, and the latest release that it contains |
@@ -297,33 +297,37 @@ impl CheckedBranch<'_> {
     }
 
     /// Returns the base of a pull request according to CI, if the clone has that commit and the target
-    /// branch cannot tell.
+    /// branch knows no better. A runner that reuses its clone keeps an outdated target branch.
     fn base_named_by_ci(&self) -> Result<Option<BaseCommit>> {
-        let Some(target) = &self.build.target_branch else {
+        let (Some(target), Some(named)) = (&self.build.target_branch, self.commit_named_by_ci()?)
+        else {
             return Ok(None);
         };
-        if self.start_of_pre_commit_range().is_some() {
-            return Ok(None);
-        }
         if let Some(tip) = self.branches.tip(target)?
-            && self.fork_point(&tip)?.is_some()
+            && let Some(fork_point) = self.fork_point(&tip)?
+            && (self.repository.is_ancestor(&named, &fork_point)?
+                || !self.repository.is_ancestor(&named, &self.head)?)
         {
             return Ok(None);
         }
+        let reason = format!("where this branch left {target}");
+        self.base_at(&named, target, &reason).map(Some)
+    }
 
+    /// Returns the full ID of the base that CI names for the checked commit, if the clone has it.
+    fn commit_named_by_ci(&self) -> Result<Option<String>> {
+        if self.start_of_pre_commit_range().is_some() || !self.is_built_by_ci()? {
+            return Ok(None);
+        }
         let named = if self.build.merge_commit.as_ref() == Some(&self.head) {
             self.repository.first_parent(&self.head)?
         } else {
             self.build.merge_base.clone()
         };
-        if let Some(named) = named.filter(|id| is_commit_id(id))
-            && self.is_built_by_ci()?
-            && let Some(id) = self.repository.commit_id(&named)?
-        {
-            let reason = format!("where this branch left {target}");
-            return self.base_at(&id, target, &reason).map(Some);
+        match named.filter(|id| is_commit_id(id)) {
+            Some(named) => self.repository.commit_id(&named),
+            None => Ok(None),
         }
-        Ok(None)
     }
 
     /// Returns the candidates that can be newer than `fork_point`.

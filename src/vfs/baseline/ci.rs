@@ -37,7 +37,7 @@ pub(super) struct CiBuild {
     pub(super) pushed_branch: Option<String>,
     /// The commit before a push, or the last successfully built commit. `None` for a new branch.
     pub(super) commit_before: Option<String>,
-    /// The commit that GitLab compares a merge request with.
+    /// The commit that GitLab compares a merge request with, or the base of an entry in a merge queue.
     pub(super) merge_base: Option<String>,
     /// GitHub's merge of a pull request, whose first parent is on the target branch.
     pub(super) merge_commit: Option<String>,
@@ -54,7 +54,7 @@ impl CiBuild {
             default_branch: context.default_branch().map(str::to_owned),
             pushed_branch: context.pushed_branch().map(str::to_owned),
             commit_before: context.commit_before().map(str::to_owned),
-            merge_base: context.variable(CiFact::MergeBase).map(str::to_owned),
+            merge_base: context.merge_base().map(str::to_owned),
             merge_commit: context.merge_commit().map(str::to_owned),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
@@ -118,6 +118,11 @@ impl<'e> CiContext<'e> {
             return None;
         }
         Some(commit)
+    }
+
+    fn merge_base(&self) -> Option<&str> {
+        self.variable(CiFact::MergeBase)
+            .or_else(|| self.event_field("/merge_group/base_sha"))
     }
 
     fn merge_commit(&self) -> Option<&str> {

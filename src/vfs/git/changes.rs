@@ -143,17 +143,12 @@ impl Snapshot {
 }
 
 impl Repository {
-    /// Returns the staged changes. During a merge, only includes paths that differ from every
-    /// parent.
+    /// Returns the staged changes. During a merge, these are the differences from each parent: keeping
+    /// one side undoes the changes of the other.
     pub fn staged_changes(&self) -> Result<Vec<ChangedPath>> {
         let mut changes = self.staged_since(None)?;
         for commit in self.merged_commits()? {
-            let differing: HashSet<_> = self
-                .staged_since(Some(&commit))?
-                .into_iter()
-                .map(|change| change.path)
-                .collect();
-            changes.retain(|change| differing.contains(&change.path));
+            changes.extend(self.staged_since(Some(&commit))?);
         }
         Ok(changes)
     }

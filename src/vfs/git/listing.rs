@@ -1,6 +1,7 @@
 //! Lists the files in a snapshot or the working tree. Using git is faster than a directory walk and
 //! skips ignored files.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::fs::FileType;
 use std::iter::zip;
@@ -254,6 +255,7 @@ impl Repository {
                 && !directories(file.path).any(|directory| replaced.contains(directory))
         });
 
+        let submodules = LazyCell::new(|| HashSet::from_iter(listing.submodules()));
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
@@ -268,10 +270,15 @@ impl Repository {
                     } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
+                        // No commit has the files of a submodule, so they would always be new.
+                        let is_readable = |target: &String| {
+                            let mut outer = directories(target).map(Path::new);
+                            top.join(target).is_file()
+                                && !outer.any(|path| submodules.contains(path))
+                        };
                         symlinks.push(IndexedSymlink {
                             path: path.to_owned(),
-                            target: symlink_target(top, path)?
-                                .filter(|target| top.join(target).is_file()),
+                            target: symlink_target(top, path)?.filter(is_readable),
                         });
                     }
                 }

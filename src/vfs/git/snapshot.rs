@@ -126,7 +126,7 @@ impl Snapshot {
             "`{}` is a submodule, which is a separate repository",
             with_slashes(submodule)
         );
-        let help = "use a submodule revision with the on-disk path: `git:REF:./PATH`";
+        let help = "run the command inside it";
         Err(InputError::new(ErrorKind::Usage, &self.origin(path), message).help(help))
     }
 

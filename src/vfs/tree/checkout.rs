@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{FileTree, Storage, Tree, TreePath, Workspace};
-use crate::model::{Incomplete, MissingData, OldNew, Origin, Result, with_slashes};
+use crate::model::{ErrorKind, Incomplete, MissingData, OldNew, Origin, Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::ChangedFiles;
 use crate::vfs::git::{ChangedPath, Listing, LocatedPath, RenamedFile, Repository, Snapshot};
@@ -27,14 +27,40 @@ pub struct TrackedPath {
 }
 
 impl Workspace {
-    /// Locates a path in the working tree. Fails outside a repository.
+    /// Locates a path in the repository whose revisions apply to it. Fails outside a repository.
+    ///
+    /// That is the repository of the working directory if the path is in one of its submodules. `main`
+    /// means the target of a pull request there, and not the submodule's own branch.
     pub fn track(&self, path: &GitPath) -> Result<TrackedPath> {
-        let LocatedPath { repository, path } = self.repositories().locate(path)?;
-        Ok(TrackedPath {
+        let nearest = self.in_work_tree(self.repositories().locate(path)?);
+        if let GitPath::OnDisk(path) = path
+            && nearest.repository.top != repository_top(Path::new("."))
+            && let Some(mut here) = self.repositories().try_locate(Path::new("."))?
+            && let Some(from_top) = here.repository.path_from_top(path)
+        {
+            here.path = from_top;
+            let enclosing = self.in_work_tree(here);
+            if enclosing.enclosing_submodule()?.is_some() {
+                return Ok(enclosing);
+            }
+        }
+        Ok(nearest)
+    }
+
+    /// Like [`Self::track`], but returns `None` outside a repository.
+    pub fn try_track(&self, on_disk: &Path) -> Result<Option<TrackedPath>> {
+        match self.track(&GitPath::OnDisk(on_disk.to_owned())) {
+            Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),
+            tracked => tracked.map(Some),
+        }
+    }
+
+    fn in_work_tree(&self, LocatedPath { repository, path }: LocatedPath) -> TrackedPath {
+        TrackedPath {
             repository,
             tree: self.disk(),
             path,
-        })
+        }
     }
 
     /// Whether the repository around `project` ignores the schemas in a directory on disk.
@@ -148,8 +174,18 @@ impl TrackedPath {
         old.renames(self.tree.snapshot(), &suffixes)
     }
 
+    /// Returns the submodule at or above this path, whether or not it is checked out.
+    pub fn enclosing_submodule(&self) -> Result<Option<PathBuf>> {
+        if self.path.as_os_str().is_empty() {
+            return Ok(None);
+        }
+        let files = self.all_files()?;
+        let submodule = files.submodules().find(|top| self.path.starts_with(top));
+        Ok(submodule.map(Path::to_owned))
+    }
+
     /// Opens the new state of a submodule. A working tree uses the files on disk. Returns `None` if
-    /// it is gone, or if either state is unavailable.
+    /// it is gone or unavailable.
     pub fn submodule(&self, changed: &ChangedPath) -> Result<Option<Self>> {
         if !changed.is_submodule() {
             return Ok(None);
@@ -158,10 +194,7 @@ impl TrackedPath {
         let Some(repository) = self.tree.repositories().open_at_top(&top)? else {
             return Ok(None);
         };
-        let OldNew { old, new } = &changed.ids;
-        if changed.was_submodule() && repository.commit_id(old)?.is_none() {
-            return Ok(None);
-        }
+        let new = &changed.ids.new;
         let tree = match self.tree.snapshot() {
             None => self.tree.clone(),
             Some(_) if repository.commit_id(new)?.is_none() => return Ok(None),

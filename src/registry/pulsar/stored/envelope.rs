@@ -10,6 +10,7 @@ use std::fmt;
 use serde::de::{Deserializer as _, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
+use super::schema_type::SchemaType;
 use crate::model::{Position, position, to_u32};
 use crate::{base_64, wording};
 
@@ -288,6 +289,18 @@ pub fn is_json_schema(bytes: &[u8]) -> bool {
         _ => {}
     });
     parsed.is_ok() && (names_specification || (is_object && has_properties))
+}
+
+/// Whether `bytes` is a file for `pulsar-admin schemas upload`: `{"type": "AVRO", "schema": "…"}`.
+pub fn is_upload(bytes: &[u8]) -> bool {
+    let mut has_type = false;
+    let mut has_schema = false;
+    let parsed = for_each_member(&to_utf8(bytes), |key, value| match key {
+        "type" => has_type = SchemaType::known(&unquote(value.get())).is_ok(),
+        "schema" => has_schema = true,
+        _ => {}
+    });
+    parsed.is_ok() && has_type && has_schema
 }
 
 #[cfg(test)]

@@ -5,8 +5,8 @@
 //! For Protobuf, `native` reconstructs declarations from the stored data: a JSON `envelope`
 //! containing a base64-encoded descriptor set.
 
-pub mod envelope;
 mod schema_type;
+pub mod envelope;
 mod key_value;
 mod unreadable;
 mod native;

@@ -1,0 +1,203 @@
+//! Lists the changed submodules and symlinks that have an unknown side.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use foldhash::HashSet;
+
+use super::state::{Alias, HeldSchemas, State};
+use crate::lang::{Dependency, Schemas, SetContents, is_schema};
+use crate::model::{OldNew, Result};
+use crate::vfs::{ChangedPath, TrackedPath, TreeDiff, short_id};
+
+/// A changed path with an unknown side, which may hold schemas.
+pub struct Link {
+    pub path: PathBuf,
+    pub change: LinkChange,
+    pub schemas: HeldSchemas,
+    /// The commits of a submodule, or the targets of a symlink.
+    pub contents: OldNew<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum LinkChange {
+    AddedSubmodule,
+    UpdatedSubmodule,
+    RemovedSubmodule,
+    /// A symlink that leads to schemas, where there were none.
+    AddedSymlink,
+    /// Any other change, including a new symlink that leads nowhere.
+    Symlink,
+}
+
+impl Link {
+    /// Whether it is harmless unless schemas moved there.
+    pub fn only_adds(&self) -> bool {
+        matches!(
+            self.change,
+            LinkChange::AddedSubmodule | LinkChange::AddedSymlink
+        )
+    }
+
+    pub fn is_submodule(&self) -> bool {
+        matches!(
+            self.change,
+            LinkChange::AddedSubmodule | LinkChange::UpdatedSubmodule
+        )
+    }
+
+    /// Returns its own path, and those through which symlinks may lead to its schemas.
+    pub fn paths(&self, aliases: &[Alias]) -> Vec<PathBuf> {
+        let mut paths = vec![self.path.clone()];
+        for alias in aliases {
+            let mut files = self.schemas.files.iter();
+            if !alias.target.starts_with(&self.path) {
+                paths.extend(alias.path_of(&self.path));
+            } else if self.schemas.is_incomplete
+                || files.any(|file| file.starts_with(&alias.target))
+            {
+                paths.push(alias.path.clone());
+            }
+        }
+        paths
+    }
+
+    /// Returns the imports that may resolve to one of its schemas.
+    pub fn imports<'s>(&self, aliases: &[Alias], schemas: &'s Schemas) -> Vec<Dependency<'s>> {
+        // An import can be relative to any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
+        let mut names: HashSet<PathBuf> = HashSet::default();
+        for file in &self.schemas.files {
+            let others = aliases.iter().filter_map(|alias| alias.path_of(file));
+            for path in others.chain([file.clone()]) {
+                let starts = 0..path.iter().count();
+                names.extend(starts.map(|start| path.iter().skip(start).collect::<PathBuf>()));
+            }
+        }
+
+        let may_resolve = |import: &Dependency<'_>| {
+            let path = import.path.map(Path::new);
+            path.is_none_or(|path| names.contains(path))
+                || (import.is_missing && self.schemas.is_incomplete)
+        };
+        let imports = schemas.contents().flat_map(SetContents::dependencies);
+        imports.filter(may_resolve).collect()
+    }
+}
+
+pub fn changed_links(diff: &TreeDiff, OldNew { old, new }: &OldNew<State>) -> Result<Vec<Link>> {
+    let mut links = Vec::new();
+    let mut symlinks = BTreeSet::new();
+    for changed in &diff.files.links {
+        if changed.was_submodule() || changed.is_submodule() {
+            links.extend(changed_submodule(changed, &new.tracked)?);
+        } else if old.text(&changed.path)? != new.text(&changed.path)? {
+            symlinks.insert(&*changed.path);
+        }
+    }
+
+    // Git does not list a symlink that only lost its target. An unchanged file can be missing from a
+    // sparse checkout.
+    for symlink in new.index.all_symlinks() {
+        let path = &*symlink.path;
+        let has_other_target = match old.index.real_file(path) {
+            Some(target) => diff.files.contains(target.as_ref()),
+            None => old.index.has_any_below(path) && old.index.any_symlink(path) != Some(symlink),
+        };
+        if has_other_target {
+            symlinks.insert(path);
+        }
+    }
+    for path in symlinks {
+        links.extend(changed_symlink(path, old, new)?);
+    }
+    Ok(links)
+}
+
+fn changed_submodule(changed: &ChangedPath, parent: &TrackedPath) -> Result<Option<Link>> {
+    let mut commits = changed.ids.clone();
+    let mut schemas = HeldSchemas::default();
+    if let Some(new) = parent.submodule(changed)? {
+        commits.new = new.commit_id()?.unwrap_or_default();
+        schemas = submodule_schemas(changed, &new)?;
+    } else {
+        schemas.is_incomplete = true;
+    }
+
+    let change = if !changed.was_submodule() {
+        LinkChange::AddedSubmodule
+    } else if changed.is_submodule() {
+        LinkChange::UpdatedSubmodule
+    } else {
+        LinkChange::RemovedSubmodule
+    };
+    Ok(schemas.may_exist().then(|| Link {
+        path: PathBuf::from(&changed.path),
+        change,
+        schemas,
+        contents: commits.map(|id| short_id(&id)),
+    }))
+}
+
+/// Lists the schemas of a submodule and of its own submodules, unless none of them changed.
+fn submodule_schemas(changed: &ChangedPath, new: &TrackedPath) -> Result<HeldSchemas> {
+    let mut schemas = HeldSchemas::default();
+    let mut listings = vec![new.all_files()?];
+    if !changed.was_submodule() {
+        schemas.is_incomplete = listings[0].submodules().next().is_some();
+    } else if new.repository.commit_id(&changed.ids.old)?.is_none() {
+        // A shallow clone only has the new commit.
+        schemas.is_incomplete = true;
+    } else {
+        let old = new.repository.snapshot(&changed.ids.old)?;
+        let diff = new.diff_since(&old)?;
+        for inner in diff.files.links.iter().filter(|link| link.was_submodule()) {
+            if let Some(link) = changed_submodule(inner, new)? {
+                schemas.files.extend(link.schemas.files);
+                schemas.is_incomplete |= link.schemas.is_incomplete;
+            }
+        }
+        if !schemas.may_exist() && !diff.changes_schemas() {
+            return Ok(schemas);
+        }
+        listings.push(old.all_files()?);
+    }
+
+    for listing in listings {
+        let files = listing.paths().filter(|file| is_schema(file.as_ref()));
+        schemas.files.extend(files.map(PathBuf::from));
+    }
+    for file in &mut schemas.files {
+        *file = Path::new(&changed.path).join(&file);
+    }
+    Ok(schemas)
+}
+
+fn changed_symlink(path: &str, old: &State, new: &State) -> Result<Option<Link>> {
+    if !old.is_unknown(path)? && !new.is_unknown(path)? {
+        return Ok(None);
+    }
+    let mut schemas = HeldSchemas::default();
+    old.add_schemas(path, &mut schemas)?;
+    let is_new = !schemas.may_exist() && !old.is_unknown(path)?;
+    new.add_schemas(path, &mut schemas)?;
+    let is_dangling = !schemas.may_exist() && new.index.contains(path);
+    if is_dangling {
+        schemas.files.push(path.into());
+    }
+
+    let change = if is_new && !is_dangling {
+        LinkChange::AddedSymlink
+    } else {
+        LinkChange::Symlink
+    };
+    let contents = OldNew {
+        old: old.text(path)?.unwrap_or_default(),
+        new: new.text(path)?.unwrap_or_default(),
+    };
+    Ok(schemas.may_exist().then(|| Link {
+        path: path.into(),
+        change,
+        schemas,
+        contents,
+    }))
+}

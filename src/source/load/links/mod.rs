@@ -1,0 +1,248 @@
+//! Reports the changed paths with an unknown side: submodules, and symlinks whose old or new target
+//! is not in git.
+//!
+//! Their schemas would seem to be unchanged, new or deleted copies, and none of that fails a check.
+//! Whether such a link matters depends on the imports, and is only known after loading.
+
+mod state;
+mod link;
+
+use std::path::{Path, PathBuf};
+
+use foldhash::HashSet;
+use link::{Link, LinkChange};
+use state::{Alias, State};
+
+use crate::history::LoadedVersion;
+use crate::lang::{Language, Schemas, is_schema};
+use crate::model::rules::{file_skipped, not_compared};
+use crate::model::{FileViolation, OldNew, Result, SourceFile, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::plan::ChangeScope;
+use crate::vfs::{FileChange, TreePath, shell_quote};
+use crate::wording;
+
+/// Reports the links among `changes` that may affect the `loaded` version.
+pub(super) fn uncompared(
+    context: &LoadContext<'_>,
+    changes: &ChangeScope,
+    loaded: &LoadedVersion,
+) -> Result<Vec<FileViolation>> {
+    let Some(changed) = ChangedLinks::find(context, changes)? else {
+        return Ok(Vec::new());
+    };
+    let aliases = changed.new.aliases()?;
+    let schemas = loaded.schemas().cloned().unwrap_or_default();
+
+    let mut violations = Vec::new();
+    for link in &changed.links {
+        if let Some(violation) = changed.report(link, &aliases, &schemas) {
+            let origin = changed.new.tracked.repository.origin_on_disk(&link.path);
+            violations.push(
+                violation
+                    .with_content(link.contents.clone())
+                    .in_file(&origin),
+            );
+        }
+    }
+    Ok(violations)
+}
+
+/// Returns the deleted files that may now be behind a link, relative to the checked path. They are not
+/// known to be removed.
+pub(super) fn replaced_files(
+    context: &LoadContext<'_>,
+    changes: &ChangeScope,
+) -> Result<Vec<PathBuf>> {
+    if changes.diff.files.links.is_empty() {
+        return Ok(Vec::new());
+    }
+    let Some(changed) = ChangedLinks::find(context, changes)? else {
+        return Ok(Vec::new());
+    };
+    let files = changed.links.iter().flat_map(|link| changed.taken_by(link));
+    let files = files.filter_map(|file| file.strip_prefix(&changes.checked).ok());
+    Ok(files.map(Path::to_owned).collect())
+}
+
+/// The changed links that are not excluded, and what else the same change does.
+struct ChangedLinks<'a> {
+    context: &'a LoadContext<'a>,
+    checked: &'a Path,
+    new: State,
+    /// Never empty.
+    links: Vec<Link>,
+    /// Whether any schema in the repository is deleted or moved.
+    deletes_schemas: bool,
+    /// See [`vanished_files`].
+    vanished: Vec<&'a Path>,
+}
+
+impl<'a> ChangedLinks<'a> {
+    fn find(context: &'a LoadContext<'a>, changes: &'a ChangeScope) -> Result<Option<Self>> {
+        let ChangeScope { diff, checked } = changes;
+        let states = OldNew {
+            old: State::at(&diff.roots.old)?,
+            new: State::at(&diff.roots.new)?,
+        };
+        let Some(states) = states.both() else {
+            return Ok(None);
+        };
+        let mut files = diff.files.all();
+        let deletes_schemas =
+            files.any(|(file, change)| change == FileChange::Deleted && is_schema(file));
+
+        let mut links = link::changed_links(diff, &states)?;
+        links.retain(|link| !context.exclusions().has_file(&link.path, checked));
+        links.retain(|link| {
+            let is_checked_itself = link.is_submodule() && checked.starts_with(&link.path);
+            !link.only_adds() || deletes_schemas || is_checked_itself
+        });
+        Ok((!links.is_empty()).then(|| Self {
+            context,
+            checked,
+            new: states.new,
+            links,
+            deletes_schemas,
+            vanished: vanished_files(context, changes),
+        }))
+    }
+
+    /// Returns `None` if nothing that is checked can lead to the link.
+    fn report(&self, link: &Link, aliases: &[Alias], schemas: &Schemas) -> Option<FileViolation> {
+        let moved = self.taken_by(link);
+        if link.is_submodule() && !moved.is_empty() {
+            return Some(may_have_moved(&moved, link));
+        }
+
+        let imports = link.imports(aliases, schemas);
+        let is_used = imports.iter().any(|import| !import.is_from_tests)
+            || (link.schemas.is_incomplete && self.new.reads_from(&link.path, schemas));
+        if is_used {
+            return Some(undecided(link));
+        }
+
+        let mut paths = link.paths(aliases);
+        paths.retain(|path| self.is_checked(path));
+        if paths.is_empty() && !imports.is_empty() {
+            paths.push(link.path.clone());
+        }
+        let violation = if imports.is_empty() && self.is_only_a_guess(link, aliases) {
+            file_skipped::is_submodule(&with_slashes(&link.path))
+        } else {
+            undecided(link)
+        };
+        let affected = paths.iter().map(|path| affected(path, self.checked));
+        (!paths.is_empty()).then(|| violation.affecting(affected))
+    }
+
+    /// Returns the deleted files whose schemas may now be behind a link.
+    fn taken_by(&self, link: &Link) -> Vec<&'a Path> {
+        let mut files = self.vanished.clone();
+        files.retain(|file| link.is_submodule() || file.starts_with(&link.path));
+        files
+    }
+
+    fn is_checked(&self, path: &Path) -> bool {
+        path.starts_with(self.checked) && !self.context.exclusions().has_file(path, self.checked)
+    }
+
+    /// Whether nothing suggests that a submodule has schemas. Most hold a theme, a library or test data.
+    fn is_only_a_guess(&self, link: &Link, aliases: &[Alias]) -> bool {
+        let is_pointed_at = !self.checked.as_os_str().is_empty()
+            || aliases
+                .iter()
+                .any(|alias| alias.target.starts_with(&link.path))
+            || self.deletes_schemas
+            || self.new.index.files().is_empty();
+        let was_submodule = matches!(
+            link.change,
+            LinkChange::UpdatedSubmodule | LinkChange::RemovedSubmodule
+        );
+        was_submodule && link.schemas.files.is_empty() && !is_pointed_at
+    }
+}
+
+/// Returns the deleted schemas in the checked path, unless another changed file has one of their types.
+/// Those may have moved within the repository, and are compared as usual.
+fn vanished_files<'c>(
+    context: &LoadContext<'_>,
+    ChangeScope { diff, checked }: &'c ChangeScope,
+) -> Vec<&'c Path> {
+    let type_names = |root: &TreePath, file: &Path| {
+        let text = root.join(file).read(context.inputs.max_size).ok()?;
+        let names = Language::of(file)?.scan_type_names(file, &text).into_iter();
+        Some(Vec::from_iter(
+            names.map(|name| wording::simple_name(&name).to_owned()),
+        ))
+    };
+
+    let mut deleted = Vec::new();
+    for (file, change) in diff.files.below(checked) {
+        let is_excluded = context.exclusions().has_file(file, checked);
+        if change == FileChange::Deleted && is_schema(file) && !is_excluded {
+            deleted.push(file);
+        }
+    }
+    if deleted.is_empty() {
+        return deleted;
+    }
+
+    let mut remaining = HashSet::default();
+    for (file, _) in diff.files.all().filter(|(file, _)| is_schema(file)) {
+        remaining.extend(type_names(&diff.roots.new, file).into_iter().flatten());
+    }
+    deleted.retain(|file| {
+        let names = type_names(&diff.roots.old, file).unwrap_or_default();
+        !names.iter().any(|name| remaining.contains(name))
+    });
+    deleted
+}
+
+/// Spells a path as a directory, so that a link named `vendor` counts as vendored, too.
+fn affected(path: &Path, checked: &Path) -> SourceFile {
+    let relative = path.strip_prefix(checked).unwrap_or(path);
+    SourceFile::new(format!("{}/", with_slashes(relative)), "")
+}
+
+fn may_have_moved(files: &[&Path], submodule: &Link) -> FileViolation {
+    let path = with_slashes(&submodule.path);
+    let files = wording::list(files.iter().map(|file| with_slashes(file)));
+    let message = format!("the schemas in {files} may have moved into submodule `{path}`");
+    let help = "compare its schemas with the deleted ones, then accept this change";
+    not_compared::change(path, message, help)
+}
+
+fn undecided(link: &Link) -> FileViolation {
+    let path = &with_slashes(&link.path);
+    match link.change {
+        LinkChange::AddedSubmodule => {
+            let message = format!("schemas may have moved into the new submodule `{path}`");
+            let help = "compare its schemas with the former ones, then accept this change";
+            not_compared::change(path, message, help)
+        }
+        LinkChange::RemovedSubmodule => {
+            let message = format!("the removed submodule `{path}` may have held schemas");
+            let help = "confirm that its schemas are unused or unchanged, then accept this change";
+            not_compared::change(path, message, help)
+        }
+        LinkChange::UpdatedSubmodule if link.schemas.is_incomplete => {
+            let message = format!("schemas may have changed in submodule `{path}`");
+            let pattern = shell_quote(&format!("{path}/"));
+            let help =
+                format!("check out the submodule with its history, or pass `--exclude {pattern}`");
+            not_compared::change(path, message, help)
+        }
+        LinkChange::UpdatedSubmodule => {
+            let command = format!("protoward check --against git:{}", link.contents.old);
+            let help = format!("run `{command}` inside the submodule, then accept this change");
+            not_compared::change(path, format!("schemas changed in submodule `{path}`"), help)
+        }
+        LinkChange::AddedSymlink | LinkChange::Symlink => {
+            let message =
+                format!("git does not have both the old and the new schemas of symlink `{path}`");
+            let help = "correct the symlink, or review its target and accept this change";
+            not_compared::change(path, message, help)
+        }
+    }
+}

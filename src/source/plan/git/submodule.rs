@@ -1,0 +1,67 @@
+//! Plans the check of a path in a submodule, from the repository that encloses it.
+//!
+//! That repository only records the submodule's commit, so no schemas are compared. The job passes if the
+//! submodule's schemas are unchanged, and loading reports it as undecided otherwise.
+
+use super::followed::FollowedPath;
+use crate::history::Provenance;
+use crate::model::Result;
+use crate::source::arguments::{Extent, LoadOptions};
+use crate::source::context::LoadContext;
+use crate::source::plan::defaults::Against;
+use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+
+/// Returns `None` if the path is in no submodule, or if the latest commit alone cannot answer the check.
+pub fn job(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    followed: &FollowedPath,
+    against: &Against<'_>,
+) -> Result<Option<Job>> {
+    let FollowedPath { new, snapshots, .. } = followed;
+    let (Some(changes), Some(base), Some(submodule)) = (
+        &followed.changes,
+        snapshots.last(),
+        new.enclosing_submodule()?,
+    ) else {
+        return Ok(None);
+    };
+    if context.inputs.is_deployment || (options.is_transitive() && snapshots.len() > 1) {
+        return Ok(None);
+    }
+
+    let disk = context.workspace().disk();
+    let on_disk = |path| disk.at(new.repository.display_path(path).unwrap_or_default());
+    let place = on_disk(&new.path);
+    if on_disk(&submodule).join(".git").exists()? && !place.exists()? {
+        return Err(disk.missing(&place.path));
+    }
+
+    // A root must be found, even if nothing is compared.
+    let source = match options.extent {
+        Extent::Roots => PlannedVersion::at(&place, None).source,
+        Extent::Files => VersionSource::Emptied(place.clone()),
+    };
+    let baseline = PlannedVersion::new(base.origin(&new.path), source.clone());
+    let proposed = PlannedVersion {
+        role: VersionRole::Proposed,
+        changes: Some(ChangeScope {
+            diff: changes.diff.clone(),
+            checked: submodule,
+        }),
+        ..PlannedVersion::new(place.origin(), source)
+    };
+    let compared_with = match against {
+        Against::Base(base) => Some(base.description.clone()),
+        Against::Named(_) => None,
+    };
+    Ok(Some(Job {
+        versions: vec![baseline, proposed],
+        provenance: Provenance {
+            base: Some(base.clone()),
+            compared_with,
+            ..Provenance::default()
+        },
+        ..Job::default()
+    }))
+}
