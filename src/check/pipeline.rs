@@ -132,7 +132,7 @@ fn report_outside_jobs(
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
     let mut diagnostics = validate::enforce_denied_rules(
-        context.history.remarks.diagnostics.clone(),
+        context.history.notes.diagnostics.clone(),
         context.subject,
         &context.version(0).origin,
     );
@@ -231,7 +231,7 @@ fn notes(
     findings: &[Finding],
     reused: Option<&Arc<Version>>,
 ) -> impl Iterator<Item = String> {
-    let hint = context.history.remarks.hint.clone();
+    let hint = context.history.notes.hint.clone();
     let reuse =
         reused.map(|version| format!("already registered as {}, which is reused", version.name()));
     hint.filter(|_| findings.iter().any(Finding::fails))
@@ -341,7 +341,7 @@ fn rejected_clients(
     let history = context.history;
     if context.levels().profile.mirrors_broker()
         && history.has_no_schema()
-        && history.remarks.violations.is_empty()
+        && history.notes.violations.is_empty()
     {
         return Some(RejectedClients::default());
     }
@@ -423,7 +423,7 @@ fn subject_result(
         size: context.size(context.last()),
         comparisons,
         findings,
-        registry_accepts: verdict.accepts(&context.history.remarks.violations, &diagnostics),
+        registry_accepts: verdict.accepts(&context.history.notes.violations, &diagnostics),
         diagnostics,
         summary,
     }

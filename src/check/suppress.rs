@@ -347,7 +347,8 @@ impl<'a> Suppressor<'a> {
         let inputs = &self.subject.inputs;
         let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
 
-        let mut paths = Vec::from_iter(path_from_directory(&inputs.base, file).or_else(from_top));
+        let mut paths =
+            Vec::from_iter(path_from_directory(&inputs.project_directory, file).or_else(from_top));
         if Source::are_bare_revisions(&inputs.against) {
             return paths;
         }

@@ -43,7 +43,7 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
         };
         diagnostics.extend(errors.iter().cloned());
     }
-    diagnostics.extend(context.history.remarks.diagnostics.clone());
+    diagnostics.extend(context.history.notes.diagnostics.clone());
     if let Some(topic) = context.versions().topic() {
         diagnostics.extend(topic.notes().into_iter().map(Diagnostic::Note));
     }
@@ -296,7 +296,7 @@ fn changes_around_schemas(
     request: &CheckRequest,
 ) -> Vec<ComparisonResult> {
     let mut results = Vec::new();
-    for violation in &context.history.remarks.violations {
+    for violation in &context.history.notes.violations {
         let named_version = violation.node.existing.as_ref();
         let existing = named_version.and_then(|version| existing_index(context, version));
 

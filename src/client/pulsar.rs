@@ -65,7 +65,7 @@ pub(super) fn fetch_history(
     history.provenance.why_new = Some(NewSchema::NotRegistered);
     if schemas.is_empty() {
         history
-            .remarks
+            .notes
             .diagnostics
             .note(format!("`{topic}` has no schema yet"));
     }
@@ -77,7 +77,7 @@ pub(super) fn fetch_history(
         if history.live.strategy.is_none() {
             let note = "the broker does not report its default strategy, so FULL is assumed: use \
                         `--strategy` to override it";
-            history.remarks.diagnostics.note(note);
+            history.notes.diagnostics.note(note);
         }
     } else if proposed.is_some() {
         history.live.strategy = fetch_strategy(server, topic)

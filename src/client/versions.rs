@@ -70,7 +70,7 @@ pub fn read<'r>(
     };
     if is_empty {
         let note = format!("`{origin}` contains no versions; check the topic name");
-        history.remarks.diagnostics.note(note);
+        history.notes.diagnostics.note(note);
     }
     Ok(history)
 }
@@ -125,7 +125,7 @@ pub(super) fn of_subject(
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
                 history
-                    .remarks
+                    .notes
                     .violations
                     .push(report_missing(reference, &version));
             }
@@ -136,7 +136,7 @@ pub(super) fn of_subject(
         // The version loaded despite any missing references, so report them against it.
         for reference in missing {
             let violation = report_missing(reference, &version).against(Some(Arc::clone(&version)));
-            history.remarks.violations.push(violation);
+            history.notes.violations.push(violation);
         }
 
         let input = LoadedVersion::new(version, content);
@@ -167,7 +167,7 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
     };
     let violation = not_compared::change(origin.to_string(), message, help);
     let mut history = History::default();
-    history.remarks.violations.push(violation);
+    history.notes.violations.push(violation);
     history.provenance.why_new = Some(NewSchema::NotRegistered);
     history
 }
@@ -182,7 +182,7 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
                 history.restart();
             }
             history
-                .remarks
+                .notes
                 .skipped(with_version(origin, response.version), "deleted");
             continue;
         }
@@ -250,11 +250,11 @@ fn select_versions<'r>(
     for response in only_referenced {
         let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
         let name = with_version(format!("{origin}#{subject}"), response.version);
-        history.remarks.skipped(name, "only a reference");
+        history.notes.skipped(name, "only a reference");
     }
     for response in versions.extract_if(.., |response| response.is_deleted) {
         history
-            .remarks
+            .notes
             .skipped(with_version(origin, response.version), "deleted");
     }
     Ok(versions)

@@ -10,6 +10,6 @@ mod roots;
 pub use accept_files::{AcceptFileList, AcceptFiles};
 pub use roots::{ResolvedHistory, RootOptions};
 pub use sequence::{
-    Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, NewSchema, Provenance, Remarks,
+    Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, NewSchema, Notes, Provenance,
 };
 pub use version::{Content, LoadedVersion, ProposedSchema, no_sources};

@@ -102,7 +102,7 @@ impl RootOptions<'_> {
                 .next_back()
                 .and_then(StoredSchema::title);
             let mut topic = TopicHistory::new(options, schemas);
-            topic.may_lack_versions = history.remarks.diagnostics.has_errors();
+            topic.may_lack_versions = history.notes.diagnostics.has_errors();
             return ResolvedHistory {
                 versions: ComparedVersions::Topic(Box::new(topic)),
                 errors,

@@ -18,7 +18,7 @@ pub struct History {
     /// Set if the breaks that predate the branch are left out.
     pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
-    pub remarks: Remarks,
+    pub notes: Notes,
     pub live: LiveAnswers,
     /// Whether the registry has deleted all earlier versions.
     pub restarts: bool,
@@ -101,7 +101,7 @@ impl HistoryGap {
 
 /// What planning and loading have to report, before anything is compared.
 #[derive(Clone, Debug, Default)]
-pub struct Remarks {
+pub struct Notes {
     /// Diagnostics not tied to a specific version.
     pub diagnostics: Diagnostics,
     /// File-level violations, such as a changed submodule.
@@ -112,7 +112,7 @@ pub struct Remarks {
     pub log: Vec<String>,
 }
 
-impl Remarks {
+impl Notes {
     /// Logs why a candidate version was skipped.
     pub fn skipped(&mut self, what: impl Display, why: &str) {
         self.log.push(format!("skipped: {what}: {why}"));
@@ -239,7 +239,7 @@ impl History {
     /// Discards the versions collected so far because the registry has deleted them.
     pub fn restart(&mut self) {
         for input in std::mem::take(&mut self.versions) {
-            self.remarks
+            self.notes
                 .skipped(input.version.name(), "before the last deleted version");
         }
         self.restarts = true;
@@ -252,7 +252,7 @@ impl History {
         self.versions.extend(newer.versions);
         self.provenance.why_new = newer.provenance.why_new.or(self.provenance.why_new);
         self.provenance.gap = self.provenance.gap.take().or(newer.provenance.gap);
-        self.remarks.append(newer.remarks);
+        self.notes.append(newer.notes);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.no_auto_update |= newer.live.no_auto_update;
         self.live.verdict = newer.live.verdict.or(self.live.verdict.take());

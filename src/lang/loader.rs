@@ -20,7 +20,7 @@ pub struct FileOptions {
     /// The `-I` directories, in order.
     pub import_paths: Vec<PathBuf>,
     /// The directory of the settings file. Empty for the working directory.
-    pub base: PathBuf,
+    pub project_directory: PathBuf,
     pub exclusions: Arc<Exclusions>,
     pub max_size: MaxSize,
 }
@@ -169,10 +169,10 @@ pub(super) fn highest_importable_directory(
         return highest;
     }
 
-    if let Some(base) = absolute_path(&options.base)
-        && path_below(&base, &directory).is_some()
+    if let Some(project) = absolute_path(&options.project_directory)
+        && path_below(&project, &directory).is_some()
     {
-        return base;
+        return project;
     }
     directory
 }

@@ -272,7 +272,7 @@ impl Selection {
         if !subject.proposed.is_empty() {
             return subject.proposes_around(path);
         }
-        let top = repository_top(&self.template.inputs.base);
+        let top = repository_top(&self.template.inputs.project_directory);
         top.is_some() && top == repository_top(path)
     }
 
@@ -309,8 +309,8 @@ impl Selection {
         if !self.command_line.against.is_empty() {
             return false;
         }
-        let base = Source::Path(Path::new(".").join(&self.template.inputs.base));
-        is_same_source(&base, source)
+        let project = Source::Path(Path::new(".").join(&self.template.inputs.project_directory));
+        is_same_source(&project, source)
     }
 
     /// Merges a subject's `settings` with the command line and the top-level settings.

@@ -27,7 +27,7 @@ impl<'a> LoadContext<'a> {
     pub fn with_exclusions(inputs: &'a Inputs, exclusions: Arc<Exclusions>) -> Self {
         let options = FileOptions {
             import_paths: inputs.proto_paths.clone(),
-            base: inputs.base.clone(),
+            project_directory: inputs.project_directory.clone(),
             exclusions,
             max_size: inputs.max_size,
         };

@@ -156,8 +156,8 @@ fn cell(
 /// checked, such as a submodule update.
 fn undecided_after(context: &CheckContext<'_>, index: usize) -> Option<Cell> {
     let version = context.version(index);
-    let remarks = &context.history.remarks;
-    let violation = remarks.violations.iter().find(|violation| {
+    let notes = &context.history.notes;
+    let violation = notes.violations.iter().find(|violation| {
         violation.class == RuleClass::Undecided && violation.node.existing.as_ref() == Some(version)
     })?;
     Some(Cell {

@@ -49,7 +49,7 @@ pub(super) fn branch_changes(
             // Settings shared between repositories are not expected to cover every schema.
             let repository = &branch.base.repository;
             if may_miss_schemas(selection, subjects)
-                && let Some(path) = repository.path_from_top(&inputs.base)
+                && let Some(path) = repository.path_from_top(&inputs.project_directory)
             {
                 changes.project = repository.path_on_disk(&path);
             }

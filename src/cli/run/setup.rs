@@ -69,7 +69,7 @@ pub(super) fn with_settings<R: RunReport>(
 
     // Paths in the file are relative to its directory.
     if let Some(directory) = file.path.parent() {
-        template.inputs.base = PathBuf::from(directory);
+        template.inputs.project_directory = PathBuf::from(directory);
     }
 
     let mut report = match parse_settings(&file, &template.inputs) {

@@ -126,7 +126,7 @@ impl ConfluentSubject<'_> {
         if !fetched.unsupported.is_empty() {
             // Unsupported schemas are skipped, so the history may be empty.
             history.provenance.why_new = Some(NewSchema::NotRegistered);
-            history.remarks.violations.extend(fetched.unsupported);
+            history.notes.violations.extend(fetched.unsupported);
         }
 
         // Only send schemas that we could parse ourselves.
@@ -141,7 +141,7 @@ impl ConfluentSubject<'_> {
             Ok(verdict) => history.live.verdict = Some(verdict),
             Err(NoVerdict::Failed(error)) => return Err(error),
             Err(NoVerdict::NotAsked(why)) => history
-                .remarks
+                .notes
                 .diagnostics
                 .note(format!("skipped the registry's compatibility check: {why}")),
         }

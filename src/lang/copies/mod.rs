@@ -21,4 +21,4 @@ mod renames;
 
 pub use ambiguity::{Ambiguity, AmbiguityKind, CopyComparer};
 pub use pairing::{Definition, FileRole, Pairing, gains_version, is_archived, version_of};
-pub use renames::{RenameChoice, RenameEvidence, stands_out};
+pub use renames::{Likeness, RenameChoice, RenameEvidence, stands_out};

@@ -20,10 +20,17 @@ pub struct RenameEvidence {
     pub is_identical: bool,
     /// How much else the two have in common, in a unit that the caller chooses.
     pub support: usize,
-    /// Whether that is enough to settle the rename if it has no rival.
-    pub is_convincing: bool,
+    pub likeness: Likeness,
+}
+
+/// How much the names of the members say about a rename.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Likeness {
+    /// Too little to settle it, even without a rival.
+    Weak,
+    Convincing,
     /// See [`stands_out`].
-    pub stands_out: bool,
+    StandsOut,
 }
 
 /// Whether a `candidate` for a rename keeps all of the `old` field names, including one that none of its
@@ -80,7 +87,7 @@ impl<T> RenameChoice<T> {
                 if has_rival && evidence.is_identical && !is_open(&decided, names) {
                     continue;
                 }
-                if evidence.is_convincing && (evidence.is_identical || !has_rival) {
+                if evidence.likeness > Likeness::Weak && (evidence.is_identical || !has_rival) {
                     choice.settled.push(rename);
                 } else {
                     choice.uncertain.push(rename);

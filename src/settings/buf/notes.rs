@@ -8,7 +8,7 @@ use crate::wording;
 /// Differences from buf's behavior, deduplicated across modules.
 #[derive(Default)]
 pub struct TranslationNotes {
-    remarks: BTreeSet<String>,
+    lines: BTreeSet<String>,
     /// Rules that fail for changes that buf does not detect.
     new_checks: BTreeSet<&'static Rule>,
 }
@@ -18,7 +18,7 @@ impl TranslationNotes {
     pub fn add(&mut self, note: &str) {
         // The note becomes a TOML comment, so it must not contain line breaks.
         let line = note.replace(char::is_control, " ");
-        self.remarks.insert(wording::shorten(line));
+        self.lines.insert(wording::shorten(line));
     }
 
     pub fn add_new_check(&mut self, rule: &'static Rule) {
@@ -27,8 +27,8 @@ impl TranslationNotes {
 
     /// Returns the lines to print and to put at the top of the settings file.
     pub fn lines(&self) -> Vec<String> {
-        let remarks = self.remarks.iter();
-        let mut lines: Vec<String> = remarks.map(|note| format!("note: {note}")).collect();
+        let notes = self.lines.iter();
+        let mut lines: Vec<String> = notes.map(|note| format!("note: {note}")).collect();
 
         let Some(width) = self.new_checks.iter().map(|rule| rule.id.len()).max() else {
             return lines;

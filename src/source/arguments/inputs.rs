@@ -47,7 +47,7 @@ pub struct Inputs {
     pub max_size: MaxSize,
     /// The directory containing `protoward.toml`, or empty for the working directory. Outside a
     /// repository, any file under it can be imported.
-    pub base: PathBuf,
+    pub project_directory: PathBuf,
     /// The directory that `protoward accept` writes to. It need not exist.
     pub accept_files: Option<Source>,
     /// Environment variables set by CI systems and hooks.

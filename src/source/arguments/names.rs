@@ -16,8 +16,8 @@ use crate::vfs::{Repository, Revision, Snapshot, Workspace, name_or_head};
 pub struct NameResolver<'a> {
     workspace: Workspace,
     staged: bool,
-    /// The base directory for relative paths.
-    base: &'a Path,
+    /// The directory that relative paths start from.
+    directory: &'a Path,
     proposed: &'a [Source],
 }
 
@@ -26,14 +26,14 @@ impl<'a> NameResolver<'a> {
         Self {
             workspace: inputs.workspace(),
             staged: inputs.staged,
-            base: Path::new("."),
+            directory: Path::new("."),
             proposed,
         }
     }
 
-    /// Looks up names in `base` instead of the working directory.
-    pub fn relative_to(self, base: &'a Path) -> Self {
-        Self { base, ..self }
+    /// Looks up names in `directory` instead of the working directory.
+    pub fn relative_to(self, directory: &'a Path) -> Self {
+        Self { directory, ..self }
     }
 
     /// Calls [`Self::resolve`] on each source.
@@ -87,7 +87,7 @@ impl<'a> NameResolver<'a> {
 
     fn repository(&self) -> Result<Option<Arc<Repository>>> {
         if let Some(path) = self.proposed.iter().find_map(Source::path)
-            && let Some(tracked) = self.workspace.try_track(&self.base.join(path))?
+            && let Some(tracked) = self.workspace.try_track(&self.directory.join(path))?
         {
             return Ok(Some(tracked.repository));
         }
@@ -98,7 +98,7 @@ impl<'a> NameResolver<'a> {
     }
 
     fn exists(&self, path: &Path, repository: &Arc<Repository>) -> Result<bool> {
-        let path = self.base.join(path);
+        let path = self.directory.join(path);
         // Ignore lookup errors, because Windows reports a name such as `v*` as invalid rather than
         // missing. Also ignore the `HEAD` file that every bare repository contains.
         if path.symlink_metadata().is_ok() {

@@ -182,9 +182,9 @@ impl Source {
         }
     }
 
-    /// Resolves a relative on-disk path against `base`.
+    /// Resolves a relative on-disk path against `directory`.
     #[must_use]
-    pub(crate) fn under(&self, base: &Path) -> Self {
+    pub(crate) fn under(&self, directory: &Path) -> Self {
         let mut source = self.clone();
         if let Self::Path(path)
         | Self::Tree(path)
@@ -192,9 +192,9 @@ impl Source {
             path: Some(GitPath::OnDisk(path)),
             ..
         } = &mut source
-            && base.components().any(|part| part != Component::CurDir)
+            && directory.components().any(|part| part != Component::CurDir)
         {
-            *path = base
+            *path = directory
                 .join(&path)
                 .components()
                 .filter(|part| *part != Component::CurDir)

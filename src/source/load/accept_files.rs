@@ -54,7 +54,7 @@ pub(super) fn load(
     let outside_jobs = loaded
         .outside_jobs
         .iter()
-        .filter(|history| !history.remarks.violations.is_empty());
+        .filter(|history| !history.notes.violations.is_empty());
     for history in loaded.histories.iter().chain(outside_jobs) {
         directory.read_for(history)?;
     }

@@ -72,17 +72,17 @@ impl<'a> JobLoader<'a> {
                 )
             };
 
-        history.remarks.diagnostics.extend(selection.new.incomplete);
+        history.notes.diagnostics.extend(selection.new.incomplete);
         history
-            .remarks
+            .notes
             .log
             .push(format!("proposed: {}", proposed.version.origin));
         if let Err(error) = self.report_uncovered(job, planned, &proposed, &mut history) {
-            history.remarks.diagnostics.push(error);
+            history.notes.diagnostics.push(error);
         }
         history.versions.push(proposed);
         if let Baseline::New(why_new) = history.baseline() {
-            history.remarks.log.push(format!("no baseline: {why_new}"));
+            history.notes.log.push(format!("no baseline: {why_new}"));
         }
         if job.finds_earlier_commits {
             self.add_found_versions(job, &mut history);
@@ -108,8 +108,8 @@ impl<'a> JobLoader<'a> {
         let found = found::find(self.context, job, baseline.as_ref());
         let names = found.versions.iter().map(|found| found.version.name());
         let lines = names.map(|name| format!("existing: {name}"));
-        history.remarks.log.splice(..0, lines);
-        history.remarks.append(found.remarks);
+        history.notes.log.splice(..0, lines);
+        history.notes.append(found.notes);
         history.provenance.gap = found.provenance.gap;
         history.versions.splice(..0, found.versions);
         history.former_state = baseline.map(FormerState::Baseline);
@@ -175,7 +175,7 @@ impl<'a> JobLoader<'a> {
     ) -> History {
         let mut history = History {
             provenance: job.provenance.clone(),
-            remarks: job.remarks.clone(),
+            notes: job.notes.clone(),
             ..History::default()
         };
         let query = RegistryQuery {
@@ -189,12 +189,12 @@ impl<'a> JobLoader<'a> {
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
                 match links::uncompared(self.context, changes, last) {
-                    Ok(found) => history.remarks.violations.extend(
+                    Ok(found) => history.notes.violations.extend(
                         found
                             .into_iter()
                             .map(|violation| violation.against(Some(Arc::clone(&last.version)))),
                     ),
-                    Err(error) => history.remarks.diagnostics.push(error),
+                    Err(error) => history.notes.diagnostics.push(error),
                 }
             }
             append(&mut history, read, planned.role);
@@ -203,11 +203,11 @@ impl<'a> JobLoader<'a> {
         // The version numbers inside registry responses can contradict their order.
         match (out_of_order(&history.versions), &job.ordered_by) {
             (Some(message), Some(directory)) if self.context.inputs.against.len() == 1 => history
-                .remarks
+                .notes
                 .diagnostics
                 .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
             (Some(message), _) if !self.context.inputs.against.is_empty() => {
-                history.remarks.diagnostics.note(message);
+                history.notes.diagnostics.note(message);
             }
             _ => {}
         }
@@ -217,7 +217,7 @@ impl<'a> JobLoader<'a> {
             .filter(|loaded| loaded.content.is_ok())
         {
             history
-                .remarks
+                .notes
                 .log
                 .push(format!("existing: {}", loaded.version.name()));
         }
@@ -305,14 +305,14 @@ impl<'a> JobLoader<'a> {
             && !proposed.names_root()
         {
             history
-                .remarks
+                .notes
                 .violations
                 .extend(links::uncompared(self.context, changes, proposed)?);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files
         {
-            history.remarks.violations.extend(json_files::skipped(
+            history.notes.violations.extend(json_files::skipped(
                 self.context,
                 self.options.profile,
                 &directories,
@@ -413,7 +413,7 @@ fn append(history: &mut History, read: History, role: VersionRole) {
         } else {
             violation = violation.against(Some(Arc::clone(&only.version)));
         }
-        history.remarks.violations.push(violation);
+        history.notes.violations.push(violation);
         history.provenance.gap.get_or_insert(HistoryGap::LeftOut);
         return;
     }

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::job::JobLoader;
 use super::loaded::Loaded;
 use super::{accept_files, links};
-use crate::history::{History, LoadedVersion, Remarks};
+use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
 use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};
 use crate::source::arguments::{Inputs, LoadOptions, Source};
@@ -35,7 +35,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     let job_loader = JobLoader::new(&context, options);
     for job in &subject.jobs {
         let mut history = job_loader.load(job);
-        loaded.log.append(&mut history.remarks.log);
+        loaded.log.append(&mut history.notes.log);
         loaded
             .files
             .extend(history.versions.iter().flat_map(LoadedVersion::paths));
@@ -70,26 +70,24 @@ fn outside_jobs(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<
     let subject = &plan.subjects[index];
     let no_schemas = LoadedVersion::empty(Path::new(".").into());
 
-    let mut remarks = Remarks::default();
+    let mut notes = Notes::default();
     if index == 0 {
-        remarks.violations = plan.violations();
-        remarks.diagnostics = plan.branch.diagnostics.clone();
+        notes.violations = plan.violations();
+        notes.diagnostics = plan.branch.diagnostics.clone();
     }
-    remarks
-        .violations
-        .extend(subject.violations.iter().cloned());
+    notes.violations.extend(subject.violations.iter().cloned());
     for changes in &subject.outer_changes {
         match links::uncompared(context, changes, &no_schemas) {
-            Ok(found) => remarks.violations.extend(found),
-            Err(error) => remarks.diagnostics.push(error),
+            Ok(found) => notes.violations.extend(found),
+            Err(error) => notes.diagnostics.push(error),
         }
     }
-    if remarks.violations.is_empty() && remarks.diagnostics.is_empty() {
+    if notes.violations.is_empty() && notes.diagnostics.is_empty() {
         return None;
     }
 
     let mut history = History::from(no_schemas);
-    history.remarks = remarks;
+    history.notes = notes;
     history.provenance.base = plan.branch.base.clone().or_else(|| subject.base.clone());
     Some(history)
 }
@@ -99,7 +97,7 @@ fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<Input
     if history.versions.is_empty() {
         // A topic without a schema is not an error. The audit reports it as empty.
         let [only @ Source::Registry(_)] = &inputs.against[..] else {
-            return Err(why_no_versions(inputs, &history.remarks.diagnostics));
+            return Err(why_no_versions(inputs, &history.notes.diagnostics));
         };
         history.versions.push(LoadedVersion::empty(only.origin()));
     }

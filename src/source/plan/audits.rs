@@ -209,7 +209,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     };
 
     let mut job = Job::default();
-    job.remarks.diagnostics.extend(incomplete);
+    job.notes.diagnostics.extend(incomplete);
     let source = Source::Git {
         revision: Revision::Commit("HEAD".to_owned()),
         path: None,

@@ -240,7 +240,7 @@ fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
     };
 
     let repository = &start.repository;
-    let project = repository.path_from_top(&context.inputs.base);
+    let project = repository.path_from_top(&context.inputs.project_directory);
     let has_own_subjects = !context.inputs.proposed.is_empty()
         && project.is_some_and(|path| path.starts_with(directory));
     let ignored = repository.ignored_files(directory)?;
@@ -259,7 +259,7 @@ fn home(context: &LoadContext<'_>) -> PathBuf {
     if repository_top(&here).is_some() {
         here
     } else {
-        here.join(&context.inputs.base)
+        here.join(&context.inputs.project_directory)
     }
 }
 

@@ -137,10 +137,10 @@ impl BaselinePlanner<'_> {
             checked,
         )?;
         self.job
-            .remarks
+            .notes
             .diagnostics
             .extend(note.map(Diagnostic::Note));
-        self.job.remarks.diagnostics.extend(incomplete);
+        self.job.notes.diagnostics.extend(incomplete);
         // The release that is being deployed is not registered yet.
         if self.context.inputs.is_deployment && matches!(revision, Revision::Tags { .. }) {
             while let Some(latest) = snapshots.last()
@@ -166,7 +166,7 @@ impl BaselinePlanner<'_> {
 
         let is_own_past = self.job.provenance.base.is_some() && self.proposed.is_some();
         let has_all_releases = matches!(revision, Revision::Tags { first: None, .. })
-            && !self.job.remarks.diagnostics.is_incomplete();
+            && !self.job.notes.diagnostics.is_incomplete();
         if is_own_past && !has_all_releases {
             self.job.provenance.gap = Some(HistoryGap::LeftOut);
         }
@@ -226,7 +226,7 @@ impl BaselinePlanner<'_> {
             } else {
                 ", or omit `--against` in CI"
             };
-            self.job.remarks.diagnostics.note(format!(
+            self.job.notes.diagnostics.note(format!(
                 "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
                  commit or release{alternative}"
             ));
@@ -248,7 +248,7 @@ impl BaselinePlanner<'_> {
                     )? =>
             {
                 let argument = shell_quote(&format!("{branch}...{}", checked.unwrap_or_default()));
-                self.job.remarks.hint = Some(format!(
+                self.job.notes.hint = Some(format!(
                     "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
                 ));
             }

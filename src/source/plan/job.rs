@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::history::{FormerState, Provenance, Remarks, no_sources};
+use crate::history::{FormerState, Notes, Provenance, no_sources};
 use crate::lang::{Language, SearchScope, SharedTypes, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
@@ -36,7 +36,7 @@ pub struct Job {
     /// The history directory whose names must agree with the version numbers inside its files.
     pub ordered_by: Option<Origin>,
     pub provenance: Provenance,
-    pub remarks: Remarks,
+    pub notes: Notes,
 }
 
 /// One version of a job. A registry or a saved response stands for all of its versions.

@@ -221,7 +221,7 @@ impl Planner<'_> {
         if needs_whole {
             whole.omitted = histories.omitted;
             whole.shared_types = histories.shared_types;
-            whole.remarks.violations.extend(histories.violations);
+            whole.notes.violations.extend(histories.violations);
             self.push(source, whole, followed.as_ref())?;
         } else {
             self.plan.violations.extend(histories.violations);
@@ -295,7 +295,7 @@ impl Planner<'_> {
         });
 
         if let (None, Some(directories)) = (followed, job.directories()) {
-            job.remarks.diagnostics.extend(note_on_hidden(directories)?);
+            job.notes.diagnostics.extend(note_on_hidden(directories)?);
         }
         if let Some(directories) = job.directories()
             && job.versions.len() == 2

@@ -194,11 +194,13 @@ impl<'p> ChangedSchema<'p> {
 
     fn report_as_upload(&self) -> FileViolation {
         let origin = self.origin();
-        let mut command = format!("protoward check {}", shell_quote(&origin.argument()));
+        let mut words = vec![origin.argument()];
         let old = self.diff.roots.old.join(self.path).origin();
         if !old.is_in_git() && self.change == FileChange::Edited {
-            command += &format!(" --against {}", shell_quote(&old.argument()));
+            words.extend(["--against".to_owned(), old.argument()]);
         }
+        let arguments = words.iter().map(|word| shell_quote(word)).join(" ");
+        let command = format!("protoward check {arguments}");
 
         let inside = self
             .checked
@@ -216,8 +218,10 @@ impl<'p> ChangedSchema<'p> {
         let SubjectPlan {
             exclusions, inputs, ..
         } = subject;
-        let project =
-            || path_below(&self.diff.roots.new.location(), &inputs.base).unwrap_or_default();
+        let project = || {
+            path_below(&self.diff.roots.new.location(), &inputs.project_directory)
+                .unwrap_or_default()
+        };
         if exclusions.has_file(
             self.path,
             &self.checked.map_or_else(project, Path::to_owned),

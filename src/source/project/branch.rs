@@ -301,7 +301,7 @@ pub fn head_commit(directory: &Path, inputs: &Inputs) -> Result<Option<String>> 
 /// Returns a path inside the repository being checked, if any.
 fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Option<PathBuf> {
     let here = PathBuf::from(".");
-    let beside_settings = here.join(&inputs.base);
+    let beside_settings = here.join(&inputs.project_directory);
 
     // Prefer the repository that contains the settings file, even if a checked path is in one of
     // its submodules.

@@ -255,7 +255,7 @@ impl Repository {
                 && !directories(file.path).any(|directory| replaced.contains(directory))
         });
 
-        let submodules = LazyCell::new(|| HashSet::from_iter(listing.submodules()));
+        let submodules = LazyCell::new(|| listing.submodules().collect());
         let mut files = Vec::new();
         let mut symlinks = Vec::new();
         let mut not_utf8 = Vec::new();
@@ -270,16 +270,7 @@ impl Repository {
                     } else if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
-                        // No commit has the files of a submodule, so they would always be new.
-                        let is_readable = |target: &String| {
-                            let mut outer = directories(target).map(Path::new);
-                            top.join(target).is_file()
-                                && !outer.any(|path| submodules.contains(path))
-                        };
-                        symlinks.push(IndexedSymlink {
-                            path: path.to_owned(),
-                            target: symlink_target(top, path)?.filter(is_readable),
-                        });
+                        symlinks.push(file_symlink(top, path, &submodules)?);
                     }
                 }
                 // Omitted by a sparse checkout, but readable from the index.
@@ -483,4 +474,17 @@ impl Snapshot {
         }
         Ok(Some(path))
     }
+}
+
+/// Resolves a symlink to a file. No commit has the files of `submodules`, so a target there is unknown on
+/// disk as well, or it would always be new.
+fn file_symlink(top: &Path, path: &str, submodules: &HashSet<&Path>) -> Result<IndexedSymlink> {
+    let is_known = |target: &String| {
+        let mut ancestors = Path::new(target).ancestors();
+        top.join(target).is_file() && !ancestors.any(|path| submodules.contains(path))
+    };
+    Ok(IndexedSymlink {
+        path: path.to_owned(),
+        target: symlink_target(top, path)?.filter(is_known),
+    })
 }

@@ -3,7 +3,7 @@
 mod order;
 mod tree;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
@@ -94,6 +94,8 @@ fn languages_and_registries_stay_behind_their_boundaries() {
         "pulsar",
         "confluent",
     ];
+    // The only exception: every violation has these two fields, which record the registries that reject it.
+    let rejections = ["pulsar_rejection", "confluent_rejection"];
     let forbidden: [(&str, &[&str]); 4] = [
         ("check/", &all),
         ("vfs/", &all),
@@ -102,17 +104,16 @@ fn languages_and_registries_stay_behind_their_boundaries() {
     ];
 
     for (file, code) in code_by_file() {
-        // Every violation records who rejects it.
-        let code = code
-            .to_lowercase()
-            .replace(".pulsar_rejection", "")
-            .replace(".confluent_rejection", "");
+        let code = code.to_lowercase();
+        let words = code.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        let words: BTreeSet<_> = words.filter(|word| !rejections.contains(word)).collect();
         for (_, names) in forbidden
             .iter()
             .filter(|(prefix, _)| file.starts_with(prefix))
         {
             for name in *names {
-                assert!(!code.contains(name), "src/{file} names `{name}`");
+                let word = words.iter().find(|word| word.contains(name));
+                assert_eq!(word, None, "src/{file} names `{name}`");
             }
         }
     }

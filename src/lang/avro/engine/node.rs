@@ -57,6 +57,14 @@ impl TopLevelSchema {
         self
     }
 
+    /// Returns the path of the file that declares a type.
+    fn file_of(&self, full_name: &str) -> Option<&str> {
+        let mut types = self.schema.types.iter();
+        let declared = types.find(|avro_type| avro_type.full_name() == Some(full_name))?;
+        let (file, _) = self.document.as_ref()?.file_at(declared.offset)?;
+        Some(file.origin.path())
+    }
+
     fn field_type(&self, full_name: &str) -> Option<String> {
         let (owner, name) = full_name.rsplit_once('.')?;
         let mut types = self.schema.types.iter();
@@ -300,38 +308,32 @@ impl Node for EngineNode {
 
     /// A field is also known by its aliases.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
-        let Some(old) = &self.pair.old else {
-            return vec![violation.element.clone()];
-        };
         let itself = self.pair.find_type(&self.element);
-        let Some(owner) = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)))
-        else {
+        let owner = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)));
+        let (Some(old), Some(owner)) = (&self.pair.old, owner) else {
             return vec![violation.element.clone()];
         };
-
-        let owner_name = self.name_in(&old.schema, owner);
-
-        let member = itself.map_or(simple_name(&self.element), |_| "");
-        let mut fields = owner.kind.fields().iter();
-        let field = fields.find(|field| *field.name == *member);
-        let mut members = vec![member];
-        members.extend(
-            field
-                .iter()
-                .flat_map(|field| &field.aliases)
-                .map(|alias| &**alias),
-        );
 
         // The file tells copies apart. A type is also compared as a part of the schemas that use it.
-        let mut old_types = old.schema.types.iter();
-        let file = old_types
-            .find(|avro_type| avro_type.full_name() == Some(owner_name))
-            .and_then(|declared| old.document.as_ref()?.file_at(declared.offset))
-            .map_or("", |(file, _)| file.origin.path());
-        let names = members
+        let owner_name = self.name_in(&old.schema, owner);
+        let file = old.file_of(owner_name).unwrap_or_default();
+        if itself.is_some() {
+            return vec![format!("{file} {owner_name}")];
+        }
+
+        let member = simple_name(&self.element);
+        let mut names = vec![format!("{file} {owner_name} {member}")];
+        for field in owner
+            .kind
+            .fields()
             .iter()
-            .map(|member| format!("{file} {owner_name} {member}"));
-        names.collect()
+            .filter(|field| *field.name == *member)
+        {
+            for alias in &field.aliases {
+                names.push(format!("{file} {owner_name} {alias}"));
+            }
+        }
+        names
     }
 
     fn signature(&self) -> Option<Signature> {

@@ -274,7 +274,7 @@ impl<'a> ImportResolver<'a> {
             let Loader {
                 workspace, options, ..
             } = self.loader;
-            if workspace.ignores_schemas_in(on_disk, &options.base)? {
+            if workspace.ignores_schemas_in(on_disk, &options.project_directory)? {
                 return Ok(());
             }
             let message = format!(

@@ -15,7 +15,7 @@ pub use severity::Severity;
 
 use super::printer::escape;
 use super::words::{self, Detail};
-use crate::model::{Finding, InputError, Location, Origin};
+use crate::model::{Finding, InputError, Location, Origin, SubjectResult};
 use crate::output::parts::view::{ReportView, ResultView};
 use crate::vfs::RepoPaths;
 
@@ -205,22 +205,21 @@ impl<'a> Entry<'a> {
     ///
     /// This is expensive, because it generates example values.
     pub fn details(&self) -> Vec<Detail> {
-        let mut details = match self.source {
-            EntrySource::Finding(result, finding) => {
-                finding_details(result.map(ResultView::subject), finding)
-            }
-            EntrySource::Error(_) | EntrySource::Note => Vec::new(),
-        };
-        details.extend(self.related_details());
-        details.extend(self.help_details());
-        details
+        self.details_with(finding_details)
     }
 
     /// Returns the details that [`Self::sentence`] needs for the reader to act on it.
     pub fn brief_details(&self) -> Vec<Detail> {
+        self.details_with(essential_details)
+    }
+
+    fn details_with(
+        &self,
+        describe: fn(Option<&SubjectResult>, &Finding) -> Vec<Detail>,
+    ) -> Vec<Detail> {
         let mut details = match self.source {
             EntrySource::Finding(result, finding) => {
-                essential_details(result.map(ResultView::subject), finding)
+                describe(result.map(ResultView::subject), finding)
             }
             EntrySource::Error(_) | EntrySource::Note => Vec::new(),
         };

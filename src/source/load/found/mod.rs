@@ -316,7 +316,7 @@ impl Search<'_> {
 
     fn finish(self, outcome: Result<Option<HistoryGap>>) -> History {
         let mut history = History::default();
-        let diagnostics = &mut history.remarks.diagnostics;
+        let diagnostics = &mut history.notes.diagnostics;
         let repository = &self.base.repository;
         let mut gap = match outcome {
             Ok(gap) => gap,

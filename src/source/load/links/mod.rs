@@ -28,16 +28,16 @@ pub(super) fn uncompared(
     changes: &ChangeScope,
     loaded: &LoadedVersion,
 ) -> Result<Vec<FileViolation>> {
-    let Some(changed) = ChangedLinks::find(context, changes)? else {
+    let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let aliases = changed.new.aliases()?;
+    let aliases = found.new.aliases()?;
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
-    for link in &changed.links {
-        if let Some(violation) = changed.report(link, &aliases, &schemas) {
-            let origin = changed.new.tracked.repository.origin_on_disk(&link.path);
+    for link in &found.links {
+        if let Some(violation) = found.report(link, &aliases, &schemas) {
+            let origin = found.new.tracked.repository.origin_on_disk(&link.path);
             violations.push(
                 violation
                     .with_content(link.contents.clone())
@@ -57,10 +57,10 @@ pub(super) fn replaced_files(
     if changes.diff.files.links.is_empty() {
         return Ok(Vec::new());
     }
-    let Some(changed) = ChangedLinks::find(context, changes)? else {
+    let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let files = changed.links.iter().flat_map(|link| changed.taken_by(link));
+    let files = found.links.iter().flat_map(|link| found.taken_by(link));
     let files = files.filter_map(|file| file.strip_prefix(&changes.checked).ok());
     Ok(files.map(Path::to_owned).collect())
 }
@@ -169,14 +169,6 @@ fn vanished_files<'c>(
     context: &LoadContext<'_>,
     ChangeScope { diff, checked }: &'c ChangeScope,
 ) -> Vec<&'c Path> {
-    let type_names = |root: &TreePath, file: &Path| {
-        let text = root.join(file).read(context.inputs.max_size).ok()?;
-        let names = Language::of(file)?.scan_type_names(file, &text).into_iter();
-        Some(Vec::from_iter(
-            names.map(|name| wording::simple_name(&name).to_owned()),
-        ))
-    };
-
     let mut deleted = Vec::new();
     for (file, change) in diff.files.below(checked) {
         let is_excluded = context.exclusions().has_file(file, checked);
@@ -190,13 +182,25 @@ fn vanished_files<'c>(
 
     let mut remaining = HashSet::default();
     for (file, _) in diff.files.all().filter(|(file, _)| is_schema(file)) {
-        remaining.extend(type_names(&diff.roots.new, file).into_iter().flatten());
+        remaining.extend(simple_type_names(context, &diff.roots.new.join(file)));
     }
     deleted.retain(|file| {
-        let names = type_names(&diff.roots.old, file).unwrap_or_default();
-        !names.iter().any(|name| remaining.contains(name))
+        simple_type_names(context, &diff.roots.old.join(file)).is_disjoint(&remaining)
     });
     deleted
+}
+
+/// A file that is missing or unreadable has none.
+fn simple_type_names(context: &LoadContext<'_>, file: &TreePath) -> HashSet<String> {
+    let (Some(language), Ok(text)) = (Language::of(&file.path), file.read(context.inputs.max_size))
+    else {
+        return HashSet::default();
+    };
+    let names = language.scan_type_names(&file.path, &text);
+    names
+        .iter()
+        .map(|name| wording::simple_name(name).to_owned())
+        .collect()
 }
 
 /// Spells a path as a directory, so that a link named `vendor` counts as vendored, too.

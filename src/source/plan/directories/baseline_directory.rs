@@ -27,7 +27,7 @@ impl BaselineDirectory<'_> {
         } = *self;
         let children = directory.tree.list(&directory.path)?;
         if children.iter().all(is_hidden_or_document) {
-            job.remarks
+            job.notes
                 .diagnostics
                 .note(format!("`{}` contains no versions yet", directory.origin()));
             return Ok(true);
@@ -74,7 +74,7 @@ impl BaselineDirectory<'_> {
                 std::slice::from_ref(history),
             )?);
         }
-        job.remarks
+        job.notes
             .diagnostics
             .extend(notes.into_iter().map(Diagnostic::Note));
         Ok(true)

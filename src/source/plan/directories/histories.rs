@@ -185,34 +185,10 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     fn add_changes(&mut self, scope: &ChangeScope, changes: &[VersionChange<'_>]) -> Result<()> {
+        self.add_versions(changes);
+
         // A version that takes the place of the latest one is also compared with that, like a moved file.
-        let mut lost_latest: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for change in changes {
-            if let VersionChange::Deleted(old) = change
-                && !old.is_superseded()
-            {
-                lost_latest
-                    .entry(old.path.parent())
-                    .or_default()
-                    .push(old.entry());
-            }
-        }
-
-        let new_versions = changes.iter().filter_map(|change| match change {
-            VersionChange::Added(new) => Some(new),
-            _ => None,
-        });
-        let new_versions = new_versions.collect_vec();
-        let new_paths: HashSet<_> = new_versions
-            .iter()
-            .map(|new| &new.entry().place.path)
-            .collect();
-        for new in new_versions {
-            if new.history.declares(self.options.roots) {
-                self.add_version(new, |entry| new_paths.contains(&entry.place.path));
-            }
-        }
-
+        let lost_latest = deleted_latest_versions(changes);
         let mut added = Vec::new();
         for change in changes {
             match change {
@@ -245,6 +221,22 @@ impl<'a> HistoryPlanner<'a> {
         omitted.new.retain(|file| !shared.is_in_version(file));
         self.planned.shared_types = shared;
         Ok(())
+    }
+
+    fn add_versions(&mut self, changes: &[VersionChange<'_>]) {
+        let mut added = Vec::new();
+        for change in changes {
+            if let VersionChange::Added(new) = change {
+                added.push(new);
+            }
+        }
+
+        let paths: HashSet<_> = added.iter().map(|new| &new.entry().place.path).collect();
+        for new in added {
+            if new.history.declares(self.options.roots) {
+                self.add_version(new, |entry| paths.contains(&entry.place.path));
+            }
+        }
     }
 
     /// Compares a version that the branch adds with those before it, and with those that already follow it.
@@ -399,4 +391,20 @@ fn top_level_entries(directory: &TreePath, histories: &[Series]) -> Result<Vec<P
         }
     }
     Ok(entries)
+}
+
+/// Groups the deleted versions that were the latest of their history by directory.
+fn deleted_latest_versions<'c>(
+    changes: &'c [VersionChange<'_>],
+) -> BTreeMap<Option<&'c Path>, Vec<&'c VersionEntry>> {
+    let mut by_directory: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for change in changes {
+        if let VersionChange::Deleted(old) = change
+            && !old.is_superseded()
+        {
+            let versions = by_directory.entry(old.path.parent()).or_default();
+            versions.push(old.entry());
+        }
+    }
+    by_directory
 }

@@ -48,7 +48,7 @@ impl CommitPlanner<'_> {
             // Even if the path is missing, its types may have been declared elsewhere.
             if snapshot.contains(path) == Ok(false) && self.job.move_candidates.is_empty() {
                 self.job
-                    .remarks
+                    .notes
                     .skipped(snapshot.origin(path).argument(), "does not exist there");
                 without_path.push(snapshot);
                 continue;
@@ -76,7 +76,7 @@ impl CommitPlanner<'_> {
             Some(_) => {
                 let names = wording::list(without_path.iter().map(|snapshot| &snapshot.name));
                 let path = with_slashes(&self.tracked.path);
-                self.job.remarks.diagnostics.note(format!(
+                self.job.notes.diagnostics.note(format!(
                     "not compared with {names}, where `{path}` does not exist"
                 ));
             }
@@ -129,7 +129,7 @@ impl CommitPlanner<'_> {
         let origin = place.origin();
         if path != self.tracked.path {
             let new_path = with_slashes(&self.tracked.path);
-            self.job.remarks.diagnostics.note(format!(
+            self.job.notes.diagnostics.note(format!(
                 "`{new_path}` was moved: comparing with `{}`",
                 self.argument_for(snapshot, path)
             ));
@@ -146,12 +146,10 @@ impl CommitPlanner<'_> {
                 version.source = VersionSource::Emptied(place);
             } else if self.is_followed() {
                 self.job.provenance.why_new = Some(NewSchema::NotInGit);
-                self.job
-                    .remarks
-                    .skipped(origin.argument(), "has no schemas");
+                self.job.notes.skipped(origin.argument(), "has no schemas");
                 let proposed = || PlannedVersion::at(&self.tracked.place(), None);
                 if role == VersionRole::LatestCommit && proposed().absence(self.context).is_none() {
-                    self.job.remarks.diagnostics.note(format!(
+                    self.job.notes.diagnostics.note(format!(
                         "all schemas are new: there are none in `{}`",
                         self.source
                     ));
@@ -220,7 +218,7 @@ impl CommitPlanner<'_> {
             return Err(latest.missing(&self.tracked.path));
         }
         self.job.provenance.why_new = Some(NewSchema::NotInGit);
-        self.job.remarks.diagnostics.note(format!(
+        self.job.notes.diagnostics.note(format!(
             "`{}` is new: it does not exist in {}; if it was moved, pass its old path: \
              `--against {}:OLD-PATH`",
             with_slashes(&self.tracked.path),

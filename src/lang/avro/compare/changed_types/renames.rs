@@ -9,7 +9,7 @@ use foldhash::{HashMap, HashSet};
 use super::types::VersionedType;
 use crate::lang::avro::compiler::FieldKey;
 use crate::lang::copies::{
-    Definition, FileRole, RenameEvidence, gains_version, is_archived, stands_out,
+    Definition, FileRole, Likeness, RenameEvidence, gains_version, is_archived, stands_out,
 };
 use crate::model::OldNew;
 
@@ -201,8 +201,7 @@ fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
         is_same_series: !gains_version(pair.map(VersionedType::namespace)),
         is_identical: members.old == members.new,
         support: usize::from(pair.old.simple_name() == pair.new.simple_name()),
-        is_convincing: true,
-        stands_out: false,
+        likeness: Likeness::Convincing,
     }
 }
 
@@ -230,9 +229,15 @@ impl<'a> Rivals<'a> {
         let has_field =
             |record: &TypeRef<'_>, field: &FieldKey| record.fields().binary_search(field).is_ok();
 
+        let likeness = if stands_out(pair.old.fields(), &pair.new, &others, has_field) {
+            Likeness::StandsOut
+        } else if self.only_shares_header(pair) {
+            Likeness::Weak
+        } else {
+            Likeness::Convincing
+        };
         RenameEvidence {
-            is_convincing: !self.only_shares_header(pair),
-            stands_out: stands_out(pair.old.fields(), &pair.new, &others, has_field),
+            likeness,
             ..evidence(pair)
         }
     }

@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::candidate::{Candidate, SearchBudget, have_same_members};
 use super::moves::MoveSearch;
 use crate::compiler::schema::{ElementId, FileId};
-use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, gains_version};
+use crate::lang::copies::{Definition, Likeness, RenameChoice, RenameEvidence, gains_version};
 use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, file_name};
 
@@ -185,8 +185,7 @@ impl<'p> FileMove<'_, 'p> {
             is_same_series: !gains_version(self.first.map(Candidate::package)),
             is_identical: self.shared.iter().copied().all(have_same_members),
             support: self.shared.len(),
-            is_convincing: true,
-            stands_out: false,
+            likeness: Likeness::Convincing,
         }
     }
 }

@@ -15,7 +15,9 @@ use strum::VariantArray;
 
 use super::candidate::{Candidate, SearchBudget, have_same_members};
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
-use crate::lang::copies::{Definition, RenameChoice, RenameEvidence, stands_out, version_of};
+use crate::lang::copies::{
+    Definition, Likeness, RenameChoice, RenameEvidence, stands_out, version_of,
+};
 use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, file_name};
 
@@ -38,7 +40,7 @@ enum UsedIn {
 }
 
 /// Which of two messages are the type of a field. Each case has its own search, in this order.
-#[derive(Clone, Copy, VariantArray)]
+#[derive(Clone, Copy, PartialEq, Eq, VariantArray)]
 pub(super) enum Used {
     Neither,
     /// Only in messages that are unmatched themselves, and so say nothing.
@@ -70,26 +72,26 @@ pub(super) fn find<'p>(
 
     let mut rated = Vec::new();
     for pair in possible_renames(&old, &new, budget) {
-        let evidence = match used {
-            Used::Neither | Used::Both => evidence(pair, &new, budget),
-            Used::OnlyOne if only_changes_use(pair) => {
-                let evidence = evidence(pair, &new, budget);
-                RenameEvidence {
-                    is_convincing: evidence.is_convincing && evidence.is_identical,
-                    ..evidence
-                }
-            }
-            Used::OnlyOne => continue,
-        };
-        rated.push((pair.map(|side| side.message), evidence));
+        if used != Used::OnlyOne || only_changes_use(pair) {
+            rated.push(PossibleRename {
+                messages: pair.map(|side| side.message),
+                evidence: evidence(pair, used, &new, budget),
+            });
+        }
     }
+    RenameChoice::among(rated, PossibleRename::names, |rename| rename.evidence)
+        .flat_map(|rename| [rename.messages.map(|message| message.id)])
+}
 
-    let choice = RenameChoice::among(
-        rated,
-        |(pair, _)| pair.map(|side| side.name),
-        |(_, evidence)| *evidence,
-    );
-    choice.flat_map(|(pair, _)| [pair.map(|side| side.id)])
+struct PossibleRename<'p> {
+    messages: OldNew<Candidate<'p>>,
+    evidence: RenameEvidence,
+}
+
+impl<'p> PossibleRename<'p> {
+    fn names(&self) -> OldNew<&'p str> {
+        self.messages.map(|message| message.name)
+    }
 }
 
 impl Used {
@@ -105,16 +107,25 @@ impl Used {
 /// Returns what speaks for a rename. `others` are all new messages that are being searched.
 fn evidence<'p>(
     pair: OldNew<&Unmatched<'p>>,
+    used: Used,
     others: &[Unmatched<'p>],
     budget: &mut SearchBudget,
 ) -> RenameEvidence {
-    let stands_out = stands_out_among(pair, others, budget);
+    let is_identical = have_same_members(pair.map(|side| &side.message));
+    let likeness = if !is_related(pair) || (used == Used::OnlyOne && !is_identical) {
+        Likeness::Weak
+    } else if stands_out_among(pair, others, budget) {
+        Likeness::StandsOut
+    } else if share_most(pair, Rarity::Unique) {
+        Likeness::Convincing
+    } else {
+        Likeness::Weak
+    };
     RenameEvidence {
         is_same_series: true,
-        is_identical: have_same_members(pair.map(|side| &side.message)),
+        is_identical,
         support: 0,
-        is_convincing: is_related(pair) && (stands_out || share_most(pair, Rarity::Unique)),
-        stands_out,
+        likeness,
     }
 }
 
@@ -123,7 +134,9 @@ fn only_changes_use(pair: OldNew<&Unmatched<'_>>) -> bool {
     let is_used = pair.map(|side| side.users != UsedIn::Nothing);
     let layouts = pair.map(|side| {
         let fields = fields_of(&side.message).iter();
-        BTreeSet::from_iter(fields.map(|field| (field.number, &*field.name)))
+        fields
+            .map(|field| (field.number, &*field.name))
+            .collect::<BTreeSet<_>>()
     });
     is_used.old != is_used.new && layouts.old == layouts.new
 }
@@ -142,7 +155,7 @@ fn describe<'p>(
     unmatched.retain(|message| !copies.contains(&(message.name, message.role())));
 
     let names: HashSet<&str> = unmatched.iter().map(|message| message.name).collect();
-    let packages: HashSet<&str> = unmatched.iter().map(|message| message.package()).collect();
+    let packages: HashSet<&str> = unmatched.iter().map(Candidate::package).collect();
     let rarities = rate_fields(files, &packages, &names);
     let users = users_by_type(files.pool(), &names);
 
