@@ -26,7 +26,7 @@ pub struct AllComparisons {
 /// Adds the found versions to the `results` of a `request`, and leaves out the old breaks of both.
 ///
 /// Compares one version at a time, newest first, so that its old breaks need not be kept.
-pub fn complete(
+pub fn compare_all(
     context: &CheckContext<'_>,
     request: &CheckRequest,
     results: Vec<ComparisonResult>,

@@ -131,11 +131,8 @@ fn report_outside_jobs(
     describer: &mut Describer<'_>,
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
-    let mut diagnostics = validate::enforce_denied_rules(
-        context.history.notes.diagnostics.clone(),
-        context.subject,
-        &context.version(0).origin,
-    );
+    let mut diagnostics =
+        validate::enforce_denied_rules(context.history.notes.diagnostics.clone(), context);
     let results = validate::uncompared(context, &request, &mut diagnostics);
     (
         findings(context, describer, &request, &results, &mut diagnostics),
@@ -188,7 +185,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         comparisons,
         stop,
         omits_old_breaks,
-    } = found_versions::complete(context, &request, results);
+    } = found_versions::compare_all(context, &request, results);
     let is_complete = stop.is_none();
     diagnostics.extend(stop.map(Diagnostic::Note));
     results.extend(validate::missing_history(context, &results));
@@ -198,7 +195,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let reused = reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
     diagnostics.extend(mem::take(&mut registry.diagnostics));
-    let diagnostics = enforce_denied_rules(context, diagnostics);
+    let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
     let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics)
         .filter(|_| is_complete);
@@ -237,11 +234,6 @@ fn notes(
     hint.filter(|_| findings.iter().any(Finding::fails))
         .into_iter()
         .chain(reuse)
-}
-
-fn enforce_denied_rules(context: &CheckContext<'_>, diagnostics: Diagnostics) -> Diagnostics {
-    let proposed = context.version(context.last());
-    validate::enforce_denied_rules(diagnostics, context.subject, &proposed.origin)
 }
 
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
@@ -285,7 +277,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
         diagnostics.note(note);
     }
 
-    let diagnostics = enforce_denied_rules(context, diagnostics);
+    let diagnostics = validate::enforce_denied_rules(diagnostics, context);
     let summary = summary::for_registry(context);
     AuditResult {
         accept_command: accept_command(context, &all_findings),

@@ -6,7 +6,6 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
-use super::subject::Subject;
 use crate::history::{Baseline, HistoryGap};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{
@@ -14,7 +13,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, Origin, Profile, Rule, Version,
+    MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
 use crate::vfs::{repository_top, shell_quote};
@@ -127,6 +126,10 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
                 "; list the earlier ones, as in `protoward audit OLD {}`",
                 shell_quote(path)
             ),
+            Origin::Path(path) if repository_top(path.as_ref()) != repository_top(".".as_ref()) => {
+                "; for its releases, run `protoward audit 'git:v*'` inside its repository"
+                    .to_owned()
+            }
             origin => format!(
                 "; for its releases, run `protoward audit {}`",
                 shell_quote(&origin.at_releases())
@@ -204,11 +207,7 @@ pub fn missing_history(
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing
 /// data.
-pub fn enforce_denied_rules(
-    diagnostics: Diagnostics,
-    subject: &Subject,
-    origin: &Origin,
-) -> Diagnostics {
+pub fn enforce_denied_rules(diagnostics: Diagnostics, context: &CheckContext<'_>) -> Diagnostics {
     let enforce = |diagnostic| {
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
@@ -218,12 +217,12 @@ pub fn enforce_denied_rules(
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }
-        let Some(denied) = denied_rule_that_needs(&incomplete.what, subject) else {
+        let Some(denied) = denied_rule_that_needs(&incomplete.what, context) else {
             return diagnostic;
         };
 
         let message = format!("{} is denied, but {}", denied.id, incomplete.message());
-        InputError::new(ErrorKind::NoRevision, origin, message)
+        error(context, ErrorKind::NoRevision, &message)
             .help(incomplete.help())
             .into()
     };
@@ -269,18 +268,15 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
 }
 
 /// Returns a rule that the user insists on, but that cannot run without the missing data.
-fn denied_rule_that_needs(part: &MissingData, subject: &Subject) -> Option<&'static Rule> {
+fn denied_rule_that_needs(part: &MissingData, context: &CheckContext<'_>) -> Option<&'static Rule> {
     match part {
-        // A level in the settings also applies to shallow clones, where it would stop every addition.
+        // Only `--deny` counts: a level in the settings would fail every addition in a shallow clone.
         MissingData::EarlierVersions => [&number_reused::RULE, &name_reused::RULE]
             .into_iter()
-            .find(|rule| subject.denied_rules.contains(rule)),
-        MissingData::Settings => {
-            let levels = subject.level_policy(Profile::default());
-            [&settings_changed::RULE, &file_skipped::RULE]
-                .into_iter()
-                .find(|rule| levels.level_of(rule) == Some(Level::Error))
-        }
+            .find(|rule| context.subject.denied_rules.contains(rule)),
+        MissingData::Settings => [&settings_changed::RULE, &file_skipped::RULE]
+            .into_iter()
+            .find(|rule| context.levels().level_of(rule) == Some(Level::Error)),
         // All rules still run on the remaining data.
         MissingData::Commits(_)
         | MissingData::Tags

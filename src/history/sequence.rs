@@ -47,7 +47,7 @@ impl<V> FormerState<V> {
     }
 }
 
-/// A history in which one version is replaced by what stood for it before the branch.
+/// A history with one version restored to its state before the branch.
 pub struct HistoryBeforeBranch {
     pub history: History,
     /// The index of the version that replaces the last one, if that is in the history itself.

@@ -1,6 +1,6 @@
 //! Relates the types of a version that was found in git to those that the branch affects.
 //!
-//! Such a version is only loaded in part, so it is no basis for guessing. The search that found it
+//! Such a version is only loaded in part, so renames cannot be guessed from it. The search that found it
 //! has followed each type commit by commit, and the engines compare just the pairs that it lists.
 
 use std::sync::Arc;

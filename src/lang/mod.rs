@@ -128,7 +128,7 @@ impl Language {
     }
 
     /// Returns bytes that are equal for two files which differ only in comments and formatting.
-    pub fn scan_essence(self, path: &Path, text: &[u8]) -> Vec<u8> {
+    pub fn scan_fingerprint(self, path: &Path, text: &[u8]) -> Vec<u8> {
         match self {
             Self::Protobuf => compiler::scan_tokens(text),
             Self::Avro => avro::scan_digests(path, text),

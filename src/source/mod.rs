@@ -22,11 +22,12 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
 };
 pub use formats::accept_file::text as accept_file_text;
+pub use formats::is_upload_file;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories, in_version_order,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
-    proto_files_in,
+    proto_files_in, settings_place,
 };

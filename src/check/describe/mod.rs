@@ -254,7 +254,7 @@ impl<'a> Describer<'a> {
         let later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
         let later: Vec<_> = later.collect();
         let (&latest, between) = later.split_last()?;
-        // Each step is a comparison. If the break came and went, any version that added it will do.
+        // Each step is a comparison. If the break was added more than once, any of those versions is acceptable.
         has_break(latest).then(|| later[between.partition_point(|&index| !has_break(index))])
     }
 

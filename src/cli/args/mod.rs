@@ -18,7 +18,7 @@ use itertools::{Itertools, chain};
 pub use shared::{ComparisonArgs, InputArgs, OutputArgs, new_workspace};
 use shared::{OUTPUT, REGISTRIES, option};
 pub use values::{Denial, InspectFormat, ReportFile};
-use values::{command_name, one_of, parse_reason, topic};
+use values::{command_name, explain_query, one_of, parse_reason};
 
 use super::examples;
 use crate::compiler::PROTOC;
@@ -82,7 +82,7 @@ pub enum Command {
         ///
         /// Findings show the rule name in brackets, for example `error[TYPE_CHANGED]`.
         /// Case-insensitive; `-` and `_` are interchangeable.
-        #[arg(value_parser = topic(), hide_possible_values = true)]
+        #[arg(value_parser = explain_query(), hide_possible_values = true)]
         rule: Vec<String>,
         /// When to use colors.
         ///

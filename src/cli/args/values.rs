@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, CommandFactory};
-use itertools::chain;
+use itertools::{Itertools, chain};
 use strum::EnumMessage;
 
 use super::Cli;
@@ -52,12 +52,12 @@ fn rule_names() -> impl Iterator<Item = PossibleValue> {
 
 /// A parser that accepts more than the `values` that shells offer for it, such as other spellings.
 #[derive(Clone)]
-struct Offering<P> {
+struct WithCompletions<P> {
     parser: P,
     values: fn() -> Vec<PossibleValue>,
 }
 
-impl<P: TypedValueParser> TypedValueParser for Offering<P> {
+impl<P: TypedValueParser> TypedValueParser for WithCompletions<P> {
     type Value = P::Value;
 
     fn parse_ref(
@@ -75,7 +75,7 @@ impl<P: TypedValueParser> TypedValueParser for Offering<P> {
 }
 
 pub(super) fn strategy() -> impl TypedValueParser<Value = Strategy> {
-    Offering {
+    WithCompletions {
         parser: Strategy::named,
         values: choices::<Strategy>,
     }
@@ -89,19 +89,22 @@ pub(super) fn denial() -> impl TypedValueParser<Value = Denial> {
         ];
         groups.into_iter().chain(rule_names()).collect()
     };
-    Offering {
+    WithCompletions {
         parser: Denial::parse,
         values,
     }
 }
 
 /// Parses a word of the argument of `explain`, which can be any text.
-pub(super) fn topic() -> impl TypedValueParser<Value = String> {
+pub(super) fn explain_query() -> impl TypedValueParser<Value = String> {
     let values = || {
         let core = PossibleValue::new("PIP-246").help("the core rules");
-        chain!(rule_names(), choices::<Strategy>(), [core]).collect()
+        let values = chain!(rule_names(), choices::<Strategy>(), [core]);
+        values
+            .unique_by(|value| value.get_name().to_owned())
+            .collect()
     };
-    Offering {
+    WithCompletions {
         parser: StringValueParser::new(),
         values,
     }
@@ -116,7 +119,7 @@ pub(super) fn command_name() -> impl TypedValueParser<Value = String> {
             .map(|name| PossibleValue::new(name.to_owned()))
             .collect()
     };
-    Offering {
+    WithCompletions {
         parser: StringValueParser::new(),
         values,
     }

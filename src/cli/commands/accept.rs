@@ -18,7 +18,7 @@ use crate::model::{
     Verdict, with_slashes,
 };
 use crate::output::count;
-use crate::source::Source;
+use crate::source::{Source, is_upload_file};
 use crate::vfs::{path_from_directory, shell_quote};
 use crate::{source, wording};
 
@@ -140,7 +140,8 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     let name = argument.to_string();
     let mut results = report.subjects.iter();
     let is_subject = results.any(|result| result.subject.name.as_ref() == Some(&name));
-    if is_subject {
+    // Without arguments, an upload file only has a warning that asks to name it.
+    if is_subject || is_upload_file(argument, &args.comparison.reading.inputs()) {
         return false;
     }
     if args.against.contains(argument)

@@ -53,7 +53,8 @@ pub fn run(query: &str, style: Style) -> anyhow::Result<String> {
     {
         return Ok(explain::document(pip246::PAGE, style));
     }
-    if let Ok(strategy) = Strategy::named(query) {
+    // `ALWAYS_INCOMPATIBLE` is also a rule.
+    if let (Ok(strategy), Err(_)) = (Strategy::named(query), Rule::named(query)) {
         return Ok(explain::strategy(strategy, style));
     }
     if let Some(rule) = BufRule::named(query) {

@@ -6,10 +6,12 @@
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
 use crate::cli::args::{ComparisonArgs, Denial};
 use crate::model::{AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result};
 use crate::settings::{self, FILE_NAME, Settings};
-use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, place_of};
+use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, settings_place};
 use crate::vfs::{relative_to_here, repository_top};
 
 /// A group of arguments that share a settings file.
@@ -30,8 +32,13 @@ impl Project {
     /// Returns a single project for all arguments. Uses `--config` if given, and otherwise the
     /// settings nearest to the first path that is in a repository.
     pub fn for_all(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
-        let mut places = arguments.iter().filter_map(place_of);
-        let in_repository = places.find(|place| repository_top(place).is_some());
+        let places = arguments
+            .iter()
+            .map(|source| settings_place(source, inputs));
+        let places: Vec<_> = places.flatten_ok().try_collect()?;
+        let in_repository = places
+            .into_iter()
+            .find(|place| repository_top(place).is_some());
         let place = in_repository.unwrap_or_else(|| PathBuf::from("."));
 
         // `--config` does not move the accept directory, so a CI job can supply its own settings.
@@ -92,7 +99,7 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
 
     let mut projects: Vec<Project> = Vec::new();
     for argument in arguments {
-        let place = place_of(argument);
+        let place = settings_place(argument, inputs)?;
         let settings = match &place {
             Some(place) => local.settings_for(argument, place)?,
             None => local.path.clone(),

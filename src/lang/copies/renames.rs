@@ -11,7 +11,7 @@ use itertools::Itertools;
 
 use crate::model::OldNew;
 
-/// What speaks for a possible rename. Greater is stronger.
+/// The evidence for a possible rename. Greater is stronger.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RenameEvidence {
     /// False if the package [gains a version](super::gains_version), which by convention starts as a copy.

@@ -46,17 +46,30 @@ pub fn is_json(file: &Origin, contents: &str, help: &str) -> FileViolation {
 }
 
 /// Reports a changed file for `pulsar-admin schemas upload`. `command` checks it.
-pub fn is_upload(file: &Origin, command: &str) -> FileViolation {
+pub fn changed_upload(file: &Origin, command: &str) -> FileViolation {
     let message = format!("`{file}` contains a schema for a Pulsar topic, but was not compared");
     let description = Description::new(message, format!("run `{command}`"))
         .or("add a `[[subject]]` that proposes the file");
     FileViolation::file_level(&RULE, file.path(), description).in_file(file)
 }
 
-/// Reports an updated or removed submodule that cannot be read, but that nothing points at.
-pub fn is_submodule(path: &str) -> FileViolation {
+pub fn deleted_upload(file: &Origin) -> FileViolation {
+    let message = format!("`{file}` contained a schema for a Pulsar topic, and was deleted");
+    let description = Description::new(message, "restore it if the topic is still in use");
+    FileViolation::file_level(&RULE, file.path(), description)
+}
+
+/// Reports an updated submodule that cannot be read, but that nothing points at.
+pub fn updated_submodule(path: &str) -> FileViolation {
     let message = format!("submodule `{path}` changed, but was not compared");
     let help = format!("if it has no schemas, add `\"{path}/\"` to `exclude` in protoward.toml");
     let description = Description::new(message, help).or("check it out with its history");
+    FileViolation::file_level(&RULE, path, description)
+}
+
+/// Like [`updated_submodule`], for one that is gone.
+pub fn removed_submodule(path: &str) -> FileViolation {
+    let message = format!("submodule `{path}` was removed, and its files were not compared");
+    let description = Description::new(message, "if it had schemas, confirm that they are unused");
     FileViolation::file_level(&RULE, path, description)
 }

@@ -1,12 +1,14 @@
 //! Groups findings into the entries of a changelog.
 
 use std::cmp::Reverse;
+use std::sync::LazyLock;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::item::{Item, Section};
-use crate::model::{Change, ChangeKind, CheckReport, Level, Property};
+use crate::model::rules::file_skipped;
+use crate::model::{Change, ChangeKind, CheckReport, DeclaredNames, Level, OldNew, Property};
 use crate::output::parts::printer::Verbosity;
 use crate::output::parts::words::count;
 
@@ -59,6 +61,9 @@ impl<'a> ChangelogLine<'a> {
         Some(reasons?.into_iter().unique().join("; "))
     }
 }
+
+/// The declarations of a file that was not compared.
+static NO_NAMES: LazyLock<OldNew<DeclaredNames>> = LazyLock::new(OldNew::default);
 
 /// Key for grouping findings into one changelog entry.
 #[derive(PartialEq, Eq, Hash)]
@@ -127,6 +132,12 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
                 .iter()
                 .map(|finding| Item { finding, declared }),
         );
+    }
+    for finding in &report.findings {
+        if *finding.rule == file_skipped::RULE {
+            let declared = &NO_NAMES;
+            items.push(Item { finding, declared });
+        }
     }
     items.retain(|item| !item.is_change_of_use());
     items.sort_by_key(|item| {

@@ -128,13 +128,14 @@ fn is_one_sequence(series: &[Series]) -> bool {
     names().map(|name| &name.prefix).all_equal() && orders.len() == names().count()
 }
 
+fn are_named_alike(one: &Series, other: &Series) -> bool {
+    one.directory == other.directory && one.latest().name.prefix == other.latest().name.prefix
+}
+
 /// Returns a note for each sequence of versions that was split into several histories.
 fn notes_on_split(series: &[Series]) -> Result<Vec<String>> {
-    let are_alike = |one: &Series, other: &Series| {
-        one.directory == other.directory && one.latest().name.prefix == other.latest().name.prefix
-    };
     let mut notes = Vec::new();
-    for alike in series.chunk_by(are_alike) {
+    for alike in series.chunk_by(are_named_alike) {
         if alike.len() > 1 && alike.iter().any(Series::is_history) && is_one_sequence(alike) {
             notes.push(format!(
                 "{} have different packages, and were not compared with each other; to compare \
@@ -165,9 +166,7 @@ fn ensure_one_version(
     series: &[Series],
 ) -> Result<()> {
     series.iter().try_for_each(Series::ensure_ordered)?;
-    for alike in
-        series.chunk_by(|one, other| one.latest().name.prefix == other.latest().name.prefix)
-    {
+    for alike in series.chunk_by(are_named_alike) {
         if alike.len() > 1 || alike[0].entries.len() > 1 {
             let message =
                 "contains no history: its numbered entries declare different types or packages";

@@ -14,7 +14,8 @@ use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use crate::lang::{Language, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
-use crate::model::{Diagnostics, FileViolation, Origin, SourceFile, with_slashes};
+use crate::model::{Diagnostics, FileViolation, OldNew, Origin, SourceFile, with_slashes};
+use crate::source::arguments::Inputs;
 use crate::source::formats::is_upload;
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, has_suffix, path_below,
@@ -100,8 +101,9 @@ impl Plan {
         violations
     }
 
-    /// Reports the changed files for `pulsar-admin schemas upload`, which are only compared by name. In a
-    /// directory, a `.json` file is not read, and an `.avsc` file passes for a plain reference to a type.
+    /// Reports the changed files for `pulsar-admin schemas upload`, which are compared only if the user
+    /// names them. In a directory, a `.json` file is not read, and an `.avsc` file is parsed as a reference
+    /// to a type.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
         let mut uploads = self.candidates(may_be_upload).collect_vec();
         uploads.retain(|file| claims.should_be_compared(file) && file.is_changed_upload());
@@ -111,8 +113,9 @@ impl Plan {
 
         let moved = first.diff.moved_files(may_be_upload);
         uploads.retain(|file| !moved.contains(file.path));
+        let inputs = &self.subjects[0].inputs;
         let uploads = uploads.iter().unique_by(|file| &file.location);
-        uploads.map(ChangedSchema::report_as_upload).collect()
+        uploads.map(|file| file.report_as_upload(inputs)).collect()
     }
 
     /// Returns both paths of each schema that only moved, unless it left a subject and is no longer checked.
@@ -188,25 +191,51 @@ impl<'p> ChangedSchema<'p> {
 
     /// A file that cannot be read is not one: a partial clone lacks many unrelated `.json` files.
     fn is_changed_upload(&self) -> bool {
-        let text = self.diff.roots.new.join(self.path).read(MaxSize::default());
-        text.is_ok_and(|text| is_upload(&text)) && self.diff.differs(self.path)
+        let has_upload = |root: &TreePath| {
+            let text = root.join(self.path).read(MaxSize::default());
+            text.is_ok_and(|text| is_upload(&text))
+        };
+        let OldNew { old, new } = &self.diff.roots;
+        (has_upload(new) || has_upload(old)) && self.diff.differs(self.path)
     }
 
-    fn report_as_upload(&self) -> FileViolation {
-        let origin = self.origin();
-        let mut words = vec![origin.argument()];
-        let old = self.diff.roots.old.join(self.path).origin();
-        if !old.is_in_git() && self.change == FileChange::Edited {
-            words.extend(["--against".to_owned(), old.argument()]);
-        }
-        let arguments = words.iter().map(|word| shell_quote(word)).join(" ");
-        let command = format!("protoward check {arguments}");
-
+    fn report_as_upload(&self, inputs: &Inputs) -> FileViolation {
+        let violation = match self.change {
+            FileChange::Deleted => file_skipped::deleted_upload(&self.origin()),
+            _ => file_skipped::changed_upload(&self.origin(), &self.check_command(inputs)),
+        };
         let inside = self
             .checked
             .and_then(|top| self.path.strip_prefix(top).ok());
-        let file = SourceFile::new(with_slashes(inside.unwrap_or(self.path)), "");
-        file_skipped::is_upload(&origin, &command).affecting([file])
+        violation.affecting([SourceFile::new(
+            with_slashes(inside.unwrap_or(self.path)),
+            "",
+        )])
+    }
+
+    /// Spells a check of just this file, against the same baseline.
+    fn check_command(&self, inputs: &Inputs) -> String {
+        let old = self.diff.roots.old.join(self.path).origin();
+        let baselines = if self.change == FileChange::Added {
+            vec!["pulsar:TENANT/NAMESPACE/TOPIC".to_owned()]
+        } else if old.is_in_git() {
+            let revisions = inputs
+                .against
+                .iter()
+                .filter(|source| source.bare_revision().is_some());
+            revisions.map(ToString::to_string).collect()
+        } else {
+            vec![old.argument()]
+        };
+
+        let mut command = vec![
+            "protoward check".to_owned(),
+            shell_quote(&self.origin().argument()),
+        ];
+        for baseline in baselines {
+            command.extend(["--against".to_owned(), shell_quote(&baseline)]);
+        }
+        command.join(" ")
     }
 
     fn origin(&self) -> Origin {
@@ -348,11 +377,11 @@ impl<'p> Claims<'p> {
         subjects.any(|subject| file.is_excluded_by(subject))
     }
 
-    /// Whether the run covers a file, although no job has just that file as a version.
+    /// Whether a file is in the checked paths, but no job reads it directly.
     fn should_be_compared(&self, file: &ChangedSchema<'_>) -> bool {
         let is_covered = match self.skip_reason(file) {
             None | Some(SkipReason::InputError) => true,
-            // A source already gets a warning for that.
+            // A schema file already gets that warning.
             Some(SkipReason::NoSubject) => !is_schema(file.path),
             Some(_) => false,
         };

@@ -249,7 +249,7 @@ fn fingerprint(file: &TreePath) -> Result<String> {
     // Comments in a `.proto` file do not count. An Avro file is taken as it is, because its summary
     // is a hash with a random key, and an accept file must match in the next run.
     if Language::Protobuf.owns(&file.path) {
-        contents = contents.map(|text| Language::Protobuf.scan_essence(&file.path, &text));
+        contents = contents.map(|text| Language::Protobuf.scan_fingerprint(&file.path, &text));
     }
     if contents.is_none() && file.tree.is_symlink(&file.path)? {
         contents = file.tree.symlink_text(&file.path)?.map(String::into_bytes);

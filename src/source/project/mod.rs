@@ -10,4 +10,4 @@ mod next_commit;
 pub use branch::{Branch, BranchSearch, SettingsScope, head_commit};
 pub use next_commit::NextCommit;
 pub use proto_files::proto_files_in;
-pub use settings_file::{SettingsFile, place_of};
+pub use settings_file::{SettingsFile, place_of, settings_place};

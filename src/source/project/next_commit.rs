@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use itertools::Itertools;
+use foldhash::HashSet;
 
 use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
@@ -80,36 +80,35 @@ impl<'a> NextCommit<'a> {
     /// missing import does not fail a check, because it may come from a dependency.
     pub fn untracked_imports(&self) -> Result<Vec<Origin>> {
         let files = self.repository.work_tree_files()?;
-        let mut untracked = files.untracked().map(Path::new).collect_vec();
-        untracked.retain(|file| is_schema(file));
+        let untracked: HashSet<_> = files
+            .untracked()
+            .filter(|file| is_schema(file.as_ref()))
+            .collect();
         if untracked.is_empty() {
             return Ok(Vec::new());
         }
 
-        let staged = self.repository.tracked_paths()?;
-        let mut imports = self.staged_imports()?;
-        imports.retain(|import| !staged.iter().any(|file| Path::new(file).ends_with(import)));
-        untracked.retain(|file| imports.iter().any(|import| file.ends_with(import)));
-        let origins = untracked.iter();
-        Ok(origins
-            .map(|file| self.repository.origin_on_disk(file))
-            .collect())
-    }
-
-    /// Returns the imports of the changed schemas, each as the end of a path.
-    fn staged_imports(&self) -> Result<BTreeSet<PathBuf>> {
-        let mut imports = BTreeSet::new();
-        for ChangedPath { path, kinds, ids } in self.repository.staged_changes()? {
-            // The check reports a file that cannot be read.
-            if let (Some(language), Some(_)) = (Language::of(path.as_ref()), kinds.new)
-                && let Ok(text) = self.repository.content(&ids.new)
-            {
-                for import in language.scan_file(path.as_ref(), &text).imports {
-                    imports.insert(import.trim_start_matches(['.', '/']).into());
-                }
+        let index = self.repository.index_files()?;
+        let mut imported = BTreeSet::new();
+        for change in self.repository.staged_changes()? {
+            for import in self.imports_of(&change) {
+                // Avro IDL imports relative paths.
+                imported.extend(index.find(import.trim_start_matches(['.', '/']), &change.path));
             }
         }
-        Ok(imports)
+        imported.retain(|file| untracked.contains(file));
+        let origin = |file: &str| self.repository.origin_on_disk(file.as_ref());
+        Ok(imported.into_iter().map(origin).collect())
+    }
+
+    /// A file that cannot be read has none. The check reports it.
+    fn imports_of(&self, ChangedPath { path, kinds, ids }: &ChangedPath) -> Vec<String> {
+        if let (Some(language), Some(_)) = (Language::of(path.as_ref()), kinds.new)
+            && let Ok(text) = self.repository.content(&ids.new)
+        {
+            return language.scan_file(path.as_ref(), &text).imports;
+        }
+        Vec::new()
     }
 
     fn is_input(&self, path: &Path) -> bool {

@@ -109,6 +109,25 @@ pub fn place_of(source: &Source) -> Option<PathBuf> {
     }
 }
 
+/// Returns the path from which the settings of `source` are searched. Those in a submodule only apply to
+/// a check that runs inside it.
+pub fn settings_place(source: &Source, inputs: &Inputs) -> Result<Option<PathBuf>> {
+    let Some(place) = place_of(source) else {
+        return Ok(None);
+    };
+    let top = repository_top(&place);
+    if top.is_some()
+        && top != repository_top(Path::new("."))
+        && let Some(tracked) = inputs.workspace().try_track(&place)?
+        && let Some(submodule) = tracked.enclosing_submodule()?
+    {
+        return Ok(tracked
+            .repository
+            .path_on_disk(&submodule.with_file_name("")));
+    }
+    Ok(Some(place))
+}
+
 /// Returns the nearest existing directory at or above `place`. Only the user's own symlinks are
 /// resolved, so that a pull request cannot borrow the settings of another project.
 fn real_directory_around(place: &Path, workspace: &Workspace) -> Result<Option<PathBuf>> {

@@ -296,8 +296,8 @@ impl CheckedBranch<'_> {
             .collect()
     }
 
-    /// Returns the base of a pull request according to CI, if the clone has that commit and the target
-    /// branch knows no better. A runner that reuses its clone keeps an outdated target branch.
+    /// Returns the base of a pull request according to CI, unless the merge base with the target branch is
+    /// at least as new. A runner that reuses its clone keeps an outdated target branch.
     fn base_named_by_ci(&self) -> Result<Option<BaseCommit>> {
         let (Some(target), Some(named)) = (&self.build.target_branch, self.commit_named_by_ci()?)
         else {
@@ -631,7 +631,11 @@ impl CheckedBranch<'_> {
             return Err(error);
         };
         let command = fetch_branch_command(remote, branch);
-        Err(error.help(format!("fetch it with `{command}`")))
+        let alternative = match self.repository.environment.get("GITHUB_ACTIONS") {
+            Some(_) => ", or set `fetch-depth: 0` for `actions/checkout`",
+            None => "",
+        };
+        Err(error.help(format!("fetch it with `{command}`{alternative}")))
     }
 
     /// Returns `REF` during `pre-commit run --from-ref REF`.

@@ -215,7 +215,7 @@ impl<'a> Entry<'a> {
 
     fn details_with(
         &self,
-        describe: fn(Option<&SubjectResult>, &Finding) -> Vec<Detail>,
+        describe: impl Fn(Option<&SubjectResult>, &Finding) -> Vec<Detail>,
     ) -> Vec<Detail> {
         let mut details = match self.source {
             EntrySource::Finding(result, finding) => {

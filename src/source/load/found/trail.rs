@@ -93,7 +93,7 @@ impl Trail {
             .collect()
     }
 
-    /// A fixture is no earlier version of the real thing. Among copies, the name alone is not enough.
+    /// A test fixture is never an earlier version of a production type. Among copies, the name alone is not enough.
     fn by_name<'t>(&self, types: &'t RepositoryTypes) -> Vec<&'t Declaration> {
         let is_unique = self.rivals.is_empty() && !self.oldest.name().simple.is_empty();
         let names = [self.oldest.name(), self.newest.name()].into_iter().dedup();
@@ -145,7 +145,7 @@ impl Trail {
     }
 }
 
-/// Whether one can be a version of the other. An excluded draft promised nothing.
+/// Whether one can be a version of the other. An excluded file has no compatibility guarantee.
 fn is_peer(one: &Declaration, other: &Declaration, is_excluded: IsExcluded<'_>) -> bool {
     one.language() == other.language() && is_excluded(one) == is_excluded(other)
 }

@@ -1,4 +1,4 @@
-//! Watches the affected types during a walk, and tells the commits in which they differ.
+//! Watches the affected types during a walk, and detects the commits in which they differ.
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash};
@@ -37,7 +37,7 @@ pub struct TypeState {
 struct WatchedType {
     trail: Trail,
     in_baseline: Option<TypeAddress>,
-    /// False for a mere user, whose own declaration can only have old breaks.
+    /// False for a type that only uses a changed one. Its own declaration can only have old breaks.
     is_changed: bool,
     /// The types of the members that can have a new break, as the branch has them.
     members: HashMap<u64, Vec<MemberType>>,

@@ -39,7 +39,14 @@ impl Link {
         )
     }
 
-    pub fn is_submodule(&self) -> bool {
+    pub fn was_submodule(&self) -> bool {
+        matches!(
+            self.change,
+            LinkChange::UpdatedSubmodule | LinkChange::RemovedSubmodule
+        )
+    }
+
+    pub fn is_submodule_now(&self) -> bool {
         matches!(
             self.change,
             LinkChange::AddedSubmodule | LinkChange::UpdatedSubmodule

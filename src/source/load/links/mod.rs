@@ -74,8 +74,10 @@ struct ChangedLinks<'a> {
     links: Vec<Link>,
     /// Whether any schema in the repository is deleted or moved.
     deletes_schemas: bool,
-    /// See [`vanished_files`].
-    vanished: Vec<&'a Path>,
+    /// Whether any schema appears in the repository, or in a new submodule.
+    adds_schemas: bool,
+    /// See [`possibly_moved`].
+    possibly_moved: Vec<&'a Path>,
 }
 
 impl<'a> ChangedLinks<'a> {
@@ -88,14 +90,18 @@ impl<'a> ChangedLinks<'a> {
         let Some(states) = states.both() else {
             return Ok(None);
         };
-        let mut files = diff.files.all();
-        let deletes_schemas =
-            files.any(|(file, change)| change == FileChange::Deleted && is_schema(file));
+        let has_schema_that_is = |wanted| {
+            let mut files = diff.files.all();
+            files.any(|(file, change)| change == wanted && is_schema(file))
+        };
+        let deletes_schemas = has_schema_that_is(FileChange::Deleted);
 
         let mut links = link::changed_links(diff, &states)?;
+        let is_new_source = |link: &Link| link.only_adds() && !link.schemas.files.is_empty();
+        let adds_schemas = has_schema_that_is(FileChange::Added) || links.iter().any(is_new_source);
         links.retain(|link| !context.exclusions().has_file(&link.path, checked));
         links.retain(|link| {
-            let is_checked_itself = link.is_submodule() && checked.starts_with(&link.path);
+            let is_checked_itself = link.is_submodule_now() && checked.starts_with(&link.path);
             !link.only_adds() || deletes_schemas || is_checked_itself
         });
         Ok((!links.is_empty()).then(|| Self {
@@ -104,14 +110,15 @@ impl<'a> ChangedLinks<'a> {
             new: states.new,
             links,
             deletes_schemas,
-            vanished: vanished_files(context, changes),
+            adds_schemas,
+            possibly_moved: possibly_moved(context, changes),
         }))
     }
 
     /// Returns `None` if nothing that is checked can lead to the link.
     fn report(&self, link: &Link, aliases: &[Alias], schemas: &Schemas) -> Option<FileViolation> {
         let moved = self.taken_by(link);
-        if link.is_submodule() && !moved.is_empty() {
+        if link.is_submodule_now() && !moved.is_empty() {
             return Some(may_have_moved(&moved, link));
         }
 
@@ -128,7 +135,7 @@ impl<'a> ChangedLinks<'a> {
             paths.push(link.path.clone());
         }
         let violation = if imports.is_empty() && self.is_only_a_guess(link, aliases) {
-            file_skipped::is_submodule(&with_slashes(&link.path))
+            skipped(link)
         } else {
             undecided(link)
         };
@@ -138,8 +145,8 @@ impl<'a> ChangedLinks<'a> {
 
     /// Returns the deleted files whose schemas may now be behind a link.
     fn taken_by(&self, link: &Link) -> Vec<&'a Path> {
-        let mut files = self.vanished.clone();
-        files.retain(|file| link.is_submodule() || file.starts_with(&link.path));
+        let mut files = self.possibly_moved.clone();
+        files.retain(|file| link.is_submodule_now() || file.starts_with(&link.path));
         files
     }
 
@@ -149,23 +156,29 @@ impl<'a> ChangedLinks<'a> {
 
     /// Whether nothing suggests that a submodule has schemas. Most hold a theme, a library or test data.
     fn is_only_a_guess(&self, link: &Link, aliases: &[Alias]) -> bool {
-        let is_pointed_at = !self.checked.as_os_str().is_empty()
+        let repository = &self.new.tracked.repository;
+        let import_paths = self.context.inputs.proto_paths.iter();
+        let mut named = import_paths.filter_map(|path| repository.path_from_top(path));
+        let is_pointed_at = self.checked.starts_with(&link.path)
+            || named.any(|path| path.starts_with(&link.path))
             || aliases
                 .iter()
-                .any(|alias| alias.target.starts_with(&link.path))
-            || self.deletes_schemas
-            || self.new.index.files().is_empty();
-        let was_submodule = matches!(
-            link.change,
-            LinkChange::UpdatedSubmodule | LinkChange::RemovedSubmodule
-        );
-        was_submodule && link.schemas.files.is_empty() && !is_pointed_at
+                .any(|alias| alias.target.starts_with(&link.path));
+
+        let may_have_moved = self.deletes_schemas
+            || (self.adds_schemas && link.change == LinkChange::RemovedSubmodule);
+        let has_other_schemas = self.new.index.has_any_below(&with_slashes(self.checked));
+        link.was_submodule()
+            && link.schemas.files.is_empty()
+            && has_other_schemas
+            && !is_pointed_at
+            && !may_have_moved
     }
 }
 
-/// Returns the deleted schemas in the checked path, unless another changed file has one of their types.
-/// Those may have moved within the repository, and are compared as usual.
-fn vanished_files<'c>(
+/// Returns the deleted schemas in the checked path, unless other files gain all of their types. Those
+/// moved within the repository, and are compared as usual.
+fn possibly_moved<'c>(
     context: &LoadContext<'_>,
     ChangeScope { diff, checked }: &'c ChangeScope,
 ) -> Vec<&'c Path> {
@@ -180,13 +193,15 @@ fn vanished_files<'c>(
         return deleted;
     }
 
-    let mut remaining = HashSet::default();
-    for (file, _) in diff.files.all().filter(|(file, _)| is_schema(file)) {
-        remaining.extend(simple_type_names(context, &diff.roots.new.join(file)));
+    let names_in = |root: &TreePath, file| simple_type_names(context, &root.join(file));
+    let mut gained = HashSet::default();
+    for (file, change) in diff.files.all() {
+        // A submodule on disk can have a file at the path of a deleted one.
+        if change != FileChange::Deleted && is_schema(file) {
+            gained.extend(&names_in(&diff.roots.new, file) - &names_in(&diff.roots.old, file));
+        }
     }
-    deleted.retain(|file| {
-        simple_type_names(context, &diff.roots.old.join(file)).is_disjoint(&remaining)
-    });
+    deleted.retain(|file| !names_in(&diff.roots.old, file).is_subset(&gained));
     deleted
 }
 
@@ -215,6 +230,15 @@ fn may_have_moved(files: &[&Path], submodule: &Link) -> FileViolation {
     let message = format!("the schemas in {files} may have moved into submodule `{path}`");
     let help = "compare its schemas with the deleted ones, then accept this change";
     not_compared::change(path, message, help)
+}
+
+fn skipped(submodule: &Link) -> FileViolation {
+    let path = with_slashes(&submodule.path);
+    if submodule.is_submodule_now() {
+        file_skipped::updated_submodule(&path)
+    } else {
+        file_skipped::removed_submodule(&path)
+    }
 }
 
 fn undecided(link: &Link) -> FileViolation {

@@ -230,7 +230,7 @@ impl<'a> VersionChanges<'a> {
                 .map(|(file, _)| {
                     let text = root.join(file).read(self.context.inputs.max_size)?;
                     Ok(match Language::of(file) {
-                        Some(language) => language.scan_essence(file, &text),
+                        Some(language) => language.scan_fingerprint(file, &text),
                         None => text,
                     })
                 })

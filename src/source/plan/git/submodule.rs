@@ -11,7 +11,7 @@ use crate::source::context::LoadContext;
 use crate::source::plan::defaults::Against;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 
-/// Returns `None` if the path is in no submodule, or if the latest commit alone cannot answer the check.
+/// Returns `None` if the path is in no submodule on either side, or if the latest commit alone cannot answer the check.
 pub fn job(
     context: &LoadContext<'_>,
     options: LoadOptions<'_>,
@@ -19,11 +19,11 @@ pub fn job(
     against: &Against<'_>,
 ) -> Result<Option<Job>> {
     let FollowedPath { new, snapshots, .. } = followed;
-    let (Some(changes), Some(base), Some(submodule)) = (
-        &followed.changes,
-        snapshots.last(),
-        new.enclosing_submodule()?,
-    ) else {
+    let (Some(changes), Some(base)) = (&followed.changes, snapshots.last()) else {
+        return Ok(None);
+    };
+    let removed = new.in_snapshot(base).enclosing_submodule()?;
+    let Some(submodule) = new.enclosing_submodule()?.or(removed) else {
         return Ok(None);
     };
     if context.inputs.is_deployment || (options.is_transitive() && snapshots.len() > 1) {

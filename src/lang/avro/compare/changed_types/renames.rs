@@ -194,7 +194,7 @@ fn has_all(record: &VersionedType<'_>, fields: &[FieldKey]) -> bool {
     shared_fields([fields, record.fields()].into()).count() == fields.len()
 }
 
-/// Returns what speaks for a rename, whatever its rivals.
+/// Returns the evidence for a rename, ignoring other candidates.
 fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
     let members = pair.map(|side| Some(side.definition?.shape.members_digest));
     RenameEvidence {
@@ -222,7 +222,7 @@ impl<'a> Rivals<'a> {
         rivals
     }
 
-    /// Returns what speaks for one of the possible renames.
+    /// Returns the evidence for one of the possible renames.
     pub(super) fn evidence(&self, pair: OldNew<TypeRef<'a>>) -> RenameEvidence {
         let mut others = self.successors[&pair.old.id].clone();
         others.retain(|other| other.name != pair.new.name);

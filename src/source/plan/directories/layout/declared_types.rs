@@ -8,7 +8,7 @@ use itertools::Itertools;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
-use crate::source::formats::Reader;
+use crate::source::formats::{Reader, is_upload};
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording;
 
@@ -136,10 +136,14 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
     }
 
     let scanned = match Language::of(path) {
-        Some(language) => tree
-            .read(path, context.inputs.max_size)
-            .map(|text| TypeName::all(language, language.scan_type_names(path, &text)))
-            .map_err(Vec::from),
+        Some(language) => match tree.read(path, context.inputs.max_size) {
+            Ok(text) if is_upload(&text) => roots_of_descriptor(context, tree, path),
+            Ok(text) => Ok(TypeName::all(
+                language,
+                language.scan_type_names(path, &text),
+            )),
+            Err(error) => Err(vec![error]),
+        },
         None => roots_of_descriptor(context, tree, path),
     };
     match scanned {

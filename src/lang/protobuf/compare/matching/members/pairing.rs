@@ -77,7 +77,7 @@ impl<'p> OldNew<Members<'p>> {
         let is_deprecated = renamed.field.is_some_and(|field| field.is_deprecated);
         let recalls_name =
             delimit_words(renamed.name).contains(&delimit_words(same_named.old.name));
-        // If the old type went along with the name, `billing_address` is no retired `address`.
+        // If the old type moved with the name, `billing_address` is not a retired `address`.
         let old_type = same_named.old.simple_type(self.old.pool);
         let type_moved = renamed.simple_type(self.new.pool) != old_type
             && same_named.new.simple_type(self.new.pool) == old_type;

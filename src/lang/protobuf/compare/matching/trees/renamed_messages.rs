@@ -104,7 +104,7 @@ impl Used {
     }
 }
 
-/// Returns what speaks for a rename. `others` are all new messages that are being searched.
+/// Returns the evidence for a rename. `others` are all new messages that are being searched.
 fn evidence<'p>(
     pair: OldNew<&Unmatched<'p>>,
     used: Used,
@@ -321,7 +321,7 @@ fn stands_out_among<'p>(
     )
 }
 
-/// Whether something besides the fields has stayed. Unrelated packages can share a header that is unique
+/// Whether anything besides the fields is unchanged. Unrelated packages can share a header that is unique
 /// within each.
 fn is_related(pair: OldNew<&Unmatched<'_>>) -> bool {
     let OldNew { old, new } = pair.map(|side| side.message);
