@@ -23,6 +23,14 @@ jobs:
       - run: .ci/run
         shell: bash
 
+  long-tests:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: .ci/long-tests 60
+
   packages:
     runs-on: ubuntu-latest
     steps:

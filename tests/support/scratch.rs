@@ -79,6 +79,16 @@ impl Scratch {
         self.git("repo", &["commit", "-q", "--allow-empty", "-m", "more"]);
     }
 
+    /// Adds commits to `repo` in the format of `git fast-import`, which needs only one process for all.
+    #[track_caller]
+    pub(crate) fn import(&self, commits: &str) {
+        self.write("commits", commits);
+        let stream = fs::File::open(self.path.join("commits")).expect("a file");
+        let mut git = self.command("git", "repo");
+        let status = git.args(["fast-import", "--quiet"]).stdin(stream).status();
+        assert!(status.expect("these tests need `git`").success());
+    }
+
     /// Runs `protoward check` in a subdirectory.
     pub(crate) fn check(&self, directory: &str, args: &[&str]) -> Output {
         self.check_with(directory, args, &[])

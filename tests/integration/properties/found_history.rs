@@ -73,32 +73,51 @@ fn compare_with_oracle(language: Language) {
 fn commit_history(scratch: &Scratch, language: Language, random: &mut Random) -> Vec<Project> {
     let mut project = Project::new(language, random);
     let mut versions = Vec::new();
+    let mut commits = String::new();
     for _ in 0..COMMIT_COUNT {
-        project.commit(scratch);
+        commits += &commit("main", &project.files());
         versions.push(project.clone());
 
         if random.below(8) == 0 {
             // The next commit repairs the file.
-            let files = Vec::from_iter(project.files());
-            let (path, text) = random.pick(&files);
-            scratch.commit(&[(path, &format!("{text}{}", random.pick(&["{", "= ;"])))]);
+            let mut files = project.files();
+            let broken = random.pick(&Vec::from_iter(files.keys())).to_string();
+            *files.entry(broken).or_default() += random.pick::<&str>(&["{", "= ;"]);
+            commits += &commit("main", &files);
         } else if random.below(2) == 0 {
             project.rearrange(random);
             continue;
         }
         project.edit_fields(random);
     }
-    project.commit(scratch);
+    commits += &commit("main", &project.files());
     versions.push(project.clone());
 
-    scratch.git("repo", &["checkout", "-qb", "topic"]);
     if random.below(3) == 0 {
         project.move_or_restore(random);
     }
     project.edit_fields(random);
-    project.commit(scratch);
+    commits += "reset refs/heads/topic\nfrom refs/heads/main\n";
+    commits += &commit("topic", &project.files());
     versions.push(project);
+
+    scratch.import(&commits);
+    scratch.git("repo", &["checkout", "-qf", "topic"]);
     versions
+}
+
+/// Spells a commit with exactly these `files` for `git fast-import`.
+fn commit(branch: &str, files: &BTreeMap<String, String>) -> String {
+    let mut text = format!("commit refs/heads/{branch}\n");
+    text += "committer a <a@example.invalid> 0 +0000\ndata 0\ndeleteall\n";
+    for (path, contents) in files {
+        _ = writeln!(
+            text,
+            "M 644 inline {path}\ndata {}\n{contents}",
+            contents.len()
+        );
+    }
+    text
 }
 
 fn failing_elements(scratch: &Scratch, strategy: &str) -> BTreeSet<String> {
@@ -248,14 +267,6 @@ impl Project {
     fn present(&self) -> impl Iterator<Item = (usize, &Type)> {
         let types = self.types.iter().enumerate();
         types.filter(|(_, known)| known.is_present)
-    }
-
-    fn commit(&self, scratch: &Scratch) {
-        scratch.git("repo", &["rm", "-rq", "--ignore-unmatch", "."]);
-        for (path, text) in self.files() {
-            scratch.write(&format!("repo/{path}"), &text);
-        }
-        scratch.commit(&[]);
     }
 
     fn files(&self) -> BTreeMap<String, String> {
