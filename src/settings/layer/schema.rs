@@ -40,7 +40,7 @@ schemas! {
     Operation => names::<Operation>(),
     Checker => names::<Checker>(),
     NonBlank => json_schema!({"type": "string", "pattern": "\\S"}),
-    RuleName => json_schema!({"enum": rules::all().map(|it| it.id).collect::<Vec<_>>()}),
+    RuleName => json_schema!({"enum": rules::all().map(|rule| rule.id).collect::<Vec<_>>()}),
     RulesTable => levels(),
 }
 
@@ -70,9 +70,9 @@ fn levels() -> Schema {
 fn without_null(schema: &mut Schema) {
     schema.remove("default");
     if let Some(Value::Array(values)) = schema.get_mut("enum") {
-        values.retain(|it| !it.is_null());
+        values.retain(|value| !value.is_null());
     }
-    if let Some(types) = schema.get_mut("type").filter(|it| it[1] == "null") {
+    if let Some(types) = schema.get_mut("type").filter(|types| types[1] == "null") {
         *types = types[0].take();
     }
 }

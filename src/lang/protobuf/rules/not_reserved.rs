@@ -25,6 +25,8 @@ pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     for types in &diff.types {
         let new_members = &types.members.new;
         let names_matter = || forbids_reuse || (checks_reuse && is_json(types.ids.old));
+        // Without a reserved number, a name is all that remains of a removed member.
+        let has_only_names = new_members.reserved.numbers().is_empty();
         for edit in &types.edits {
             if let Some(removed) = edit.removed().and_then(|id| Member::of(diff.pools.old, id))
                 && (new_members.is_free_number(removed.number) || names_matter())
@@ -34,7 +36,10 @@ pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
             }
             if let Some(change) = edit.change(&Property::Reserved)
                 && let Some(violation) = check_reservations(diff, edit, change, &types.members)
-                && (frees_numbers(&violation) || keeps_reservations || names_matter())
+                && (frees_numbers(&violation)
+                    || has_only_names
+                    || keeps_reservations
+                    || names_matter())
             {
                 violations.add(violation);
             }
