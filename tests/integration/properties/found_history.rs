@@ -81,8 +81,9 @@ fn commit_history(scratch: &Scratch, language: Language, random: &mut Random) ->
         if random.below(8) == 0 {
             // The next commit repairs the file.
             let mut files = project.files();
-            let broken = random.pick(&Vec::from_iter(files.keys())).to_string();
-            *files.entry(broken).or_default() += random.pick::<&str>(&["{", "= ;"]);
+            let paths: Vec<_> = files.keys().cloned().collect();
+            let broken = files.entry(random.pick(&paths).clone()).or_default();
+            *broken += random.pick::<&str>(&["{", "= ;"]);
             commits += &commit("main", &files);
         } else if random.below(2) == 0 {
             project.rearrange(random);
