@@ -1,12 +1,16 @@
 //! The environment variables of all CI systems. `baseline/ci.rs` interprets them, and GitHub's events.
 
-use CiFact::{CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, Tag, TargetBranch};
+use CiFact::{
+    CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, ReusesClone, Tag, TargetBranch,
+};
 
 /// What a variable holds.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum CiFact {
     /// Any value but `false` or `0`. Not all systems set `CI`, and some builds turn it off.
     IsCi,
+    /// Any value. By default, the runner keeps its clone, and fetches only the commit that it builds.
+    ReusesClone,
     /// The target branch of a pull request.
     TargetBranch,
     /// The commit that a pull request should be compared with.
@@ -30,6 +34,7 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("GITHUB_REF", Ref),
     // https://docs.gitlab.com/ci/variables/predefined_variables/
     ("GITLAB_CI", IsCi),
+    ("GITLAB_CI", ReusesClone),
     ("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
     ("CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
     // Only set for merged results.
@@ -53,6 +58,7 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("BITBUCKET_TAG", Tag),
     // https://buildkite.com/docs/pipelines/configure/environment-variables
     ("BUILDKITE", IsCi),
+    ("BUILDKITE", ReusesClone),
     ("BUILDKITE_PULL_REQUEST_BASE_BRANCH", TargetBranch),
     ("BUILDKITE_PIPELINE_DEFAULT_BRANCH", DefaultBranch),
     ("BUILDKITE_TAG", Tag),

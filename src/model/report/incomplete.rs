@@ -43,6 +43,8 @@ pub enum IncompleteCause {
     PartialClone(String),
     /// The target branch has not been fetched. Holds the command that fetches it.
     MissingBranch(String),
+    /// The target branch may be left over from an earlier CI build. Holds the command that updates it.
+    OutdatedBranch(String),
     /// The history exceeds the search limit on versions or bytes.
     SearchLimit,
 }
@@ -54,6 +56,7 @@ impl Incomplete {
             IncompleteCause::ShallowClone(_) => "this shallow clone",
             IncompleteCause::PartialClone(_) => "this partial clone",
             IncompleteCause::MissingBranch(_) => "this clone without the target branch",
+            IncompleteCause::OutdatedBranch(_) => "this clone with an old target branch",
             IncompleteCause::SearchLimit => "the history search stopped at its limit, so it",
         };
         match &self.what {
@@ -81,7 +84,10 @@ impl Incomplete {
         match &self.why {
             IncompleteCause::ShallowClone(command)
             | IncompleteCause::PartialClone(command)
-            | IncompleteCause::MissingBranch(command) => format!("fetch the rest with `{command}`"),
+            | IncompleteCause::MissingBranch(command)
+            | IncompleteCause::OutdatedBranch(command) => {
+                format!("fetch the rest with `{command}`")
+            }
             IncompleteCause::SearchLimit => "review older commits with `git log -p`".to_owned(),
         }
     }

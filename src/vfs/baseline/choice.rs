@@ -116,7 +116,7 @@ impl BaseCommit {
 pub struct OtherBranches {
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
-    /// Set if the target branch is missing from the clone.
+    /// Set if the target branch is missing from the clone, or possibly outdated.
     pub incomplete: Option<Incomplete>,
 }
 
@@ -328,6 +328,20 @@ impl CheckedBranch<'_> {
             Some(named) => self.repository.commit_id(&named),
             None => Ok(None),
         }
+    }
+
+    /// Whether an earlier build may have left `tip` behind, and the real one could give a newer base.
+    fn may_be_outdated(&self, tip: &BranchTip) -> Result<bool> {
+        if !self.build.reuses_clone || self.commit_named_by_ci()?.is_some() {
+            return Ok(false);
+        }
+
+        // After any other fetch, the job has taken care of its branches.
+        let fetched = self.repository.last_fetched()?;
+        let fetched_only_the_build = fetched.contains(&self.head) && !fetched.contains(&tip.id);
+
+        // If the branches have already diverged, later commits don't move the fork point.
+        Ok(fetched_only_the_build && self.repository.is_ancestor(&tip.id, &self.head)?)
     }
 
     /// Returns the candidates that can be newer than `fork_point`.
@@ -583,7 +597,7 @@ impl CheckedBranch<'_> {
             .default_name(self.build.default_branch.as_deref())
     }
 
-    /// Returns a diagnostic that `what` is unavailable if the target branch has not been fetched.
+    /// Returns a diagnostic that `what` is unavailable if the target branch is missing or outdated.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
         let Some(remote) = &self.branches.remote else {
             return Ok(None);
@@ -591,10 +605,16 @@ impl CheckedBranch<'_> {
 
         // In a single-branch clone, `--unshallow` alone does not fetch the target branch.
         let command = match self.target_branch()? {
-            Some(target) if self.branches.tip(&target)?.is_some() => {
-                return Ok(None);
+            Some(target) => {
+                let command = fetch_branch_command(remote, &target);
+                if let Some(tip) = self.branches.tip(&target)? {
+                    let why = IncompleteCause::OutdatedBranch(command);
+                    return Ok(self
+                        .may_be_outdated(&tip)?
+                        .then_some(Incomplete { what, why }));
+                }
+                command
             }
-            Some(target) => fetch_branch_command(remote, &target),
             None => find_default_branch_command(remote),
         };
         let why = if self.repository.is_shallow()? {
@@ -606,7 +626,7 @@ impl CheckedBranch<'_> {
     }
 
     /// Returns the tip of `target_branch`, or `REF` during `pre-commit run --from-ref REF`. Fails
-    /// if it is unknown or missing from the clone.
+    /// if it is unknown, missing from the clone, or possibly outdated.
     fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
             let id = self
@@ -622,11 +642,17 @@ impl CheckedBranch<'_> {
         let Some(branch) = target_branch else {
             return Err(self.no_default_branch_error());
         };
-        if let Some(tip) = self.branches.tip(branch)? {
-            return Ok(tip);
-        }
-
-        let error = self.missing_tip_error(&self.branches.with_remote(branch));
+        let error = match self.branches.tip(branch)? {
+            Some(tip) if self.may_be_outdated(&tip)? => {
+                let message = format!(
+                    "`{}` may be outdated, because this job has not fetched it",
+                    tip.name
+                );
+                self.repository.revision_error(message)
+            }
+            Some(tip) => return Ok(tip),
+            None => self.missing_tip_error(&self.branches.with_remote(branch)),
+        };
         let Some(remote) = &self.branches.remote else {
             return Err(error);
         };

@@ -29,7 +29,7 @@ pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
     Some(tag)
 }
 
-/// CI metadata for a branch build. Outside CI, all fields are `None`.
+/// CI metadata for a branch build. Outside CI, nothing is set.
 pub(super) struct CiBuild {
     /// The branch that a pull request or a merge queue merges into.
     pub(super) target_branch: Option<String>,
@@ -41,6 +41,8 @@ pub(super) struct CiBuild {
     pub(super) merge_base: Option<String>,
     /// GitHub's merge of a pull request, whose first parent is on the target branch.
     pub(super) merge_commit: Option<String>,
+    /// Whether the clone may have branches that an earlier build left behind.
+    pub(super) reuses_clone: bool,
     /// The target branch's tip, if CI checks it out by default, as GitHub does for
     /// `pull_request_target`.
     checked_out_target_commit: Option<String>,
@@ -56,6 +58,7 @@ impl CiBuild {
             commit_before: context.commit_before().map(str::to_owned),
             merge_base: context.merge_base().map(str::to_owned),
             merge_commit: context.merge_commit().map(str::to_owned),
+            reuses_clone: context.variable(CiFact::ReusesClone).is_some(),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
     }

@@ -152,6 +152,20 @@ impl Repository {
             .collect()
     }
 
+    /// Returns the IDs that the latest `git fetch` asked for, even those that the clone already had.
+    ///
+    /// See `FETCH_HEAD` in <https://git-scm.com/docs/git-fetch>.
+    pub(in crate::vfs) fn last_fetched(&self) -> Result<Vec<String>> {
+        let file = self.git_dir.join("FETCH_HEAD");
+        if !disk::exists(&file)? {
+            return Ok(Vec::new());
+        }
+        let bytes = disk::read(&file, MaxSize::default())?;
+        let text = String::from_utf8_lossy(&bytes);
+        let lines = text.lines().filter_map(|line| line.split_once('\t'));
+        Ok(lines.map(|(id, _)| id.to_owned()).collect())
+    }
+
     /// Whether any tag matches a glob.
     pub fn has_tag_matching(&self, pattern: &str) -> Result<bool> {
         Ok(!self.output(&["tag", "--list", "--", pattern])?.is_empty())

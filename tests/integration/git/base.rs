@@ -57,6 +57,7 @@ main_at() { git -C ../origin update-ref refs/heads/main $1; }
 init() { git init -q; git remote add origin "file://$PWD/../origin"; }
 all() { init; git fetch -q "$@" origin '+refs/heads/*:refs/remotes/origin/*' $head; git checkout -q $head; }
 only() { init; git fetch -q --depth=$2 origin +$head:refs/remotes/$1; git checkout -q $head; }
+reused() { init; git fetch -q origin +$1:refs/remotes/origin/main; git fetch -q origin +$head:refs/pipelines/7; git checkout -q $head; }
 fetch() { git fetch -q --depth=1 origin $1; }
 fetch_main() { git fetch -q --depth=${1:-2147483647} origin +refs/heads/main:refs/remotes/origin/main; }
 clone() { git clone -q "$@" "file://$PWD/../origin" .; }
@@ -135,6 +136,16 @@ GitLab: merge request, main fetched     | t3    | m3   | only origin/topic 20; f
 GitLab: merge request, depth 3          | t3    | m3   | all --depth=3 | merge_request
 GitLab: merged results                  | merge | m4   | all | merge_request
 GitLab: push to a branch                | t3    | m3   | all | gitlab CI_COMMIT_BRANCH=topic CI_COMMIT_BEFORE_SHA=$t2
+GitLab: reused clone                    | t3    | fail | reused $m2 | gitlab CI_COMMIT_BRANCH=topic
+  `origin/main` may be outdated
+GitLab: reused clone, main fetched      | t3    | m3   | reused $m2; fetch_main | gitlab CI_COMMIT_BRANCH=topic
+GitLab: reused clone, main unchanged    | t3    | m3   | main_at $m3; reused $m3; git fetch -q origin main | gitlab CI_COMMIT_BRANCH=topic
+GitLab: reused clone, past the fork     | t3    | m3   | reused $m4 | gitlab CI_COMMIT_BRANCH=topic
+GitLab: reused clone, no commits        | m4    | pass | reused $m5 | gitlab CI_COMMIT_BRANCH=new
+GitLab: reused clone, merge request     | t3    | m3   | reused $m3 | merge_request
+GitLab: reused clone, a range           | t3    | t1   | reused $m2 | gitlab CI_COMMIT_BRANCH=topic; from_to $t1 HEAD
+GitLab: branch, up to date              | t3    | m3   | main_at $m3; all | gitlab CI_COMMIT_BRANCH=topic
+GitLab: branch, another one fetched     | t3    | m3   | main_at $m3; all; git fetch -q origin develop | gitlab CI_COMMIT_BRANCH=topic
 GitLab: default branch develop          | t3    | m2   | all | gitlab CI_COMMIT_BRANCH=topic CI_DEFAULT_BRANCH=develop
 GitLab: new branch, no commits          | m4    | pass | all | gitlab CI_COMMIT_BRANCH=new
 GitLab: push to main                    | m5    | m3   | all | gitlab CI_COMMIT_BRANCH=main CI_COMMIT_BEFORE_SHA=$m3
@@ -160,11 +171,14 @@ Bitbucket: push to main                 | m5    | fail | all | ci BITBUCKET_BUIL
   cannot tell which commits are new
 Buildkite: pull request to develop      | t3    | m2   | all | buildkite BUILDKITE_PULL_REQUEST_BASE_BRANCH=develop
 Buildkite: default branch develop       | t3    | m2   | all | buildkite BUILDKITE_PIPELINE_DEFAULT_BRANCH=develop
+Buildkite: reused clone                 | t3    | fail | reused $m2 | buildkite BUILDKITE_PULL_REQUEST_BASE_BRANCH=main
+  `origin/main` may be outdated
 Buildkite: push to main                 | m5    | fail | all | buildkite
   cannot tell which commits are new
 CircleCI: branch                        | t3    | m3   | all | ci CIRCLECI=true
 CircleCI: branch, contents missing      | t3    | fail | clone --filter=blob:none -b topic; git remote set-url origin gone | ci
   cannot read the object
+CircleCI: branch fetched after cloning  | t3    | m3   | main_at $m3; clone; git fetch -q origin topic; git checkout -q $head | ci CIRCLECI=true
 CircleCI: push to main                  | m5    | fail | all | ci CIRCLECI=true
   cannot tell which commits are new
 
