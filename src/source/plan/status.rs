@@ -105,17 +105,25 @@ impl Plan {
     /// names them. In a directory, a `.json` file is not read, and an `.avsc` file is parsed as a reference
     /// to a type.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
-        let mut uploads = self.candidates(may_be_upload).collect_vec();
-        uploads.retain(|file| claims.should_be_compared(file) && file.is_changed_upload());
-        let Some(first) = uploads.first() else {
-            return Vec::new();
-        };
+        let mut uploads = Vec::new();
+        for SubjectPlan {
+            changes, inputs, ..
+        } in &self.subjects
+        {
+            for scope in changes {
+                let files = ChangedSchema::list(&scope.diff, Some(&scope.checked), may_be_upload);
+                uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
+            }
+        }
+        if let Some(SubjectPlan { inputs, .. }) = self.subjects.first() {
+            let files = self.outside_subjects(may_be_upload);
+            uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
+        }
 
-        let moved = first.diff.moved_files(may_be_upload);
-        uploads.retain(|file| !moved.contains(file.path));
-        let inputs = &self.subjects[0].inputs;
-        let uploads = uploads.iter().unique_by(|file| &file.location);
-        uploads.map(|file| file.report_as_upload(inputs)).collect()
+        let uploads = uploads.iter().unique_by(|(file, _)| &file.location);
+        uploads
+            .map(|(file, inputs)| file.report_as_upload(inputs))
+            .collect()
     }
 
     /// Returns both paths of each schema that only moved, unless it left a subject and is no longer checked.
@@ -136,24 +144,26 @@ impl Plan {
     /// then the branch's other ones.
     fn candidates(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
+        let inside = scopes
+            .flat_map(move |scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), filter));
+        inside.chain(self.outside_subjects(filter))
+    }
+
+    /// Lists the matching files that the branch may have changed, and that no subject selects.
+    fn outside_subjects(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
+        let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let selected: HashSet<PathBuf> = scopes
-            .clone()
             .map(|scope| scope.diff.roots.new.join(&scope.checked).location())
             .collect();
 
-        let inside = scopes
-            .flat_map(move |scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), filter));
-        let outside = self
-            .branch
-            .diff
-            .iter()
-            .flat_map(move |diff| ChangedSchema::list(diff, None, filter));
-        inside.chain(outside.filter(move |file| {
+        let diff = self.branch.diff.iter();
+        let files = diff.flat_map(move |diff| ChangedSchema::list(diff, None, filter));
+        files.filter(move |file| {
             !file
                 .location
                 .ancestors()
                 .any(|path| selected.contains(path))
-        }))
+        })
     }
 }
 
@@ -375,6 +385,21 @@ impl<'p> Claims<'p> {
     fn is_excluded(&self, file: &ChangedSchema<'_>) -> bool {
         let mut subjects = self.plan.subjects.iter();
         subjects.any(|subject| file.is_excluded_by(subject))
+    }
+
+    /// Returns the upload files that changed without being compared, unless they only moved. All `files`
+    /// must have the same baseline.
+    fn uncompared_uploads(
+        &self,
+        files: impl Iterator<Item = ChangedSchema<'p>>,
+    ) -> impl Iterator<Item = ChangedSchema<'p>> {
+        let mut uploads = files.collect_vec();
+        uploads.retain(|file| self.should_be_compared(file) && file.is_changed_upload());
+        if let Some(first) = uploads.first() {
+            let moved = first.diff.moved_files(may_be_upload);
+            uploads.retain(|file| !moved.contains(file.path));
+        }
+        uploads.into_iter()
     }
 
     /// Whether a file is in the checked paths, but no job reads it directly.
