@@ -63,19 +63,17 @@ impl AvroSuccessors {
         let followed = followed
             .iter()
             .into_group_map_by(|followed| &followed.in_found);
-        let selected = types.new.iter().filter(|new| new.is_selected());
-        let by_name = selected.into_group_map_by(|new| name_of(new));
-        let named = |name: &str| by_name.get(name).map_or(&[][..], Vec::as_slice);
+        let proposed = SelectedTypes::new(&types.new);
 
         let mut pairs = Vec::new();
         for old in &types.old {
             let mut successors = Vec::new();
             if let Some(followed) = followed.get(&address_of(old)) {
                 for followed in followed {
-                    successors.extend(self.of(followed, named));
+                    successors.extend(self.of(followed, &proposed));
                 }
             } else if self.unchanged.contains(name_of(old))
-                && let [only] = named(name_of(old))
+                && let [only] = proposed.named(name_of(old))
             {
                 successors.push(*only);
             }
@@ -85,30 +83,46 @@ impl AvroSuccessors {
         pairs
     }
 
-    /// Returns the successors of a type, given the proposed types that are `named` in a certain way.
-    fn of<'a, 'n>(
+    /// Returns the `proposed` types that continue a followed type.
+    fn of<'a>(
         &self,
         followed: &FollowedType,
-        named: impl Fn(&str) -> &'n [&'a VersionedType<'a>],
-    ) -> Vec<&'a VersionedType<'a>>
-    where
-        'a: 'n,
-    {
+        proposed: &SelectedTypes<'a>,
+    ) -> Vec<&'a VersionedType<'a>> {
         let mut successors = Vec::new();
-        let kept = followed.in_baseline.as_ref();
-        for Successor { path, name } in kept
-            .and_then(|old| self.kept.get(old))
-            .into_iter()
-            .flatten()
+        if let Some(old) = &followed.in_baseline
+            && let Some(kept) = self.kept.get(old)
         {
-            successors.extend(named(name).iter().filter(|new| new.path == path));
+            for Successor { path, name } in kept {
+                successors.extend(proposed.named(name).iter().filter(|new| new.path == path));
+            }
         }
 
         let is_added = !followed.name.is_empty() && !self.old_names.contains(&*followed.name);
         if is_added {
-            successors.extend(named(&followed.name));
+            successors.extend(proposed.named(&followed.name));
         }
         successors
+    }
+}
+
+/// The selected types of a version, by full name. Copies share a name.
+struct SelectedTypes<'a>(HashMap<&'a str, Vec<&'a VersionedType<'a>>>);
+
+impl<'a> SelectedTypes<'a> {
+    fn new(types: &'a [VersionedType<'a>]) -> Self {
+        let mut by_name: HashMap<_, Vec<_>> = HashMap::default();
+        for avro_type in types.iter().filter(|avro_type| avro_type.is_selected()) {
+            by_name
+                .entry(name_of(avro_type))
+                .or_default()
+                .push(avro_type);
+        }
+        Self(by_name)
+    }
+
+    fn named(&self, name: &str) -> &[&'a VersionedType<'a>] {
+        self.0.get(name).map_or(&[], Vec::as_slice)
     }
 }
 
