@@ -56,7 +56,9 @@ impl Incomplete {
             IncompleteCause::ShallowClone(_) => "this shallow clone",
             IncompleteCause::PartialClone(_) => "this partial clone",
             IncompleteCause::MissingBranch(_) => "this clone without the target branch",
-            IncompleteCause::OutdatedBranch(_) => "this clone with an old target branch",
+            IncompleteCause::OutdatedBranch(_) => {
+                "this clone, whose target branch may be outdated,"
+            }
             IncompleteCause::SearchLimit => "the history search stopped at its limit, so it",
         };
         match &self.what {
@@ -81,14 +83,21 @@ impl Incomplete {
 
     /// Suggests how to obtain the missing data.
     pub fn help(&self) -> String {
-        match &self.why {
-            IncompleteCause::ShallowClone(command)
-            | IncompleteCause::PartialClone(command)
-            | IncompleteCause::MissingBranch(command)
-            | IncompleteCause::OutdatedBranch(command) => {
-                format!("fetch the rest with `{command}`")
+        self.why.help()
+    }
+}
+
+impl IncompleteCause {
+    /// Says how to get the missing data.
+    pub fn help(&self) -> String {
+        match self {
+            Self::ShallowClone(command)
+            | Self::PartialClone(command)
+            | Self::MissingBranch(command) => format!("fetch the rest with `{command}`"),
+            Self::OutdatedBranch(command) => {
+                format!("just before the check, update it with `{command}`")
             }
-            IncompleteCause::SearchLimit => "review older commits with `git log -p`".to_owned(),
+            Self::SearchLimit => "review older commits with `git log -p`".to_owned(),
         }
     }
 }

@@ -116,6 +116,15 @@ impl<'r> Branches<'r> {
         Ok(tips)
     }
 
+    /// Returns the pull request's target branch, falling back to the default branch. The name has
+    /// no remote prefix.
+    pub(super) fn target_name(&self, build: &CiBuild) -> Result<Option<String>> {
+        if let Some(branch) = &build.target_branch {
+            return Ok(Some(branch.clone()));
+        }
+        self.default_name(build.default_branch.as_deref())
+    }
+
     /// Returns the default branch, if known, without the remote prefix. `fallback` applies unless
     /// the clone has recorded the remote's `HEAD`.
     pub(super) fn default_name(&self, fallback: Option<&str>) -> Result<Option<String>> {

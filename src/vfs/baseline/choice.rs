@@ -15,6 +15,7 @@ use std::sync::Arc;
 use super::branches::{BranchTip, Branches, CheckedRevision};
 use super::ci::CiBuild;
 use super::release::Release;
+use super::reused_clone::{OutdatedTarget, require_current};
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::{
@@ -181,6 +182,16 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
         return Err(repository.revision_error(message).help(help));
     };
 
+    // A runner that has not fetched this tag can also lack the one before it.
+    if let Some(outdated) = OutdatedTarget::find(repository)?
+        && repository.commit_id(&format!("refs/tags/{tag}"))?.is_none()
+    {
+        let message = format!("this clone lacks `{tag}`, so its other tags may be outdated");
+        return Err(repository
+            .revision_error(message)
+            .help(outdated.cause.help()));
+    }
+
     if let Some(previous) = previous_release(repository, &release, head)? {
         let snapshot = repository.snapshot_named(&previous, &format!("refs/tags/{previous}"))?;
         let base = BaseCommit::new(
@@ -262,7 +273,7 @@ impl CheckedBranch<'_> {
             return Ok(vec![base]);
         }
 
-        let target_branch = self.target_branch()?;
+        let target_branch = self.branches.target_name(&self.build)?;
         let tip = self.target_tip(target_branch.as_deref())?;
         let fork_point = self.fork_point(&tip)?;
         if let Some(base) = self.base_in_hook(fork_point.as_deref())? {
@@ -328,20 +339,6 @@ impl CheckedBranch<'_> {
             Some(named) => self.repository.commit_id(&named),
             None => Ok(None),
         }
-    }
-
-    /// Whether an earlier build may have left `tip` behind, and the real one could give a newer base.
-    fn may_be_outdated(&self, tip: &BranchTip) -> Result<bool> {
-        if !self.build.reuses_clone || self.commit_named_by_ci()?.is_some() {
-            return Ok(false);
-        }
-
-        // After any other fetch, the job has taken care of its branches.
-        let fetched = self.repository.last_fetched()?;
-        let fetched_only_the_build = fetched.contains(&self.head) && !fetched.contains(&tip.id);
-
-        // If the branches have already diverged, later commits don't move the fork point.
-        Ok(fetched_only_the_build && self.repository.is_ancestor(&tip.id, &self.head)?)
     }
 
     /// Returns the candidates that can be newer than `fork_point`.
@@ -587,34 +584,21 @@ impl CheckedBranch<'_> {
         ))
     }
 
-    /// Returns the pull request's target branch, falling back to the default branch. The name has
-    /// no remote prefix.
-    fn target_branch(&self) -> Result<Option<String>> {
-        if let Some(branch) = &self.build.target_branch {
-            return Ok(Some(branch.clone()));
-        }
-        self.branches
-            .default_name(self.build.default_branch.as_deref())
-    }
-
     /// Returns a diagnostic that `what` is unavailable if the target branch is missing or outdated.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
+        if let Some(outdated) = OutdatedTarget::find(self.repository)? {
+            return Ok(Some(outdated.hides(what)));
+        }
         let Some(remote) = &self.branches.remote else {
             return Ok(None);
         };
 
         // In a single-branch clone, `--unshallow` alone does not fetch the target branch.
-        let command = match self.target_branch()? {
-            Some(target) => {
-                let command = fetch_branch_command(remote, &target);
-                if let Some(tip) = self.branches.tip(&target)? {
-                    let why = IncompleteCause::OutdatedBranch(command);
-                    return Ok(self
-                        .may_be_outdated(&tip)?
-                        .then_some(Incomplete { what, why }));
-                }
-                command
+        let command = match self.branches.target_name(&self.build)? {
+            Some(target) if self.branches.tip(&target)?.is_some() => {
+                return Ok(None);
             }
+            Some(target) => fetch_branch_command(remote, &target),
             None => find_default_branch_command(remote),
         };
         let why = if self.repository.is_shallow()? {
@@ -629,6 +613,7 @@ impl CheckedBranch<'_> {
     /// if it is unknown, missing from the clone, or possibly outdated.
     fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
+            require_current(self.repository, start)?;
             let id = self
                 .repository
                 .commit_id(start)?
@@ -642,17 +627,12 @@ impl CheckedBranch<'_> {
         let Some(branch) = target_branch else {
             return Err(self.no_default_branch_error());
         };
-        let error = match self.branches.tip(branch)? {
-            Some(tip) if self.may_be_outdated(&tip)? => {
-                let message = format!(
-                    "`{}` may be outdated, because this job has not fetched it",
-                    tip.name
-                );
-                self.repository.revision_error(message)
-            }
-            Some(tip) => return Ok(tip),
-            None => self.missing_tip_error(&self.branches.with_remote(branch)),
-        };
+        if let Some(tip) = self.branches.tip(branch)? {
+            require_current(self.repository, &tip.name)?;
+            return Ok(tip);
+        }
+
+        let error = self.missing_tip_error(&self.branches.with_remote(branch));
         let Some(remote) = &self.branches.remote else {
             return Err(error);
         };

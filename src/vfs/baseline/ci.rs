@@ -42,7 +42,7 @@ pub(super) struct CiBuild {
     /// GitHub's merge of a pull request, whose first parent is on the target branch.
     pub(super) merge_commit: Option<String>,
     /// Whether the clone may have branches that an earlier build left behind.
-    pub(super) reuses_clone: bool,
+    pub(super) may_keep_old_branches: bool,
     /// The target branch's tip, if CI checks it out by default, as GitHub does for
     /// `pull_request_target`.
     checked_out_target_commit: Option<String>,
@@ -58,7 +58,7 @@ impl CiBuild {
             commit_before: context.commit_before().map(str::to_owned),
             merge_base: context.merge_base().map(str::to_owned),
             merge_commit: context.merge_commit().map(str::to_owned),
-            reuses_clone: context.variable(CiFact::ReusesClone).is_some(),
+            may_keep_old_branches: context.may_keep_old_branches(),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
     }
@@ -132,6 +132,12 @@ impl<'e> CiContext<'e> {
         let name = self.environment.get("GITHUB_REF")?;
         let is_merge = name.starts_with("refs/pull/") && name.ends_with("/merge");
         self.environment.get("GITHUB_SHA").filter(|_| is_merge)
+    }
+
+    fn may_keep_old_branches(&self) -> bool {
+        // Without a depth, GitLab fetches all branches.
+        let fetches_everything = self.environment.get("GIT_DEPTH") == Some("0");
+        self.variable(CiFact::ReusesClone).is_some() && !fetches_everything
     }
 
     fn checked_out_target_commit(&self) -> Option<&str> {

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::reused_clone::{OutdatedTarget, require_current};
 use super::tags::{self, Releases};
 use crate::model::{
     ErrorKind, Exclusions, Incomplete, InputError, MissingData, OldNew, Result, with_slashes,
@@ -85,6 +86,10 @@ impl NamedCommits {
         path: CheckedPath<'_>,
         checked_commit: Option<&str>,
     ) -> Result<Self> {
+        if let Revision::Commit(name) | Revision::MergeBase(name, _) = revision {
+            require_current(repository, name)?;
+        }
+
         let commits = match revision {
             Revision::Index => Self::only(Snapshot::of_index(repository)?),
             Revision::Commit(name) if name == "HEAD" && repository.is_unborn()? => {
@@ -111,8 +116,7 @@ impl NamedCommits {
                     Releases::Found { snapshots, note } => Self {
                         snapshots,
                         note,
-                        // There is no way to tell whether a shallow clone has fetched all tags.
-                        incomplete: repository.incomplete_if_shallow(MissingData::Tags)?,
+                        incomplete: incomplete_tags(repository)?,
                     },
                     Releases::NoneYet(reason) => {
                         Self::none(format!("there is nothing to compare: {reason}"))
@@ -185,6 +189,14 @@ impl NamedCommits {
 /// Defaults an omitted endpoint, as in `main...`, to `HEAD`.
 pub fn name_or_head(name: &str) -> &str {
     if name.is_empty() { "HEAD" } else { name }
+}
+
+/// There is no way to tell whether a shallow or reused clone has fetched all tags.
+fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
+    match OutdatedTarget::find(repository)? {
+        Some(outdated) => Ok(Some(outdated.hides(MissingData::Tags))),
+        None => repository.incomplete_if_shallow(MissingData::Tags),
+    }
 }
 
 /// Fails if the revisions have no common ancestor.

@@ -152,18 +152,26 @@ impl Repository {
             .collect()
     }
 
-    /// Returns the IDs that the latest `git fetch` asked for, even those that the clone already had.
+    /// Returns the commits of the latest `git fetch`, even those that the clone already had, or `None` if
+    /// it has never fetched. Tags are left out, because git also fetches them without being asked.
     ///
     /// See `FETCH_HEAD` in <https://git-scm.com/docs/git-fetch>.
-    pub(in crate::vfs) fn last_fetched(&self) -> Result<Vec<String>> {
+    pub(in crate::vfs) fn last_fetched(&self) -> Result<Option<Vec<String>>> {
         let file = self.git_dir.join("FETCH_HEAD");
         if !disk::exists(&file)? {
-            return Ok(Vec::new());
+            return Ok(None);
         }
+
+        let mut ids = Vec::new();
         let bytes = disk::read(&file, MaxSize::default())?;
-        let text = String::from_utf8_lossy(&bytes);
-        let lines = text.lines().filter_map(|line| line.split_once('\t'));
-        Ok(lines.map(|(id, _)| id.to_owned()).collect())
+        for line in String::from_utf8_lossy(&bytes).lines() {
+            if let Some((id, _is_for_merge, source)) = line.splitn(3, '\t').collect_tuple()
+                && !source.starts_with("tag ")
+            {
+                ids.push(id.to_owned());
+            }
+        }
+        Ok(Some(ids))
     }
 
     /// Whether any tag matches a glob.

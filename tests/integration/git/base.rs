@@ -140,12 +140,21 @@ GitLab: reused clone                    | t3    | fail | reused $m2 | gitlab CI_
   `origin/main` may be outdated
 GitLab: reused clone, main fetched      | t3    | m3   | reused $m2; fetch_main | gitlab CI_COMMIT_BRANCH=topic
 GitLab: reused clone, main unchanged    | t3    | m3   | main_at $m3; reused $m3; git fetch -q origin main | gitlab CI_COMMIT_BRANCH=topic
-GitLab: reused clone, past the fork     | t3    | m3   | reused $m4 | gitlab CI_COMMIT_BRANCH=topic
+# The real main may have merged a part of the branch since.
+GitLab: reused clone, past the fork     | t3    | fail | reused $m4 | gitlab CI_COMMIT_BRANCH=topic
+  `origin/main` may be outdated
+GitLab: reused clone, a tag follows     | t3    | fail | reused $m2; git -C ../origin tag v1 $m2; git fetch -q origin topic:refs/t | gitlab
+  `origin/main` may be outdated
+GitLab: reused clone, with --against    | t3    | fail | reused $m2 | merge_request; set -- --against git:origin/main...
+  `origin/main` may be outdated
+GitLab: --against has the named base    | t3    | m3   | reused $m4 | merge_request; set -- --against git:origin/main...
+GitLab: reused clone, against a commit  | t3    | t1   | reused $m2 | gitlab CI_COMMIT_BRANCH=topic; set -- --against git:$t1
 GitLab: reused clone, no commits        | m4    | pass | reused $m5 | gitlab CI_COMMIT_BRANCH=new
 GitLab: reused clone, merge request     | t3    | m3   | reused $m3 | merge_request
 GitLab: reused clone, a range           | t3    | t1   | reused $m2 | gitlab CI_COMMIT_BRANCH=topic; from_to $t1 HEAD
 GitLab: branch, up to date              | t3    | m3   | main_at $m3; all | gitlab CI_COMMIT_BRANCH=topic
-GitLab: branch, another one fetched     | t3    | m3   | main_at $m3; all; git fetch -q origin develop | gitlab CI_COMMIT_BRANCH=topic
+GitLab: branch, fresh clone             | t3    | m3   | topic | gitlab CI_COMMIT_BRANCH=topic
+GitLab: no depth, another fetch         | t3    | m3   | all; git fetch -q origin develop | gitlab CI_COMMIT_BRANCH=topic GIT_DEPTH=0
 GitLab: default branch develop          | t3    | m2   | all | gitlab CI_COMMIT_BRANCH=topic CI_DEFAULT_BRANCH=develop
 GitLab: new branch, no commits          | m4    | pass | all | gitlab CI_COMMIT_BRANCH=new
 GitLab: push to main                    | m5    | m3   | all | gitlab CI_COMMIT_BRANCH=main CI_COMMIT_BEFORE_SHA=$m3
@@ -173,6 +182,12 @@ Buildkite: pull request to develop      | t3    | m2   | all | buildkite BUILDKI
 Buildkite: default branch develop       | t3    | m2   | all | buildkite BUILDKITE_PIPELINE_DEFAULT_BRANCH=develop
 Buildkite: reused clone                 | t3    | fail | reused $m2 | buildkite BUILDKITE_PULL_REQUEST_BASE_BRANCH=main
   `origin/main` may be outdated
+Buildkite: another branch fetched       | t3    | fail | reused $m2; git fetch -q origin develop | buildkite
+  `origin/main` may be outdated
+Buildkite: everything fetched           | t3    | m3   | reused $m2; git fetch -q --tags origin | buildkite
+Buildkite: tag, reused clone            | m5    | fail | reused $m2; tag 1 $m2 | buildkite BUILDKITE_TAG=v3
+  its other tags may be outdated
+GitLab: tag, reused clone               | m5    | m4   | reused $m2; tag 2 $m4; tag 3 $m5 | gitlab CI_COMMIT_TAG=v3
 Buildkite: push to main                 | m5    | fail | all | buildkite
   cannot tell which commits are new
 CircleCI: branch                        | t3    | m3   | all | ci CIRCLECI=true
