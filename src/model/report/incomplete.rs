@@ -43,8 +43,8 @@ pub enum IncompleteCause {
     PartialClone(String),
     /// The target branch has not been fetched. Holds the command that fetches it.
     MissingBranch(String),
-    /// The target branch may be left over from an earlier CI build. Holds the command that updates it.
-    OutdatedBranch(String),
+    /// The target branch or the tags may date from an earlier CI build. Holds the command that updates them.
+    ReusedClone(String),
     /// The history exceeds the search limit on versions or bytes.
     SearchLimit,
 }
@@ -56,9 +56,7 @@ impl Incomplete {
             IncompleteCause::ShallowClone(_) => "this shallow clone",
             IncompleteCause::PartialClone(_) => "this partial clone",
             IncompleteCause::MissingBranch(_) => "this clone without the target branch",
-            IncompleteCause::OutdatedBranch(_) => {
-                "this clone, whose target branch may be outdated,"
-            }
+            IncompleteCause::ReusedClone(_) => "this clone, which may be outdated,",
             IncompleteCause::SearchLimit => "the history search stopped at its limit, so it",
         };
         match &self.what {
@@ -94,7 +92,7 @@ impl IncompleteCause {
             Self::ShallowClone(command)
             | Self::PartialClone(command)
             | Self::MissingBranch(command) => format!("fetch the rest with `{command}`"),
-            Self::OutdatedBranch(command) => {
+            Self::ReusedClone(command) => {
                 format!("just before the check, update it with `{command}`")
             }
             Self::SearchLimit => "review older commits with `git log -p`".to_owned(),

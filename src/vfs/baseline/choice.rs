@@ -15,7 +15,7 @@ use std::sync::Arc;
 use super::branches::{BranchTip, Branches, CheckedRevision};
 use super::ci::CiBuild;
 use super::release::Release;
-use super::reused_clone::{OutdatedTarget, require_current};
+use super::reused_clone::{OutdatedTarget, outdated_tags, require_current};
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::{
@@ -183,13 +183,11 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
     };
 
     // A runner that has not fetched this tag can also lack the one before it.
-    if let Some(outdated) = OutdatedTarget::find(repository)?
-        && repository.commit_id(&format!("refs/tags/{tag}"))?.is_none()
+    if let Some(cause) = outdated_tags(repository)?
+        && !repository.is_tag(tag)?
     {
         let message = format!("this clone lacks `{tag}`, so its other tags may be outdated");
-        return Err(repository
-            .revision_error(message)
-            .help(outdated.cause.help()));
+        return Err(repository.revision_error(message).help(cause.help()));
     }
 
     if let Some(previous) = previous_release(repository, &release, head)? {
@@ -587,7 +585,8 @@ impl CheckedBranch<'_> {
     /// Returns a diagnostic that `what` is unavailable if the target branch is missing or outdated.
     fn incomplete_without_target(&self, what: MissingData) -> Result<Option<Incomplete>> {
         if let Some(outdated) = OutdatedTarget::find(self.repository)? {
-            return Ok(Some(outdated.hides(what)));
+            let why = outdated.cause;
+            return Ok(Some(Incomplete { what, why }));
         }
         let Some(remote) = &self.branches.remote else {
             return Ok(None);

@@ -41,8 +41,8 @@ pub(super) struct CiBuild {
     pub(super) merge_base: Option<String>,
     /// GitHub's merge of a pull request, whose first parent is on the target branch.
     pub(super) merge_commit: Option<String>,
-    /// Whether the clone may have branches that an earlier build left behind.
-    pub(super) may_keep_old_branches: bool,
+    /// Whether the clone may have branches and tags that an earlier build left behind.
+    pub(super) may_keep_old_refs: bool,
     /// The target branch's tip, if CI checks it out by default, as GitHub does for
     /// `pull_request_target`.
     checked_out_target_commit: Option<String>,
@@ -58,7 +58,7 @@ impl CiBuild {
             commit_before: context.commit_before().map(str::to_owned),
             merge_base: context.merge_base().map(str::to_owned),
             merge_commit: context.merge_commit().map(str::to_owned),
-            may_keep_old_branches: context.may_keep_old_branches(),
+            may_keep_old_refs: context.may_keep_old_refs(),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
     }
@@ -134,7 +134,7 @@ impl<'e> CiContext<'e> {
         self.environment.get("GITHUB_SHA").filter(|_| is_merge)
     }
 
-    fn may_keep_old_branches(&self) -> bool {
+    fn may_keep_old_refs(&self) -> bool {
         // Without a depth, GitLab fetches all branches.
         let fetches_everything = self.environment.get("GIT_DEPTH") == Some("0");
         self.variable(CiFact::ReusesClone).is_some() && !fetches_everything

@@ -5,7 +5,7 @@
 //! | `release` | finds the version in a tag |
 //! | `ci` | reads CI build metadata |
 //! | `branches` | finds the default branch |
-//! | `reused_clone` | detects a target branch that is left over from an earlier build |
+//! | `reused_clone` | detects a target branch or tags that date from an earlier build |
 //! | `tags` | resolves tag patterns to releases |
 //! | `revision` | resolves revisions to commits |
 //! | `choice` | chooses the default baseline |

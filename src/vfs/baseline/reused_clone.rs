@@ -1,12 +1,12 @@
-//! Detects a target branch that an earlier CI build may have left behind.
+//! Detects a target branch or tags that an earlier CI build may have left behind.
 //!
-//! Some runners keep their clone, and fetch only the commit that they build. Against an old `origin/main`,
-//! a change to a recent field looks like an addition. The clone cannot tell how old a branch is, so the
-//! job must show that it is current.
+//! Some runners keep their clone, and fetch only the commit that they build. Against an old `origin/main`
+//! or release, a change to a recent field looks like an addition. The clone cannot tell how old a ref is,
+//! so the job's last fetch must include it. A clone that has never fetched is fresh.
 
 use super::branches::{BranchTip, Branches};
 use super::ci::CiBuild;
-use crate::model::{Incomplete, IncompleteCause, MissingData, Result};
+use crate::model::{IncompleteCause, Result};
 use crate::vfs::git::{Repository, fetch_branch_command, is_commit_id};
 
 /// The target branch of a build, if the real one may have advanced.
@@ -19,7 +19,7 @@ pub(super) struct OutdatedTarget {
 impl OutdatedTarget {
     pub(super) fn find(repository: &Repository) -> Result<Option<Self>> {
         let build = CiBuild::new(&repository.environment);
-        if !build.may_keep_old_branches {
+        if !build.may_keep_old_refs {
             return Ok(None);
         }
 
@@ -30,17 +30,9 @@ impl OutdatedTarget {
         match branches.tip(&target)? {
             Some(tip) if !is_new_enough(repository, &build, &tip)? => Ok(Some(Self {
                 name: tip.name,
-                cause: IncompleteCause::OutdatedBranch(fetch_branch_command(remote, &target)),
+                cause: IncompleteCause::ReusedClone(fetch_branch_command(remote, &target)),
             })),
             _ => Ok(None),
-        }
-    }
-
-    /// Returns a diagnostic that `what` may be missing for the same reason.
-    pub(super) fn hides(self, what: MissingData) -> Incomplete {
-        Incomplete {
-            what,
-            why: self.cause,
         }
     }
 }
@@ -57,13 +49,21 @@ pub(super) fn require_current(repository: &Repository, name: &str) -> Result<()>
     }
 }
 
-/// Whether `tip` was just fetched, or contains every commit at which the build can have left it.
+/// Returns why the clone may lack recent tags, if it may. `git fetch origin main` does not fetch any.
+pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<IncompleteCause>> {
+    let build = CiBuild::new(&repository.environment);
+    if !build.may_keep_old_refs || repository.last_fetch()?.is_none_or(|fetch| fetch.has_tags) {
+        return Ok(None);
+    }
+    let command = format!("git fetch --tags {}", repository.quoted_remote()?);
+    Ok(Some(IncompleteCause::ReusedClone(command)))
+}
+
+/// Whether `tip` was just fetched, or already contains the base that CI names, or else the checked commit.
+/// Later commits then cannot move the fork point.
 fn is_new_enough(repository: &Repository, build: &CiBuild, tip: &BranchTip) -> Result<bool> {
-    // A clone that has never fetched is fresh.
-    if repository
-        .last_fetched()?
-        .is_none_or(|ids| ids.contains(&tip.id))
-    {
+    let last_fetch = repository.last_fetch()?;
+    if last_fetch.is_none_or(|fetch| fetch.commits.contains(&tip.id)) {
         return Ok(true);
     }
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::reused_clone::{OutdatedTarget, require_current};
+use super::reused_clone::{outdated_tags, require_current};
 use super::tags::{self, Releases};
 use crate::model::{
     ErrorKind, Exclusions, Incomplete, InputError, MissingData, OldNew, Result, with_slashes,
@@ -193,10 +193,11 @@ pub fn name_or_head(name: &str) -> &str {
 
 /// There is no way to tell whether a shallow or reused clone has fetched all tags.
 fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
-    match OutdatedTarget::find(repository)? {
-        Some(outdated) => Ok(Some(outdated.hides(MissingData::Tags))),
-        None => repository.incomplete_if_shallow(MissingData::Tags),
+    let what = MissingData::Tags;
+    if repository.is_shallow()? {
+        return repository.incomplete_if_shallow(what);
     }
+    Ok(outdated_tags(repository)?.map(|why| Incomplete { what, why }))
 }
 
 /// Fails if the revisions have no common ancestor.

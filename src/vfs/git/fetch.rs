@@ -6,11 +6,15 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::command::shell_quote;
 use super::refs::{ANCESTOR_OPERATORS, FULL_ID_LENGTH, MIN_ID_LENGTH, is_commit_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, Incomplete, IncompleteCause, InputError, MissingData, Result};
+use crate::vfs::disk;
+use crate::vfs::max_size::MaxSize;
 use crate::wording;
 
 /// `git fetch` options for the full history. Unlike `--unshallow`, they work in any clone. Without
@@ -25,7 +29,37 @@ pub enum FetchDepth {
     WholeHistory,
 }
 
+/// What the latest `git fetch` received, or found to be up to date.
+#[derive(Default)]
+pub struct LastFetch {
+    /// The full IDs of the branches and commits. Tags are left out, because git also fetches them unasked.
+    pub commits: Vec<String>,
+    pub has_tags: bool,
+}
+
 impl Repository {
+    /// Returns `None` if the clone has never fetched. See `FETCH_HEAD` in <https://git-scm.com/docs/git-fetch>.
+    pub fn last_fetch(&self) -> Result<Option<LastFetch>> {
+        let file = self.git_dir.join("FETCH_HEAD");
+        if !disk::exists(&file)? {
+            return Ok(None);
+        }
+
+        let mut fetch = LastFetch::default();
+        let bytes = disk::read(&file, MaxSize::default())?;
+        for line in String::from_utf8_lossy(&bytes).lines() {
+            let Some((id, _is_for_merge, source)) = line.splitn(3, '\t').collect_tuple() else {
+                continue;
+            };
+            if source.starts_with("tag ") {
+                fetch.has_tags = true;
+            } else {
+                fetch.commits.push(id.to_owned());
+            }
+        }
+        Ok(Some(fetch))
+    }
+
     /// Returns the snapshot of `commit`. If it is missing, the error explains how to fetch it.
     pub fn snapshot(self: &Arc<Self>, commit: &str) -> Result<Snapshot> {
         if is_commit_id(commit) && commit.len() >= FULL_ID_LENGTH {
@@ -204,7 +238,7 @@ impl Repository {
     }
 
     /// Returns the remote to use in suggested commands.
-    fn quoted_remote(&self) -> Result<String> {
+    pub fn quoted_remote(&self) -> Result<String> {
         let remote = self.main_remote()?;
         Ok(shell_quote(remote.as_deref().unwrap_or("origin")))
     }

@@ -152,28 +152,6 @@ impl Repository {
             .collect()
     }
 
-    /// Returns the commits of the latest `git fetch`, even those that the clone already had, or `None` if
-    /// it has never fetched. Tags are left out, because git also fetches them without being asked.
-    ///
-    /// See `FETCH_HEAD` in <https://git-scm.com/docs/git-fetch>.
-    pub(in crate::vfs) fn last_fetched(&self) -> Result<Option<Vec<String>>> {
-        let file = self.git_dir.join("FETCH_HEAD");
-        if !disk::exists(&file)? {
-            return Ok(None);
-        }
-
-        let mut ids = Vec::new();
-        let bytes = disk::read(&file, MaxSize::default())?;
-        for line in String::from_utf8_lossy(&bytes).lines() {
-            if let Some((id, _is_for_merge, source)) = line.splitn(3, '\t').collect_tuple()
-                && !source.starts_with("tag ")
-            {
-                ids.push(id.to_owned());
-            }
-        }
-        Ok(Some(ids))
-    }
-
     /// Whether any tag matches a glob.
     pub fn has_tag_matching(&self, pattern: &str) -> Result<bool> {
         Ok(!self.output(&["tag", "--list", "--", pattern])?.is_empty())

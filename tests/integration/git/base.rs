@@ -162,9 +162,9 @@ GitLab: schedule                        | m5    | fail | all | gitlab CI_COMMIT_
   cannot tell which commits are new
 GitLab: first push to main              | m2    | fail | main_at $m2; all | gitlab CI_COMMIT_BRANCH=main CI_PIPELINE_SOURCE=push
   cannot tell which commits are new
-GitLab: tag                             | m5    | m3   | all; tag 1 $m3 | gitlab CI_COMMIT_TAG=v2
-GitLab: tag of an old version           | m5    | m3   | all; tag 1.9.0 $m3; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1
-GitLab: old version, compared with all  | m5    | m3   | all; tag 1.9.0 $m3; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1; set -- --against 'git:v*'
+GitLab: tag                             | m5    | m3   | git -C ../origin tag v1 $m3; all | gitlab CI_COMMIT_TAG=v2
+GitLab: tag of an old version           | m5    | m3   | git -C ../origin tag v1.9.0 $m3; all; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1
+GitLab: old version, compared with all  | m5    | m3   | git -C ../origin tag v1.9.0 $m3; all; tag 1.22.0 $m4 | gitlab CI_COMMIT_TAG=v1.9.1; set -- --against 'git:v*'
 
 Jenkins: pull request                   | merge | m4   | all | jenkins CHANGE_TARGET=main BRANCH_NAME=PR-7
 Jenkins: branch                         | t3    | m3   | all | jenkins BRANCH_NAME=topic GIT_PREVIOUS_SUCCESSFUL_COMMIT=$t2
@@ -187,6 +187,9 @@ Buildkite: another branch fetched       | t3    | fail | reused $m2; git fetch -
 Buildkite: everything fetched           | t3    | m3   | reused $m2; git fetch -q --tags origin | buildkite
 Buildkite: tag, reused clone            | m5    | fail | reused $m2; tag 1 $m2 | buildkite BUILDKITE_TAG=v3
   its other tags may be outdated
+Buildkite: tag, only main fetched       | m5    | fail | reused $m2; tag 1 $m2; git fetch -q origin main | buildkite BUILDKITE_TAG=v3
+  its other tags may be outdated
+Buildkite: tag, tags fetched            | m5    | m4   | reused $m2; tag 1 $m2; git -C ../origin tag v2 $m4; git fetch -q --tags origin | buildkite BUILDKITE_TAG=v3
 GitLab: tag, reused clone               | m5    | m4   | reused $m2; tag 2 $m4; tag 3 $m5 | gitlab CI_COMMIT_TAG=v3
 Buildkite: push to main                 | m5    | fail | all | buildkite
   cannot tell which commits are new
