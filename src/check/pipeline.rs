@@ -21,7 +21,7 @@ use crate::model::{
     ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
     Verdict, Version,
 };
-use crate::registry::{CheckRequest, RegistryVerdict, SelectedComparisons};
+use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
 use crate::{parallel, source};
 
@@ -167,12 +167,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let mut diagnostics = validate::of_check(context, &request);
 
     let compared = compare(context, &request);
-    let mut registry = context
-        .registry
-        .evaluate(context.versions(), &request, &compared);
-    if !context.is_named() {
-        registry = registry.without_verdict();
-    }
+    let mut registry = ask_registry(context, &request, &compared);
     let SelectedComparisons {
         mut results,
         reused,
@@ -219,6 +214,22 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
+    }
+}
+
+/// Applies the registry's rules. Only a named history gets a verdict: git does not know what was deployed.
+fn ask_registry(
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+    compared: &SelectedComparisons,
+) -> Evaluation {
+    let evaluation = context
+        .registry
+        .evaluate(context.versions(), request, compared);
+    if context.is_named() {
+        evaluation
+    } else {
+        evaluation.without_verdict()
     }
 }
 

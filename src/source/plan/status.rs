@@ -106,11 +106,9 @@ impl Plan {
     /// to a type.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
         let mut uploads = Vec::new();
-        for SubjectPlan {
-            changes, inputs, ..
-        } in &self.subjects
-        {
-            for scope in changes {
+        for subject in &self.subjects {
+            let inputs = &subject.inputs;
+            for scope in &subject.changes {
                 let files = ChangedSchema::list(&scope.diff, Some(&scope.checked), may_be_upload);
                 uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
             }
