@@ -41,7 +41,7 @@ impl<'a> CheckContext<'a> {
         let levels = LevelPolicy {
             gates_deployment: mode == Mode::Check
                 && subject.is_deployment()
-                && history.provenance.is_named,
+                && history.has_verdict(),
             ..subject.level_policy(profile)
         };
         let live = subject
@@ -63,6 +63,7 @@ impl<'a> CheckContext<'a> {
             levels,
             strategy: strategy.unwrap_or(profile.default_strategy()),
             mode,
+            has_verdict: history.has_verdict(),
             exclusions: Arc::clone(&loaded.exclusions),
             is_brief: subject.is_brief,
             trees: history
@@ -104,11 +105,6 @@ impl<'a> CheckContext<'a> {
         )
     }
 
-    /// Whether the versions can stand for those in a registry, so that it has a verdict.
-    pub fn is_named(&self) -> bool {
-        self.options.mode == Mode::Audit || self.history.provenance.is_named
-    }
-
     pub fn levels(&self) -> &LevelPolicy {
         &self.options.levels
     }
@@ -142,7 +138,13 @@ impl<'a> CheckContext<'a> {
     pub fn request(&self, proposed: usize) -> CheckRequest {
         let mut broker = self.subject.broker.unwrap_or_default();
         broker.no_auto_update |= self.history.live.no_auto_update;
-        broker.operation = broker.operation.filter(|_| self.is_named());
+        // A version that could not be read may be the proposed one, and so be reused.
+        broker.no_auto_update &= self
+            .history
+            .versions
+            .iter()
+            .all(|loaded| loaded.content.is_ok());
+        broker.operation = broker.operation.filter(|_| self.history.has_verdict());
         CheckRequest {
             existing: self.options.full_versions_before(proposed),
             ..CheckRequest::new(self.options.strategy, broker, proposed)

@@ -166,8 +166,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let request = context.request(context.last());
     let mut diagnostics = validate::of_check(context, &request);
 
-    let compared = compare(context, &request);
-    let mut registry = ask_registry(context, &request, &compared);
+    let (compared, mut registry) = compare_and_evaluate(context, &request);
     let SelectedComparisons {
         mut results,
         reused,
@@ -217,20 +216,25 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     }
 }
 
-/// Applies the registry's rules. Only a named history gets a verdict: git does not know what was deployed.
-fn ask_registry(
+/// Compares the proposed version with the existing ones, and applies the registry's rules.
+fn compare_and_evaluate(
     context: &CheckContext<'_>,
     request: &CheckRequest,
-    compared: &SelectedComparisons,
-) -> Evaluation {
+) -> (SelectedComparisons, Evaluation) {
+    // Some rejections need no existing version, but a registry that cannot be read rejects nothing.
+    let existing = &context.history.versions[request.existing.clone()];
+    if !existing.is_empty() && existing.iter().all(|loaded| loaded.content.is_err()) {
+        return (
+            SelectedComparisons::default(),
+            RegistryVerdict::Unknown.into(),
+        );
+    }
+
+    let compared = compare(context, request);
     let evaluation = context
         .registry
-        .evaluate(context.versions(), request, compared);
-    if context.is_named() {
-        evaluation
-    } else {
-        evaluation.without_verdict()
-    }
+        .evaluate(context.versions(), request, &compared);
+    (compared, evaluation)
 }
 
 /// Returns the notes that depend on the outcome of a check. `reused` is the registry's identical version.

@@ -92,11 +92,15 @@ impl Subject {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 
-    /// Returns the option, if any, that asks what a broker does with the versions that it has.
-    pub(super) fn option_for_registry(&self) -> Option<&'static str> {
+    /// Names the options, if any, that ask what a broker does with the versions that it has.
+    fn options_for_registry(&self) -> Option<&'static str> {
         let broker = self.broker?;
-        let operation = broker.operation.map(|_| "--as");
-        operation.or(broker.no_auto_update.then_some("--no-auto-update"))
+        match (broker.operation, broker.no_auto_update) {
+            (Some(_), true) => Some("`--as` and `--no-auto-update`"),
+            (Some(_), false) => Some("`--as`"),
+            (None, true) => Some("`--no-auto-update`"),
+            (None, false) => None,
+        }
     }
 
     /// Returns the inputs to check. Deployments ignore exclusions, which must not hide a schema
@@ -123,7 +127,7 @@ impl Subject {
             roots: &self.roots,
             strategy: self.strategy,
             profile: self.profile,
-            option_for_registry: self.option_for_registry(),
+            options_for_registry: self.options_for_registry(),
             find_rule: Rule::named,
         }
     }

@@ -33,7 +33,7 @@ pub fn for_check(
     if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
-    if context.is_named() && broker_line(context, results).is_some() {
+    if context.history.has_verdict() && broker_line(context, results).is_some() {
         return Some(Summary::BrokerRejects);
     }
     if registry.verdict == RegistryVerdict::Rejected {
@@ -77,7 +77,7 @@ fn for_clean_check(
         return None;
     }
     // An incomplete check may have missed a break, so it cannot promise an upgrade order.
-    let lacks_versions = !context.is_named() && context.history.provenance.gap.is_some();
+    let lacks_versions = context.history.provenance.gap.is_some();
     if diagnostics.is_incomplete() || lacks_versions {
         return None;
     }

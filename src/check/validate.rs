@@ -16,6 +16,7 @@ use crate::model::{
     MissingData, Origin, Rule, Version,
 };
 use crate::registry::CheckRequest;
+use crate::source::Source;
 use crate::vfs::{repository_top, shell_quote};
 
 /// Maximum number of file errors reported per audited version.
@@ -78,9 +79,7 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         Baseline::Versions([only])
             if request.strategy.is_transitive()
                 && only.commit.is_some()
-                && context.history.is_partial()
-                && context.is_named()
-                && context.subject.option_for_registry().is_none() =>
+                && names_one_commit(context) =>
         {
             let name = only.version.name();
             diagnostics.note(format!(
@@ -102,6 +101,11 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         _ => {}
     }
     diagnostics
+}
+
+/// Whether `--against` is a single commit, rather than a range or a pattern of tags.
+fn names_one_commit(context: &CheckContext<'_>) -> bool {
+    matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
 }
 
 /// Returns the diagnostics for an audit that are known before comparing. Every version is treated
@@ -193,11 +197,12 @@ pub fn missing_history(
     let is_changed = |result: &ComparisonResult| {
         result.is_latest() && !result.is_identical && !result.is_unchanged()
     };
-    if !results.iter().any(is_changed) && !context.history.is_new() {
+    let has_changes = results.iter().any(is_changed) || context.history.is_new();
+    let strategy = context.options.strategy;
+    if !strategy.is_transitive() || !has_changes {
         return None;
     }
 
-    let strategy = context.options.strategy;
     let message = format!(
         "{strategy} needs all earlier versions, but this shallow or partial clone lacks them"
     );

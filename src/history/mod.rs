@@ -10,6 +10,7 @@ mod roots;
 pub use accept_files::{AcceptFileList, AcceptFiles};
 pub use roots::{ResolvedHistory, RootOptions};
 pub use sequence::{
-    Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, NewSchema, Notes, Provenance,
+    Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, HistoryKind, NewSchema, Notes,
+    Provenance,
 };
 pub use version::{Content, LoadedVersion, ProposedSchema, no_sources};

@@ -65,9 +65,7 @@ impl HistoryBeforeBranch {
 /// Where the versions of a history come from.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
-    /// Whether the user named the versions. Only then can they stand for those in a registry: git does
-    /// not know what was deployed, rolled back or refused.
-    pub is_named: bool,
+    pub kind: HistoryKind,
     /// The name of the history, if the arguments stand for several.
     pub title: Option<String>,
     /// The latest commit in which the checked path was looked up. `None` if a later version came
@@ -81,10 +79,23 @@ pub struct Provenance {
     pub gap: Option<HistoryGap>,
 }
 
+/// Who chose the versions of a history, and whether they can stand for those in a registry.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum HistoryKind {
+    /// The user named none, so a branch only answers for the breaks that it adds.
+    #[default]
+    Found,
+    /// The user named commits or tags. A registry also holds hotfixes, release candidates and
+    /// rolled-back versions, so these do not tell what it accepts.
+    Commits,
+    /// The user named a registry, a saved response or files. Only these have a registry's verdict.
+    Registered,
+}
+
 /// Why a history lacks some of its earlier versions.
 #[derive(Clone, Debug)]
 pub enum HistoryGap {
-    /// They were not asked for, or do not load.
+    /// They do not load.
     LeftOut,
     /// A transitive strategy needs them, but the clone is shallow or partial.
     NotFetched(Incomplete),
@@ -213,6 +224,11 @@ impl History {
         Some(HistoryBeforeBranch { history, baseline })
     }
 
+    /// Whether the versions can stand for those in a registry, so that it has a verdict.
+    pub fn has_verdict(&self) -> bool {
+        self.provenance.kind == HistoryKind::Registered
+    }
+
     /// Whether a registry could hold earlier versions than these.
     pub fn is_partial(&self) -> bool {
         // `pulsar-admin schemas get` saves only the latest version.
@@ -220,7 +236,7 @@ impl History {
             if only.stored().is_some()
                 && only.version.number > Some(0)
                 && !matches!(only.version.origin, Origin::Registry(_)));
-        self.provenance.gap.is_some() || (is_latest_only && !self.restarts)
+        is_latest_only && !self.restarts
     }
 
     /// Whether the last version is known to have no predecessor.

@@ -60,6 +60,8 @@ pub struct EngineOptions {
     pub levels: LevelPolicy,
     pub strategy: Strategy,
     pub mode: Mode,
+    /// Whether the versions can stand for those in a registry. If not, only its rules apply.
+    pub has_verdict: bool,
     pub exclusions: Arc<Exclusions>,
     /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,

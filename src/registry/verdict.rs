@@ -1,7 +1,7 @@
 //! The verdict of a registry on a proposed schema.
 
 use crate::lang::ComparisonResult;
-use crate::model::{Diagnostic, Diagnostics, FileViolation, Rejection};
+use crate::model::{Diagnostics, FileViolation, Rejection};
 
 /// Whether a registry accepts a proposed schema. Variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,19 +64,6 @@ pub struct Evaluation {
     pub rejected_consumer: Option<Rejection>,
     /// Whether a live broker rejects the schema only if it has PIP-246.
     pub assumes_pip_246: bool,
-}
-
-impl Evaluation {
-    /// Keeps the rejections and the errors, but nothing that says what the registry does.
-    #[must_use]
-    pub fn without_verdict(self) -> Self {
-        let errors = self.diagnostics.errors().cloned();
-        Self {
-            diagnostics: errors.map(Diagnostic::from).collect(),
-            rejections: self.rejections,
-            ..RegistryVerdict::Unknown.into()
-        }
-    }
 }
 
 impl From<RegistryVerdict> for Evaluation {

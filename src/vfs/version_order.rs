@@ -58,12 +58,18 @@ impl VersionOrder {
         )
     }
 
-    fn new(mut numbers: &[u64], label: Vec<Identifier>, build: &str) -> Self {
+    fn new(mut numbers: &[u64], mut label: Vec<Identifier>, build: &str) -> Self {
         let precision = numbers.len();
         while let [leading @ .., 0] = numbers {
             numbers = leading;
         }
 
+        // Alphabetically, a candidate release would precede the milestones.
+        for identifier in &mut label {
+            if matches!(identifier, Identifier::Word(word) if word == "cr") {
+                *identifier = Identifier::Word("rc".to_owned());
+            }
+        }
         let stage = if label.is_empty() || is_final(&label) {
             Stage::Final
         } else {

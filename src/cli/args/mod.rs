@@ -123,7 +123,7 @@ pub struct CheckArgs {
     /// several from oldest to newest.
     ///
     /// If you name the history, every break counts. If protoward finds it, a branch only answers
-    /// for the breaks that it adds. Only a named history has a registry's verdict.
+    /// for the breaks that it adds. Commits and tags never have a registry's verdict.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub against: Vec<Source>,
 
@@ -153,7 +153,7 @@ pub struct CheckArgs {
 
     /// Act as a Pulsar broker: test, register or consume.
     ///
-    /// Needs a named history, such as --against pulsar:TOPIC.
+    /// Needs the registered versions, such as --against pulsar:TOPIC.
     #[arg(long = "as", ignore_case = true, value_parser = one_of::<Operation>())]
     #[arg(hide_possible_values = true, hide_short_help = true, help_heading = REGISTRIES)]
     pub operation: Option<Operation>,

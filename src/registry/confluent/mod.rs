@@ -75,7 +75,11 @@ impl<'a> Confluent<'a> {
             }
         }
 
-        let verdict = RegistryVerdict::from_results(&rejections);
+        let verdict = if engines.options.has_verdict {
+            RegistryVerdict::from_results(&rejections)
+        } else {
+            RegistryVerdict::Unknown
+        };
         Evaluation {
             rejections,
             ..verdict.into()

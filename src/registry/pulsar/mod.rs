@@ -46,12 +46,7 @@ impl Registry for Pulsar {
         request: &CheckRequest,
         compared: &SelectedComparisons,
     ) -> Evaluation {
-        let mut evaluation =
-            Evaluation::from(match RegistryVerdict::from_results(&compared.results) {
-                RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
-                verdict => verdict,
-            });
-
+        let mut evaluation = Evaluation::from(RegistryVerdict::Unknown);
         if let ComparedVersions::Files(engines) = versions {
             let version = &engines.options.versions[request.proposed];
             let plan = engines
@@ -67,7 +62,14 @@ impl Registry for Pulsar {
                     StoredSchema::from_avro(Arc::clone(version), document).invalid_in_pulsar()
                 }));
         }
+        if !versions.options().has_verdict {
+            return evaluation;
+        }
 
+        evaluation.verdict = match RegistryVerdict::from_results(&compared.results) {
+            RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
+            verdict => verdict,
+        };
         if versions.options().mode == Mode::Check {
             let (notes, rejected_consumer) = clients::advice(versions.topic(), request, compared);
             evaluation.diagnostics.extend(notes);
@@ -85,8 +87,11 @@ impl Registry for Pulsar {
         matrix: Option<&Matrix>,
         findings: &[Finding],
     ) -> Option<RejectedClients> {
+        let topic = versions
+            .topic()
+            .filter(|_| versions.options().has_verdict)?;
         // Clients are checked under PIP-246, so results from a different checker do not apply.
         let matrix = matrix.filter(|_| self.broker.checker == Checker::Advanced);
-        clients::rejected_clients(versions.topic()?, matrix, findings)
+        clients::rejected_clients(topic, matrix, findings)
     }
 }

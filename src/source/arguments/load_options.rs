@@ -13,8 +13,8 @@ pub struct LoadOptions<'a> {
     pub strategy: Option<Strategy>,
     /// The explicitly configured profile.
     pub profile: Option<Profile>,
-    /// An option that has no meaning without a named history, such as `--as`.
-    pub option_for_registry: Option<&'static str>,
+    /// The options in use that need the registered versions, such as `--as`, quoted for a message.
+    pub options_for_registry: Option<&'static str>,
     /// Resolves rule IDs in accept files. Supplied by the caller, which has the full rule list.
     pub find_rule: RuleLookup,
 }

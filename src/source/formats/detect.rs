@@ -10,6 +10,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
 use crate::registry::pulsar::envelope::is_json_schema;
 use crate::source::arguments::{InputType, Inputs, Source};
+use crate::vfs::TreePath;
 
 /// JSON keys that identify a registry response.
 const RESPONSE_KEYS: [&str; 6] = [
@@ -99,6 +100,14 @@ pub fn is_upload_file(source: &Source, inputs: &Inputs) -> bool {
     let file = source.path().filter(|path| path.is_file());
     file.and_then(read)
         .is_some_and(|text| envelope::is_upload(&text))
+}
+
+/// Whether `file` records what a registry has. An upload file only proposes a schema.
+pub fn is_saved_response(file: &TreePath, inputs: &Inputs) -> bool {
+    file.read(inputs.max_size).is_ok_and(|bytes| {
+        InputType::detect(&bytes, &file.origin()) == Ok(InputType::Registry)
+            && !envelope::is_upload(&bytes)
+    })
 }
 
 fn starts_like_proto(bytes: &[u8]) -> bool {

@@ -7,7 +7,7 @@ mod detect;
 mod reader;
 pub mod accept_file;
 
-pub use detect::is_upload_file;
+pub use detect::{is_saved_response, is_upload_file};
 pub use reader::Reader;
 
 pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};

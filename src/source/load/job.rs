@@ -5,9 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::{found, json_files, links};
-use crate::history::{
-    Baseline, FormerState, History, HistoryGap, LoadedVersion, NewSchema, ProposedSchema,
-};
+use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
@@ -414,7 +412,6 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             violation = violation.against(Some(Arc::clone(&only.version)));
         }
         history.notes.violations.push(violation);
-        history.provenance.gap.get_or_insert(HistoryGap::LeftOut);
         return;
     }
     history.append(read);

@@ -16,7 +16,7 @@ use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::history::Provenance;
+use crate::history::{HistoryKind, Provenance};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::source::arguments::{LoadOptions, Source};
@@ -99,6 +99,7 @@ fn of_directory(
     let histories = covered_histories(context, directory, series, roots)?;
     let plan = |history: &Series| Job {
         provenance: Provenance {
+            kind: HistoryKind::Registered,
             title: (histories.len() > 1 || history.directory != *directory)
                 .then(|| history.title()),
             ..Provenance::default()

@@ -8,10 +8,11 @@ use super::directories::baseline_directory::BaselineDirectory;
 use super::directories::layout::in_version_order;
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Job, PlannedVersion};
-use crate::history::{HistoryGap, NewSchema};
-use crate::model::{Diagnostic, GitBaseline, Result};
+use crate::history::{HistoryGap, HistoryKind, NewSchema};
+use crate::model::{Diagnostic, GitBaseline, IncompleteCause, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
+use crate::source::formats::is_saved_response;
 use crate::vfs::{
     BaseCommit, CheckedPath, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot,
     TrackedPath, TreePath, is_commit_id, name_or_head, shell_quote,
@@ -31,7 +32,7 @@ impl BaselinePlanner<'_> {
             Against::Base(base) => return self.add_base(base),
             Against::Named(sources) => *sources,
         };
-        self.job.provenance.is_named = true;
+        self.job.provenance.kind = HistoryKind::Registered;
         if sources.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
@@ -111,6 +112,9 @@ impl BaselinePlanner<'_> {
         revision: &Revision,
         path: Option<&GitPath>,
     ) -> Result<()> {
+        if path.is_none() || revision.is_list() {
+            self.job.provenance.kind = HistoryKind::Commits;
+        }
         let tracked = self.find_in_git(path)?;
         let checked = self
             .proposed
@@ -123,7 +127,7 @@ impl BaselinePlanner<'_> {
             _ => Vec::new(),
         };
         let NamedCommits {
-            mut snapshots,
+            snapshots,
             note,
             incomplete,
         } = NamedCommits::find(
@@ -140,15 +144,12 @@ impl BaselinePlanner<'_> {
             .notes
             .diagnostics
             .extend(note.map(Diagnostic::Note));
-        self.job.notes.diagnostics.extend(incomplete);
-        // The release that is being deployed is not registered yet.
-        if self.context.inputs.is_deployment && matches!(revision, Revision::Tags { .. }) {
-            while let Some(latest) = snapshots.last()
-                && self.is_checked_commit(latest)?
-            {
-                snapshots.pop();
-            }
+        if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete)
+            && matches!(missing.why, IncompleteCause::ShallowClone(_))
+        {
+            self.job.provenance.gap = Some(HistoryGap::NotFetched(missing.clone()));
         }
+        self.job.notes.diagnostics.extend(incomplete);
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()
@@ -164,11 +165,12 @@ impl BaselinePlanner<'_> {
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
-        let is_own_past = self.job.provenance.base.is_some() && self.proposed.is_some();
-        let has_all_releases = matches!(revision, Revision::Tags { first: None, .. })
-            && !self.job.notes.diagnostics.is_incomplete();
-        if is_own_past && !has_all_releases {
-            self.job.provenance.gap = Some(HistoryGap::LeftOut);
+        // The index is exempt, because `--staged` reads the files that the user named from there.
+        if let [only] = &snapshots[..]
+            && !only.is_index()
+            && !is_saved_response(&tracked.in_snapshot(only).place(), self.context.inputs)
+        {
+            self.job.provenance.kind = HistoryKind::Commits;
         }
         Ok(())
     }
@@ -221,14 +223,9 @@ impl BaselinePlanner<'_> {
             return Ok(());
         };
         if self.may_name_checked_commit_by_accident(revision) && self.is_checked_commit(latest)? {
-            let alternative = if self.context.inputs.is_deployment {
-                ""
-            } else {
-                ", or omit `--against` in CI"
-            };
             self.job.notes.diagnostics.note(format!(
                 "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-                 commit or release{alternative}"
+                 commit or release, or omit `--against` in CI"
             ));
         }
 

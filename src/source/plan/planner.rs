@@ -22,6 +22,7 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
+use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
@@ -71,7 +72,7 @@ impl SubjectPlan {
             for source in &context.inputs.against {
                 planner.skip(source, SkipReason::IsBaseline);
             }
-            planner.ensure_named_history(&operands)
+            planner.ensure_registered_versions(&operands)
         })
     }
 
@@ -343,24 +344,39 @@ impl Planner<'_> {
         {
             self.skip(source, SkipReason::InputError);
         }
-        job.finds_earlier_commits = !job.provenance.is_named && self.options.is_transitive();
+        job.finds_earlier_commits =
+            job.provenance.kind == HistoryKind::Found && self.options.is_transitive();
         self.plan.jobs.push(job);
         Ok(())
     }
 
-    /// Fails, and drops all jobs, if the subject asks what a broker does without saying what it has.
-    fn ensure_named_history(&mut self, operands: &Operands) -> Result<()> {
+    /// Fails, and drops all jobs, if the subject asks what a registry does, but compares with git.
+    fn ensure_registered_versions(&mut self, operands: &Operands) -> Result<()> {
         let jobs = &mut self.plan.jobs;
-        let is_named = jobs.iter().any(|job| job.provenance.is_named);
-        let Some(option) = self.options.option_for_registry.filter(|_| !is_named) else {
+        let has_kind = |kind| jobs.iter().any(|job| job.provenance.kind == kind);
+        let usage =
+            |message| InputError::new(ErrorKind::Usage, &operands.proposed[0].origin(), message);
+
+        let error = if self.context.inputs.live().is_some() && has_kind(HistoryKind::Commits) {
+            usage("cannot combine a live registry with commits or tags".to_owned())
+                .help("compare with them in a separate check")
+        } else if let Some(options) = self.options.options_for_registry
+            && !has_kind(HistoryKind::Registered)
+        {
+            // With `--against 'git:v*'`, a deployed release would be compared with its own tag.
+            let help = format!(
+                "use `--against pulsar:TOPIC`, or else `--profile pulsar` without {options} and \
+                 without `--against`"
+            );
+            usage(format!(
+                "a check with {options} needs the registered versions, which git does not know"
+            ))
+            .help(help)
+        } else {
             return Ok(());
         };
         jobs.clear();
-
-        let message = format!("`{option}` needs the registered versions, which git does not know");
-        let help =
-            "name them, as in `--against pulsar:TENANT/NAMESPACE/TOPIC` or `--against 'git:v*'`";
-        Err(InputError::new(ErrorKind::Usage, &operands.proposed[0].origin(), message).help(help))
+        Err(error)
     }
 
     fn add_notes(&mut self, notes: Vec<String>) {

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use super::branches::{BranchTip, Branches, CheckedRevision};
 use super::ci::CiBuild;
 use super::release::Release;
-use super::reused_clone::{OutdatedTarget, outdated_tags, require_current};
+use super::reused_clone::{OutdatedTarget, may_be_left_over, outdated_tags, require_current};
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::{
@@ -190,7 +190,9 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
         return Err(repository.revision_error(message).help(cause.help()));
     }
 
-    if let Some(previous) = previous_release(repository, &release, head)? {
+    if let Some(previous) = previous_release(repository, &release, head)?
+        && !may_be_left_over(repository, &previous, head)?
+    {
         let snapshot = repository.snapshot_named(&previous, &format!("refs/tags/{previous}"))?;
         let base = BaseCommit::new(
             snapshot,
@@ -205,7 +207,7 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
     let message = format!("cannot find the release before `{tag}`");
     let help = format!(
         "{}, or pass `--against git:TAG`; for the first release, use `--against git:HEAD`",
-        repository.missing_tag_help()?
+        repository.missing_tag_help(FetchDepth::OneCommit)?
     );
     Err(repository.revision_error(message).help(help))
 }

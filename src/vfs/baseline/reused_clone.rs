@@ -7,7 +7,7 @@
 use super::branches::{BranchTip, Branches};
 use super::ci::CiBuild;
 use crate::model::{IncompleteCause, Result};
-use crate::vfs::git::{Repository, fetch_branch_command, is_commit_id};
+use crate::vfs::git::{FetchDepth, Repository, fetch_branch_command, is_commit_id};
 
 /// The target branch of a build, if the real one may have advanced.
 pub(super) struct OutdatedTarget {
@@ -52,11 +52,31 @@ pub(super) fn require_current(repository: &Repository, name: &str) -> Result<()>
 /// Returns why the clone may lack recent tags, if it may. `git fetch origin main` does not fetch any.
 pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<IncompleteCause>> {
     let build = CiBuild::new(&repository.environment);
-    if !build.may_keep_old_refs || repository.last_fetch()?.is_none_or(|fetch| fetch.has_tags) {
+    if !build.may_keep_old_refs
+        || repository
+            .last_fetch()?
+            .is_none_or(|fetch| !fetch.tags.is_empty())
+    {
         return Ok(None);
     }
     let command = format!("git fetch --tags {}", repository.quoted_remote()?);
     Ok(Some(IncompleteCause::ReusedClone(command)))
+}
+
+/// Whether `tag` may be left over from an earlier build, so that a shallow clone can lack the releases
+/// between it and the `checked` revision.
+pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str) -> Result<bool> {
+    if !repository.is_shallow()? {
+        return Ok(false);
+    }
+    let last_fetch = repository.last_fetch()?;
+    if last_fetch.is_none_or(|fetch| fetch.tags.iter().any(|fetched| fetched == tag)) {
+        return Ok(false);
+    }
+
+    let release = repository.require_commit(&format!("refs/tags/{tag}"), FetchDepth::OneCommit)?;
+    let head = repository.require_commit(checked, FetchDepth::OneCommit)?;
+    Ok(!repository.is_ancestor(&release, &head)?)
 }
 
 /// Whether `tip` was just fetched, or already contains the base that CI names, or else the checked commit.

@@ -11,12 +11,16 @@ use itertools::{Itertools, chain};
 use super::branches::Branches;
 use super::ci::{CiBuild, built_tag};
 use super::release::Release;
+use super::reused_clone::may_be_left_over;
 use crate::model::{InputError, Result};
-use crate::vfs::git::{Repository, Snapshot, shell_quote};
+use crate::vfs::git::{FetchDepth, Repository, Snapshot, shell_quote};
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
 pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
+
+/// What to fetch for a pattern. While a clone is shallow, nothing shows that it has all releases.
+const PATTERN_DEPTH: FetchDepth = FetchDepth::WholeHistory;
 
 /// The releases matching a pattern.
 pub(super) enum Releases {
@@ -55,7 +59,14 @@ pub(super) fn releases(
         && repository.commit_id(first)?.is_none()
     {
         let error = repository.revision_error(format!("unknown revision `{first}`"));
-        return Err(error.help(repository.missing_tag_help()?));
+        return Err(error.help(repository.missing_tag_help(PATTERN_DEPTH)?));
+    }
+    if let (Some(checked), Some(previous)) = (&search.checked_tag, tags.last())
+        && may_be_left_over(repository, previous.name, checked.revision)?
+    {
+        let message = format!("cannot find the release before `{}`", checked.name);
+        let help = repository.missing_tag_help(PATTERN_DEPTH)?;
+        return Err(repository.revision_error(message).help(help));
     }
 
     let snapshots = tags
@@ -355,7 +366,7 @@ impl<'a> ReleaseSearch<'a> {
     fn no_tag_error(&self) -> Result<InputError> {
         let pattern = wording::cut(self.pattern);
         let mut message = format!("no tag matches `{pattern}`");
-        let mut help = self.repository.missing_tag_help()?;
+        let mut help = self.repository.missing_tag_help(PATTERN_DEPTH)?;
 
         if let Some(first) = &self.first {
             message = format!("{message} since `{}`", first.tag);

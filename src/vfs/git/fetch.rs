@@ -34,7 +34,8 @@ pub enum FetchDepth {
 pub struct LastFetch {
     /// The full IDs of the branches and commits. Tags are left out, because git also fetches them unasked.
     pub commits: Vec<String>,
-    pub has_tags: bool,
+    /// The names of the tags.
+    pub tags: Vec<String>,
 }
 
 impl Repository {
@@ -51,8 +52,11 @@ impl Repository {
             let Some((id, _is_for_merge, source)) = line.splitn(3, '\t').collect_tuple() else {
                 continue;
             };
-            if source.starts_with("tag ") {
-                fetch.has_tags = true;
+            // The source of a tag is `tag 'v1.0' of URL`.
+            if let Some(rest) = source.strip_prefix("tag '")
+                && let Some((name, _url)) = rest.split_once("' of ")
+            {
+                fetch.tags.push(name.to_owned());
             } else {
                 fetch.commits.push(id.to_owned());
             }
@@ -204,8 +208,8 @@ impl Repository {
         ))
     }
 
-    pub fn missing_tag_help(&self) -> Result<String> {
-        let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
+    pub fn missing_tag_help(&self, depth: FetchDepth) -> Result<String> {
+        let command = self.fetch_command("'refs/tags/*:refs/tags/*'", depth)?;
         if self.main_remote()?.is_none() {
             return Ok("list the tags with `git tag`".to_owned());
         }

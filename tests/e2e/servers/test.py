@@ -165,28 +165,19 @@ class Pulsar(Case):
             return False
         return True
 
-    def test_history_in_git(self):
+    def test_directory_of_versions(self):
         answers = []
         for seed in range(HISTORY_COUNT):
-            *earlier, last = versions = histories.generate(random.Random(seed))
-            folder = self.enterContext(tempfile.TemporaryDirectory())
-            git = ["git", "-C", folder, "-c", "user.name=a", "-c", "user.email=a@example.invalid"]
-            subprocess.run([*git, "init", "-qb", "main"], check=True)
-            for number, fields in enumerate(versions):
-                if fields == last:
-                    subprocess.run([*git, "switch", "-qc", "topic"], check=True)
-                pathlib.Path(folder, "m.proto").write_text(histories.source(fields))
-                subprocess.run([*git, "add", "."], check=True)
-                subprocess.run([*git, "commit", "-qm", "edit"], check=True)
-                if fields != last:
-                    subprocess.run([*git, "tag", f"v1.{number}"], check=True)
+            *earlier, last = histories.generate(random.Random(seed))
+            files = {f"history/v{number}.proto": histories.source(fields) for number, fields in enumerate(earlier)}
+            files["m.proto"] = histories.source(last)
 
             for strategy in TRANSITIVE:
                 topic = f"shop/{strategy}/history{seed}"
                 if all(self.registers(topic, fields) for fields in earlier):
                     accepts = self.registers(topic, last)
-                    options = ["--against", "git:v*", "--profile", "pulsar", "--root", "M", "--strategy", strategy]
-                    code, report = self.run_program("check", folder, *options, PATH=os.environ["PATH"])
+                    options = ["--against", "history", "--profile", "pulsar", "--root", "M", "--strategy", strategy]
+                    code, report = self.run_program("check", "m.proto", *options, files=files)
                     self.assertEqual((code, report["subjects"][0]["registry_accepts"]), (0 if accepts else 1, accepts), topic)
                     answers.append(accepts)
         print(f"the broker accepted {answers.count(True)} changes, and rejected {answers.count(False)}")

@@ -11,7 +11,7 @@ use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
 use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use crate::history::FormerState;
+use crate::history::{FormerState, HistoryKind};
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{ErrorKind, FileViolation, OldNew, Result};
@@ -245,7 +245,7 @@ impl<'a> HistoryPlanner<'a> {
         let predecessor = earlier.iter().rfind(|entry| !is_new(entry));
         if !earlier.is_empty() {
             let mut job = self.job(new.history, new.index);
-            if !job.provenance.is_named {
+            if job.provenance.kind == HistoryKind::Found {
                 let origin = predecessor.map(|entry| plan_entry(entry).version.origin.clone());
                 job.former_state = origin.map(FormerState::Baseline);
             }
@@ -300,7 +300,9 @@ impl<'a> HistoryPlanner<'a> {
         // regardless of the strategy.
         let needs_all = self.options.extent == Extent::Roots || self.options.is_transitive();
         let mut job = Job::default();
-        job.provenance.is_named = self.named == Some(history.directory.location());
+        if self.named == Some(history.directory.location()) {
+            job.provenance.kind = HistoryKind::Registered;
+        }
         for (age, entry) in history.entries[..=index].iter().rev().enumerate() {
             let role = match age {
                 _ if needs_all => VersionRole::Required,

@@ -26,7 +26,7 @@ pub fn job(
     let Some(submodule) = new.enclosing_submodule()?.or(removed) else {
         return Ok(None);
     };
-    if context.inputs.is_deployment || (options.is_transitive() && snapshots.len() > 1) {
+    if options.is_transitive() && snapshots.len() > 1 {
         return Ok(None);
     }
 
