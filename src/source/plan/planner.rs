@@ -365,7 +365,7 @@ impl Planner<'_> {
         {
             // With `--against 'git:v*'`, a deployed release would be compared with its own tag.
             let help = format!(
-                "use `--against pulsar:TOPIC`, or else `--profile pulsar` without {options} and \
+                "use `--against pulsar:TOPIC`, or else `--profile pulsar` without {options}, and \
                  without `--against`"
             );
             usage(format!(
