@@ -209,7 +209,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         omits_old_breaks,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
-        has_removals: results.iter().any(|result| result.rollout.has_removals),
+        forbids_order: results.iter().any(|result| result.rollout.forbids_order()),
         broker_line: summary::broker_line(context, &results),
         assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,

@@ -15,6 +15,9 @@ use crate::model::{
 pub struct Rollout {
     /// Whether a declaration was removed. Old programs may rely on it, so no order is safe.
     pub has_removals: bool,
+    /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
+    /// fail on the type that they lack.
+    pub changes_union: bool,
     /// Whether methods or HTTP routes were added that old servers do not support.
     pub adds_endpoints: bool,
     /// Whether old JSON readers can receive an unknown field or enum value.
@@ -32,9 +35,15 @@ impl Rollout {
             .fold(Self::default(), Self::join)
     }
 
+    /// Whether no upgrade order is known to be safe, whatever the strategy.
+    pub fn forbids_order(self) -> bool {
+        self.has_removals || self.changes_union
+    }
+
     fn join(self, other: Self) -> Self {
         Self {
             has_removals: self.has_removals || other.has_removals,
+            changes_union: self.changes_union || other.changes_union,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,
             adds_defaulted_values: self.adds_defaulted_values || other.adds_defaulted_values,

@@ -46,7 +46,10 @@ impl<'a> Advice<'a> {
         let mut steps = HashMap::default();
         let mut safe_for_responses = Vec::new();
         for direction in Direction::BOTH {
-            if has_passing_removal || (direction == Direction::Forward && rollout.adds_endpoints) {
+            if has_passing_removal
+                || rollout.changes_union
+                || (direction == Direction::Forward && rollout.adds_endpoints)
+            {
                 continue;
             }
             if let Some(step) = how_to_pass(context, &all, direction) {

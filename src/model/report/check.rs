@@ -65,8 +65,8 @@ impl CheckReport {
         let mut results = self.subjects.iter();
         let is_incomplete = self.diagnostics.is_incomplete()
             || results.any(|result| result.subject.diagnostics.is_incomplete());
-        let has_removals = self.subjects.iter().any(|result| result.has_removals);
-        if is_incomplete || has_removals || self.verdict() != Verdict::Compatible {
+        let forbids_order = self.subjects.iter().any(|result| result.forbids_order);
+        if is_incomplete || forbids_order || self.verdict() != Verdict::Compatible {
             return true;
         }
         self.findings()
@@ -114,8 +114,8 @@ pub struct CheckResult {
     pub(crate) rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
-    /// Whether a declaration was removed, even if no finding reports it.
-    pub(crate) has_removals: bool,
+    /// Whether a change such as a removal rules out every upgrade order, even if no finding reports it.
+    pub(crate) forbids_order: bool,
     /// The packages and types declared in the baseline and in the proposed version. Only set for
     /// changelogs and removals.
     pub(crate) declared: OldNew<DeclaredNames>,

@@ -7,10 +7,10 @@ use itertools::Itertools;
 
 use super::defaults::Against;
 use super::directories::entries::{
-    covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry,
+    covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionName, is_hidden_or_document, naming_error,
+    DeclaredTypes, Intent, Series, VersionName, is_hidden_or_document,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
@@ -83,7 +83,7 @@ fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Op
     Ok(is_mixed.then_some(directory))
 }
 
-/// Plans the histories in a directory. Fails if it has none, but does not look like one version.
+/// Plans the histories in a directory. Fails if it has none, unless it has just a first version.
 fn of_directory(
     context: &LoadContext<'_>,
     directory: &TreePath,
@@ -92,7 +92,7 @@ fn of_directory(
 ) -> Result<Vec<Job>> {
     let series = Series::below(context, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
-        ensure_one_version(context, directory, &series)?;
+        ensure_first_version(context, directory, &series)?;
     }
 
     let split = notes_on_split(&series)?;
@@ -160,7 +160,7 @@ fn arguments(series: &[Series]) -> Result<String> {
     Ok(series.iter().map(Series::arguments).join(" "))
 }
 
-fn ensure_one_version(
+fn ensure_first_version(
     context: &LoadContext<'_>,
     directory: &TreePath,
     series: &[Series],
@@ -180,13 +180,39 @@ fn ensure_one_version(
             );
         }
     }
-    if series.is_empty() && DeclaredTypes::scan(context, directory)?.has_copies {
-        return Err(naming_error(
-            directory,
-            "contains copies of a schema without version numbers",
-        ));
+    if is_first_version(context, directory, series)? {
+        return Ok(());
     }
-    Ok(())
+
+    let origin = directory.origin();
+    let message = "contains no history: no two entries are numbered versions of one schema";
+    let help = format!(
+        "list the files, oldest first, as in `protoward audit OLD NEW`, or name the releases, as in \
+         `protoward audit {}`",
+        shell_quote(&origin.at_releases())
+    );
+    Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
+}
+
+/// Whether a numbered version is the only schema in a directory, so that its history has just begun.
+fn is_first_version(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    series: &[Series],
+) -> Result<bool> {
+    let [only] = series else {
+        let files = directory.tree.files_below(&directory.path)?;
+        return Ok(
+            matches!(&files[..], [file] if VersionName::of_path(file.name.as_ref()).is_some()),
+        );
+    };
+    for other in other_entries(directory, only.latest().forms().map(|form| &form.place))? {
+        let types = DeclaredTypes::scan(context, &directory.tree.at(other.path))?;
+        if types.has_sources || !types.names.is_empty() {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// Plans the commits that changed a source file, followed by its uncommitted state.

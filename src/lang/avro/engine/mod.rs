@@ -145,9 +145,13 @@ impl AvroEngine {
         let mut result = request.result(violations);
         result.diagnostics.extend(reused.diagnostics);
         result.rollout.has_removals = plan.violations.iter().any(Violation::is_removal);
+        result.rollout.changes_union = plan.changes_union;
+        result.skips_changes |= plan.changes_union;
         result.is_incomplete = !plan.is_complete();
-        result.is_identical =
-            plan.pairs.is_empty() && plan.violations.is_empty() && !result.is_incomplete;
+        result.is_identical = plan.pairs.is_empty()
+            && plan.violations.is_empty()
+            && !result.is_incomplete
+            && !plan.changes_union;
 
         let results = plan
             .pairs

@@ -61,8 +61,7 @@ impl TopLevelSchema {
     fn file_of(&self, full_name: &str) -> Option<&str> {
         let mut types = self.schema.types.iter();
         let declared = types.find(|avro_type| avro_type.full_name() == Some(full_name))?;
-        let (file, _) = self.document.as_ref()?.file_at(declared.offset)?;
-        Some(file.origin.path())
+        self.document.as_ref()?.path_at(declared.offset)
     }
 
     fn field_type(&self, full_name: &str) -> Option<String> {
@@ -306,7 +305,8 @@ impl Node for EngineNode {
         }
     }
 
-    /// A field is also known by its aliases.
+    /// A field is also known by its aliases. The first name does not depend on the old version instead,
+    /// because a backport replaces that, and paths and namespaces can contain its number.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let itself = self.pair.find_type(&self.element);
         let owner = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)));
@@ -315,14 +315,18 @@ impl Node for EngineNode {
         };
 
         // The file tells copies apart. A type is also compared as a part of the schemas that use it.
+        let new_file = self.pair.new.file_of(owner.label()).unwrap_or_default();
+        let mut names = vec![format!("{new_file} {}", self.element)];
+
         let owner_name = self.name_in(&old.schema, owner);
         let file = old.file_of(owner_name).unwrap_or_default();
         if itself.is_some() {
-            return vec![format!("{file} {owner_name}")];
+            names.push(format!("{file} {owner_name}"));
+            return names;
         }
 
         let member = simple_name(&self.element);
-        let mut names = vec![format!("{file} {owner_name} {member}")];
+        names.push(format!("{file} {owner_name} {member}"));
         for field in owner
             .kind
             .fields()

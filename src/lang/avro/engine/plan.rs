@@ -11,8 +11,8 @@ use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
     AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
-    VersionedType, VersionedTypePair, exclusive_names, has_other_statements, header_violations,
-    list_types, pair_collections, paired_files,
+    VersionedType, VersionedTypePair, changes_unshared_union, exclusive_names,
+    has_other_statements, header_violations, list_types, pair_collections, paired_files,
 };
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroSchema, AvroType};
@@ -45,6 +45,8 @@ pub struct AvroPlan {
     pub(super) changed_files: usize,
     /// Whether the user specified a single schema that has no matching type in the old version.
     pub(super) lacks_counterpart: bool,
+    /// Whether a list of types that may be the schema of a topic gained or lost one.
+    pub(super) changes_union: bool,
     /// Only set in the plan for the baseline, and only if there are found versions.
     pub(super) successors: Option<AvroSuccessors>,
 }
@@ -76,6 +78,7 @@ impl AvroPlan {
             versions,
             previous,
             externals: OnceCell::new(),
+            new_names: HashSet::default(),
             reported: HashSet::default(),
             users: versions
                 .new
@@ -112,6 +115,8 @@ struct AvroPlanner<'a> {
     previous: Option<&'a AvroSet>,
     /// The previous version's external types and imports.
     externals: OnceCell<Externals<'a>>,
+    /// The types that the files of the new version define or refer to.
+    new_names: HashSet<&'a str>,
     /// Deduplicates errors, since one error can affect many types.
     reported: HashSet<ErrorKey>,
     users: Option<Arc<TypeUsers>>,
@@ -124,7 +129,7 @@ fn excluded_names(types: &[VersionedType<'_>]) -> Arc<HashSet<String>> {
     Arc::new(excluded.map(VersionedType::element).collect())
 }
 
-impl AvroPlanner<'_> {
+impl<'a> AvroPlanner<'a> {
     fn run(&mut self) -> Result<()> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);
@@ -152,6 +157,7 @@ impl AvroPlanner<'_> {
         let origin = &options.versions[self.versions.new.index].origin;
         let changes = TypeChanges::new(&types, origin)?;
         self.keep_successors(&types.old, &changes.paired);
+        self.plan.changes_union = changes_unshared_union(&files, &changes.paired);
         self.add_types(changes, &types);
         if !self.proposes_one_schema() {
             let collections = pair_collections(&files, &options.exclusions);
@@ -194,16 +200,20 @@ impl AvroPlanner<'_> {
     }
 
     /// Lists and scans the files whose types are paired.
-    fn scan_files<'f>(
+    fn scan_files(
         &mut self,
-        file_sets: OldNew<Option<&'f AvroFiles>>,
-    ) -> OldNew<Vec<PairedFile<'f>>> {
+        file_sets: OldNew<Option<&'a AvroFiles>>,
+    ) -> OldNew<Vec<PairedFile<'a>>> {
         let files = file_sets.map(|set| {
             set.map(|set| paired_files(set, &self.options.exclusions))
                 .unwrap_or_default()
         });
         self.scan(&files);
 
+        for outline in files.new.iter().map(PairedFile::outline) {
+            let names = outline.types.keys().chain(&outline.names.missing);
+            self.new_names.extend(names.map(String::as_str));
+        }
         files
     }
 
@@ -217,6 +227,8 @@ impl AvroPlanner<'_> {
             || (has_one_schema && files.old.len() + files.new.len() == 1)
         {
             UnionFiles::AreSchemas
+        } else if self.options.levels.profile == Profile::Pulsar {
+            UnionFiles::AreSchemasUnlessShared
         } else {
             UnionFiles::AreLists
         }
@@ -327,6 +339,7 @@ impl AvroPlanner<'_> {
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
+            let old = old.and_then(|old| self.skip_undefined(old, types));
             if old.as_ref().is_some_and(|old| {
                 loses_definition(OldNew {
                     old: &old.schema,
@@ -339,6 +352,62 @@ impl AvroPlanner<'_> {
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
         }
+    }
+
+    /// Skips the old files that refer to an undefined type which the new version no longer mentions.
+    /// Returns `None` if that includes the file of `old`. The types of the others are compared by name.
+    fn skip_undefined(
+        &mut self,
+        mut old: TopLevelSchema,
+        types: VersionedTypePair<'_>,
+    ) -> Option<TopLevelSchema> {
+        let sides = self.versions.zip(types);
+        let documents = sides
+            .map(|(version, avro_type)| avro_type.whole_file(version.set?))
+            .both()?;
+        // Any name may come from an import that is still missing.
+        if documents.old.unresolved_names().next().is_none()
+            || !documents.new.missing_imports().is_empty()
+        {
+            return Some(old);
+        }
+
+        let new_types = documents.new.schema().ok()?.types.iter();
+        let kept: HashSet<_> = new_types.filter_map(AvroType::full_name).collect();
+        let index = self.versions.old.index;
+        let skipped = documents
+            .old
+            .files_with_undefined_types(&self.options.versions[index], |name| {
+                kept.contains(name) || self.new_names.contains(name) || self.is_old_repair(name)
+            });
+        for (path, error) in &skipped {
+            self.add_invalid(
+                index,
+                path.clone(),
+                &types.old.to_source_file(),
+                error.clone(),
+            );
+        }
+        if skipped.contains_key(documents.old.main().origin.path()) {
+            return None;
+        }
+
+        old.schema = Arc::new(old.schema.without_definitions(|avro_type| {
+            let path = documents.old.path_at(avro_type.offset);
+            path.is_some_and(|path| skipped.contains_key(path))
+        }));
+        Some(old)
+    }
+
+    /// Whether the old version was found in git, and the baseline had already dropped its undefined type.
+    /// That is then an old break, and skipping the file would silently hide new ones.
+    fn is_old_repair(&self, name: &str) -> bool {
+        self.options.is_found(self.versions.old.index) && !self.externals().has_type(name)
+    }
+
+    fn externals(&self) -> &Externals<'a> {
+        self.externals
+            .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default())
     }
 
     /// Compares a type in place, on behalf of its user.
@@ -449,10 +518,8 @@ impl AvroPlanner<'_> {
             return Ok(());
         }
 
-        let externals = self
-            .externals
-            .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default());
-        externals.check(document, file, set, &self.options.versions[version.index])
+        self.externals()
+            .check(document, file, set, &self.options.versions[version.index])
     }
 
     /// Parses a version that consists of a single schema. An invalid schema in a registry cannot be

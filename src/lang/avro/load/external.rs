@@ -1,7 +1,8 @@
 //! Distinguishes external types and imports from typos and deleted files.
 //!
 //! A type may come from a library or a registry reference. If it was also unresolved in the
-//! previous version, it is compared by name. Any other unresolved name is an error.
+//! previous version, it is compared by name. Any other unresolved name is an error. An old file
+//! with one that the next version no longer mentions is skipped.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -58,6 +59,10 @@ impl<'a> Externals<'a> {
             }
         }
         externals
+    }
+
+    pub fn has_type(&self, name: &str) -> bool {
+        self.types.contains(name)
     }
 
     /// Returns `None` if this version has no valid file at that path.

@@ -14,6 +14,7 @@ use crate::model::Direction;
 pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
     Rollout {
         has_removals: has_removals(diff),
+        changes_union: false,
         adds_defaulted_values: false,
         adds_endpoints: adds_endpoints(diff),
         adds_json_names: adds_json_names(diff, audience, directions),

@@ -76,7 +76,7 @@ pub fn notes_on_unnumbered(
 
 /// Lists the entries of `directory` that may be production schemas, except for those that are, contain or
 /// link to a `known` one.
-fn other_entries<'p>(
+pub fn other_entries<'p>(
     directory: &TreePath,
     known: impl Iterator<Item = &'p TreePath>,
 ) -> Result<Vec<Child>> {

@@ -20,7 +20,9 @@ use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
 pub use renames::{exclusive_names, keeps_most_fields};
-pub use types::{PairedFile, UnionFiles, VersionedType, list_types, paired_files};
+pub use types::{
+    PairedFile, UnionFiles, VersionedType, changes_unshared_union, list_types, paired_files,
+};
 
 use crate::lang::copies::{Ambiguity, Definition};
 use crate::lang::found::FollowedType;

@@ -1,9 +1,12 @@
 //! Lists the named types and unnamed schemas in a version.
 
+use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::lang::avro::compiler::{FieldKey, namespace_of};
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
@@ -83,6 +86,14 @@ impl<'a> VersionedType<'a> {
             with_slashes(self.checked_path.unwrap_or(self.path)),
             self.namespace(),
         )
+    }
+
+    /// Parses the file that defines the type in `set`. Returns `None` if it is invalid.
+    pub fn whole_file(&self, set: &AvroSet) -> Option<Arc<AvroDocument>> {
+        match self.definition {
+            Some(definition) => set.files()?.parse(definition.file, None).ok(),
+            None => set.document().cloned(),
+        }
     }
 
     /// Whether the type is defined inside another schema.
@@ -211,11 +222,16 @@ impl<'a> PairedFile<'a> {
     }
 
     /// Whether the file is a single schema rather than a list of types.
-    fn is_one_schema(&self, unions: UnionFiles) -> bool {
+    fn is_one_schema(&self, unions: UnionFiles, shared: &HashSet<&Path>) -> bool {
         if !self.outline().is_named {
             return true;
         }
-        let is_meant_as_schema = self.is_named_by_user || unions == UnionFiles::AreSchemas;
+        let is_meant_as_schema = match unions {
+            _ if self.is_named_by_user => true,
+            UnionFiles::AreLists => false,
+            UnionFiles::AreSchemas => true,
+            UnionFiles::AreSchemasUnlessShared => !shared.contains(self.path),
+        };
         is_meant_as_schema && !self.outline().form.is_collection()
     }
 }
@@ -304,15 +320,18 @@ pub enum UnionFiles {
     AreLists,
     /// As a single schema, like a registry does.
     AreSchemas,
+    /// As a single schema, unless other files use its types.
+    AreSchemasUnlessShared,
 }
 
 /// Returns the files to compare as a whole as well as type by type. A file qualifies if it is a
 /// single schema in either version, or if its `schema` statement now names a different type.
 fn whole_paths<'a>(files: &OldNew<Vec<PairedFile<'a>>>, unions: UnionFiles) -> HashSet<&'a Path> {
+    let shared = shared_unions(files);
     let mut whole = HashSet::default();
     let mut stated_types = HashMap::default();
     for file in files.old.iter().chain(&files.new) {
-        if file.is_one_schema(unions) {
+        if file.is_one_schema(unions, &shared) {
             whole.insert(file.path);
         }
         if file.outline().has_schema_statement() {
@@ -324,6 +343,56 @@ fn whole_paths<'a>(files: &OldNew<Vec<PairedFile<'a>>>, unions: UnionFiles) -> H
         }
     }
     whole
+}
+
+/// Returns the paths of the union files with a type that another file uses, in either version.
+fn shared_unions<'a>(files: &OldNew<Vec<PairedFile<'a>>>) -> HashSet<&'a Path> {
+    let mut shared = HashSet::default();
+    for files in [&files.old, &files.new] {
+        let used: HashSet<_> = files
+            .iter()
+            .flat_map(|file| &file.outline().names.missing)
+            .collect();
+        for file in files.iter().filter(|file| file.outline().is_union) {
+            if file.outline().types.keys().any(|name| used.contains(name)) {
+                shared.insert(file.path);
+            }
+        }
+    }
+    shared
+}
+
+/// Whether a union file that no other file uses gains or loses a type. It is compared as a list, but
+/// may be the schema of a topic. The `pairs` of its types follow it to another path.
+pub fn changes_unshared_union(
+    files: &OldNew<Vec<PairedFile<'_>>>,
+    pairs: &[OldNew<&VersionedType<'_>>],
+) -> bool {
+    let shared = shared_unions(files);
+    let top_level = pairs.iter().filter(|pair| !pair.new.is_nested());
+    for pair in top_level.unique_by(|pair| pair.map(|side| side.path)) {
+        let Some(definitions) = pair.map(|side| side.definition).both() else {
+            continue;
+        };
+        let OldNew { old, new } = definitions.map(|side| side.index.outline(side.file));
+        let is_same_union = if pair.old.path == pair.new.path {
+            old.is_union || new.is_union
+        } else {
+            old.is_union && new.is_union
+        };
+        let is_list = old.form.is_collection()
+            || new.form.is_collection()
+            || shared.contains(pair.old.path)
+            || shared.contains(pair.new.path);
+        if !is_same_union || is_list {
+            continue;
+        }
+
+        if BTreeSet::from_iter(&old.names.defined) != BTreeSet::from_iter(&new.names.defined) {
+            return true;
+        }
+    }
+    false
 }
 
 fn whole_version(document: &AvroDocument) -> VersionedType<'_> {

@@ -442,12 +442,35 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         }
     }
 
+    /// Returns the names of the requests and responses of the removed and the added methods.
+    fn unmatched_payloads(&self) -> OldNew<HashSet<&'p str>> {
+        let removed = self.methods.removed.iter();
+        let in_matched_services = OldNew {
+            old: removed.map(|removal| removal.declaration).collect(),
+            new: self.methods.added.clone(),
+        };
+
+        let sides = self.pools.zip(in_matched_services).zip(self.unmatched());
+        sides.map(|((pool, ids), unmatched)| {
+            let mut methods = ids.iter().filter_map(|&id| pool.method(id)).collect_vec();
+            for service in service_ids(&unmatched) {
+                methods.extend(&pool[service].methods);
+            }
+            methods
+                .iter()
+                .flat_map(|method| [method.request, method.response])
+                .map(|message| &*pool[message].name)
+                .collect()
+        })
+    }
+
     /// Records changes of full names. Each applies to all copies, unless it stays within a file.
     fn add_renamed(&mut self, pairs: Vec<OldNew<ElementId>>, places: &Places<'p>) {
         let candidates: OldNew<HashMap<_, _>> = self
             .unmatched()
             .map(|side| side.into_iter().map(|copy| (copy.id, copy)).collect());
 
+        let payloads = self.unmatched_payloads();
         let mut across_files = Vec::new();
         for ids in pairs {
             let (Some(&old), Some(&new)) =
@@ -456,7 +479,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
                 continue;
             };
             let pair = OldNew { old, new };
-            if places.is_same(pair.map(|side| side.file_id)) {
+            if services::are_of_different_calls(pair, &payloads) {
+                self.uncertain.push(ids);
+            } else if places.is_same(pair.map(|side| side.file_id)) {
                 self.add_if_selected(pair);
             } else {
                 across_files.push(pair);
@@ -495,7 +520,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     /// If each input is a single file with a single message, pairs the messages when their fields
     /// indicate a rename.
     fn match_only_messages(&mut self) {
-        if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() {
+        let payloads = self.unmatched_payloads();
+        let replaces_calls = !payloads.old.is_empty() && !payloads.new.is_empty();
+        if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() || replaces_calls {
             return;
         }
         if let Some(ids) = self.files.map(only_message).both()

@@ -1,7 +1,10 @@
 //! Matches methods and detects renamed services.
 
-use foldhash::HashMap;
+use std::iter::successors;
 
+use foldhash::{HashMap, HashSet};
+
+use super::candidate::Candidate;
 use crate::compiler::schema::{ElementId, Pool, ServiceId};
 use crate::lang::protobuf::compare::matching::Removal;
 use crate::model::{OldNew, to_u32};
@@ -53,6 +56,22 @@ pub(super) fn renamed(
         }
     }
     pairs
+}
+
+/// Whether a seemingly renamed type is the request or response of a removed method, and its successor
+/// that of a new one. No call connects them, and the requests of one service look alike anyway.
+///
+/// `payloads` has the full names of those messages. The types nested in them count too. A type that only
+/// changes its package is a move, whatever uses it.
+pub(super) fn are_of_different_calls(
+    pair: OldNew<Candidate<'_>>,
+    payloads: &OldNew<HashSet<&str>>,
+) -> bool {
+    let is_payload = pair.zip(payloads.as_ref()).map(|(side, payloads)| {
+        let mut scopes = successors(Some(side.name), |name| Some(name.rsplit_once('.')?.0));
+        scopes.any(|scope| payloads.contains(scope))
+    });
+    is_payload.old && is_payload.new && pair.old.name_in_package() != pair.new.name_in_package()
 }
 
 /// The matched, removed and added methods of matched services.
