@@ -186,7 +186,7 @@ impl<'a> AvroPlanner<'a> {
 
         let files = self.scan_files(sets.map(|set| set?.files()));
         let unions = if self.proposes_one_schema() {
-            UnionFiles::AreSchemas
+            UnionFiles::Schemas
         } else {
             self.union_files(&files)
         };
@@ -226,11 +226,11 @@ impl<'a> AvroPlanner<'a> {
         if self.options.levels.profile == Profile::Confluent
             || (has_one_schema && files.old.len() + files.new.len() == 1)
         {
-            UnionFiles::AreSchemas
+            UnionFiles::Schemas
         } else if self.options.levels.profile == Profile::Pulsar {
-            UnionFiles::AreSchemasUnlessShared
+            UnionFiles::SchemasUnlessShared
         } else {
-            UnionFiles::AreLists
+            UnionFiles::Lists
         }
     }
 

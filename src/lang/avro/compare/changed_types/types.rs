@@ -228,9 +228,9 @@ impl<'a> PairedFile<'a> {
         }
         let is_meant_as_schema = match unions {
             _ if self.is_named_by_user => true,
-            UnionFiles::AreLists => false,
-            UnionFiles::AreSchemas => true,
-            UnionFiles::AreSchemasUnlessShared => !shared.contains(self.path),
+            UnionFiles::Lists => false,
+            UnionFiles::Schemas => true,
+            UnionFiles::SchemasUnlessShared => !shared.contains(self.path),
         };
         is_meant_as_schema && !self.outline().form.is_collection()
     }
@@ -317,11 +317,11 @@ pub fn list_types<'a>(
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum UnionFiles {
     /// As a list of types, like a code generator does.
-    AreLists,
+    Lists,
     /// As a single schema, like a registry does.
-    AreSchemas,
+    Schemas,
     /// As a single schema, unless other files use its types.
-    AreSchemasUnlessShared,
+    SchemasUnlessShared,
 }
 
 /// Returns the files to compare as a whole as well as type by type. A file qualifies if it is a
