@@ -3,9 +3,9 @@
 use super::compare::{compare_with_rejections, summarize};
 use super::context::CheckContext;
 use super::old_breaks::OldBreaks;
-use crate::history::HistoryGap;
 use crate::lang::ComparisonResult;
 use crate::model::Comparison;
+use crate::model::rules::not_compared;
 use crate::registry::CheckRequest;
 
 /// The number of new violations at which the comparisons stop. Each version can repeat those of
@@ -18,7 +18,7 @@ pub struct AllComparisons {
     pub results: Vec<ComparisonResult>,
     /// Oldest first. Their verdicts include the old breaks.
     pub comparisons: Vec<Comparison>,
-    /// A note that says where the comparisons stopped, if they reached the limit.
+    /// The name of the oldest version that was compared, if the comparisons reached the limit.
     pub stop: Option<String>,
     pub omits_old_breaks: bool,
 }
@@ -44,8 +44,7 @@ pub fn compare_all(
     let mut violation_count = 0;
     for existing in (0..context.options.found.len()).rev() {
         if violation_count > MAX_VIOLATIONS {
-            let oldest = context.version(existing + 1).name();
-            compared.stop = Some(HistoryGap::note_on_limit(&oldest));
+            compared.stop = Some(context.version(existing + 1).name().to_string());
             break;
         }
         if !context.is_readable(existing) {
@@ -59,6 +58,16 @@ pub fn compare_all(
         violation_count += compared.prepend(context, &old_breaks, &request, results);
     }
     compared
+}
+
+/// Reports that the comparisons stopped at the `oldest` version. The branch can cause that, so its check
+/// must not pass.
+pub fn stopped_at(context: &CheckContext<'_>, oldest: &str) -> ComparisonResult {
+    let message =
+        format!("there are too many findings, so the versions before {oldest} were not compared");
+    let help = "split the change, or check one directory at a time".to_owned();
+    let violation = not_compared::change(context.options.strategy.to_string(), message, help);
+    ComparisonResult::of_version(context.last(), violation)
 }
 
 impl AllComparisons {

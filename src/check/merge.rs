@@ -7,11 +7,11 @@ use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
 use std::ptr;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::lang::{AnyViolation, ComparisonResult, Language};
-use crate::model::rules::not_compared;
+use crate::model::rules::{not_compared, number_reused};
 use crate::model::{
     Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location, RuleClass,
 };
@@ -34,6 +34,7 @@ pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<V
             }
         }
     }
+    omit_redundant_reuses(&mut violations);
     violations.sort_by_key(LeveledViolation::priority);
 
     let mut groups: Vec<ViolationGroup<'_>> = Vec::new();
@@ -48,6 +49,20 @@ pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<V
         }
     }
     groups
+}
+
+/// One mistake is one break, so a member that fails for its type does not fail for its number too.
+fn omit_redundant_reuses(violations: &mut Vec<LeveledViolation<'_>>) {
+    let failing: HashSet<&str> = violations
+        .iter()
+        .filter(|leveled| leveled.level == Level::Error)
+        .filter(|leveled| leveled.violation.rule.class == RuleClass::Break)
+        .map(|leveled| leveled.violation.element.as_str())
+        .collect();
+    violations.retain(|LeveledViolation { violation, .. }| {
+        let is_reuse = *violation.rule == number_reused::RULE && violation.class.is_about_reading();
+        !is_reuse || !failing.contains(violation.element.as_str())
+    });
 }
 
 /// Violations with the same key belong to one finding.

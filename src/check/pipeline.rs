@@ -16,6 +16,7 @@ use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
 use crate::lang::{ComparisonResult, Mode};
+use crate::model::rules::number_reused;
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
     ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
@@ -180,8 +181,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         stop,
         omits_old_breaks,
     } = found_versions::compare_all(context, &request, results);
-    let is_complete = stop.is_none();
-    diagnostics.extend(stop.map(Diagnostic::Note));
+    results.extend(stop.map(|oldest| found_versions::stopped_at(context, &oldest)));
     results.extend(validate::missing_history(context, &results));
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
@@ -191,8 +191,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     diagnostics.extend(mem::take(&mut registry.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
-    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics)
-        .filter(|_| is_complete);
+    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
     let is_new = context.history.is_new() && comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
@@ -276,6 +275,9 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
 
         let mut results = compared.results;
         results.extend(reported.only_new(registry.rejections));
+        if proposed == context.last() {
+            results.extend(validate::missing_history(context, &results));
+        }
         results.extend(validate::uncompared(context, &request, &mut diagnostics));
         all_findings.extend(findings(
             context,
@@ -334,8 +336,23 @@ fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<St
     };
 
     // The versions of a saved response share its path.
-    let inputs = &context.subject.inputs;
-    (new != old).then(|| inputs.suggest(&["accept", new, "--against", old, "--reason", "TEXT"]))
+    if new == old {
+        return None;
+    }
+
+    // Without the version that left a number free, its reuse would look like a rename.
+    let mut arguments = vec!["accept", new, "--against", old];
+    if *latest.rule == number_reused::RULE {
+        let origins = context
+            .options
+            .versions
+            .iter()
+            .map(|version| &version.origin);
+        let previous = origins.take_while(|origin| origin.path() != new).last()?;
+        arguments.extend(Some(previous.path()).filter(|previous| previous != old));
+    }
+    arguments.extend(["--reason", "TEXT"]);
+    Some(context.subject.inputs.suggest(&arguments))
 }
 
 /// Returns the clients that the broker rejects, when auditing a topic.

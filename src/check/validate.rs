@@ -195,9 +195,11 @@ pub fn missing_history(
         return None;
     };
     let is_changed = |result: &ComparisonResult| {
-        result.is_latest() && !result.is_identical && !result.is_unchanged()
+        result.existing.is_some() && !result.is_identical && !result.is_unchanged()
     };
-    let has_changes = results.iter().any(is_changed) || context.history.is_new();
+    let has_changes = results.iter().any(is_changed)
+        || context.history.is_new()
+        || context.options.mode == Mode::Audit;
     let strategy = context.options.strategy;
     if !strategy.is_transitive() || !has_changes {
         return None;

@@ -23,7 +23,7 @@ pub use link::{Declarations, OPTION_FILES, import_root, link};
 #[cfg(any(test, fuzzing))]
 pub use syntax::spans;
 pub use syntax::{
-    Excerpt, Extends, FileHeader, Insertion, MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES,
+    Extends, FileHeader, Insertion, MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES,
     OptionAssignment, Outline, PROTOC, Span, SyntaxError, bundled, parse, parse_generated,
     scan_extension_names, scan_file, scan_tokens, scan_type_names, tokens,
 };

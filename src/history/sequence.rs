@@ -103,13 +103,6 @@ pub enum HistoryGap {
     TooLong,
 }
 
-impl HistoryGap {
-    /// Explains [`Self::TooLong`], given the name of the oldest version that was compared.
-    pub fn note_on_limit(oldest: &str) -> String {
-        format!("the history is too long, so the versions before {oldest} were not compared")
-    }
-}
-
 /// What planning and loading have to report, before anything is compared.
 #[derive(Clone, Debug, Default)]
 pub struct Notes {
@@ -267,7 +260,6 @@ impl History {
         }
         self.versions.extend(newer.versions);
         self.provenance.why_new = newer.provenance.why_new.or(self.provenance.why_new);
-        self.provenance.gap = self.provenance.gap.take().or(newer.provenance.gap);
         self.notes.append(newer.notes);
         self.live.strategy = newer.live.strategy.or(self.live.strategy);
         self.live.no_auto_update |= newer.live.no_auto_update;

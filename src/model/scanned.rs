@@ -58,7 +58,7 @@ pub struct TypeUse {
 }
 
 /// A full name. The types of a file can share their namespace, which may be long.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FullName {
     /// The package or namespace. May be empty.
     pub namespace: Arc<str>,

@@ -90,6 +90,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         is_wanted: &|_| false,
         is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
+        reuses_number: &|_, _| false,
     };
 
     let mut worst = Impact::None;

@@ -13,7 +13,6 @@
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
 //! | `span`, `tag`, `outline`, `insertion` | source locations |
 //! | `header` | fast scan for a file's package and imports |
-//! | `excerpt` | fast scan for the text of selected types |
 //! | `scan` | fast scan for the types of a file, and their uses of each other |
 //! | `bundled` | `google/protobuf/*.proto` |
 
@@ -22,7 +21,6 @@ mod span;
 mod tag;
 mod lexer;
 mod header;
-mod excerpt;
 mod insertion;
 mod parser;
 mod value;
@@ -35,7 +33,6 @@ mod scan;
 #[cfg(test)]
 pub use bundled::bundled_paths;
 pub use bundled::{bundled, bundled_path_of_type};
-pub use excerpt::Excerpt;
 pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;

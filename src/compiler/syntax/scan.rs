@@ -5,6 +5,7 @@ use std::mem;
 use std::sync::{Arc, LazyLock};
 
 use ecow::EcoString;
+use foldhash::HashSet;
 use foldhash::quality::RandomState;
 
 use super::header::FileHeader;
@@ -14,29 +15,40 @@ use crate::model::{FullName, ScannedExtension, ScannedFile, ScannedType, TypeUse
 
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::default);
 
+/// The most words of a statement that are looked at, and the most open blocks. A valid file has neither
+/// a longer name nor deeper nesting.
+const MAX_PENDING: usize = 10_000;
+
 /// Lists the top-level declarations of a file, and the types that their fields and methods use.
 pub fn scan_file(text: &[u8]) -> ScannedFile {
     let header = FileHeader::scan(text);
     let mut lexer = Lexer::new(text);
     let mut statements = Vec::new();
+    let mut settings = DIGEST_KEY.build_hasher();
+    let mut names = HashSet::default();
+    let mut has_errors = false;
     while let Some(statement) = TopLevelStatement::read(&mut lexer) {
-        statements.push(statement);
+        has_errors |= statement.is_unbalanced;
+        if statement.is_setting {
+            statement.digest.hash(&mut settings);
+        }
+        let declares_type = !statement.name.is_empty();
+        if declares_type && !names.insert(statement.name.clone()) {
+            has_errors = true;
+        } else if declares_type || !statement.extended.is_empty() {
+            statements.push(statement);
+        }
     }
-
-    // The syntax and the features of a file apply to all of its types.
-    let settings = statements.iter().filter(|statement| statement.is_setting);
-    let settings: Vec<u64> = settings.map(|statement| statement.digest).collect();
-    let settings = DIGEST_KEY.hash_one(settings);
+    let settings = settings.finish();
 
     let package: Arc<str> = header.package.into();
     let imports = header.imports.into_iter().map(|import| import.path);
     let mut file = ScannedFile {
         imports: imports.collect(),
-        has_errors: !lexer.errors.is_empty(),
+        has_errors: has_errors || !lexer.errors.is_empty(),
         ..ScannedFile::default()
     };
     for statement in statements {
-        file.has_errors |= statement.is_unbalanced;
         let scanned = Arc::new(ScannedType {
             name: FullName {
                 namespace: Arc::clone(&package),
@@ -67,7 +79,7 @@ struct TopLevelStatement {
     digest: u64,
     uses: Vec<TypeUse>,
     extended: Vec<EcoString>,
-    /// Whether it sets the syntax, the edition or a feature of the file.
+    /// Whether it applies to all types of the file, as the syntax and the features do.
     is_setting: bool,
     is_unbalanced: bool,
 }
@@ -88,12 +100,13 @@ impl TopLevelStatement {
 
             match token.kind {
                 TokenKind::Symbol(b';') => _ = statement.add(&words, scopes.last().copied()),
-                TokenKind::Symbol(b'{') => {
+                TokenKind::Symbol(b'{') if scopes.len() < MAX_PENDING => {
                     scopes.push(statement.add(&words, scopes.last().copied()));
                 }
                 TokenKind::Symbol(b'}') => statement.is_unbalanced = scopes.pop().is_none(),
                 TokenKind::End if scopes.is_empty() => return None,
                 TokenKind::End => statement.is_unbalanced = !mem::take(&mut scopes).is_empty(),
+                _ if words.len() == MAX_PENDING => continue,
                 _ => {
                     words.push(text);
                     continue;
@@ -110,14 +123,15 @@ impl TopLevelStatement {
     /// Records the `words` before a `;` or `{`, and returns the scope of the block that they may open.
     /// `scope` is `None` at the top level.
     fn add(&mut self, words: &[&[u8]], scope: Option<u64>) -> u64 {
-        let words = match words {
-            [b"export" | b"local", declaration @ ..] if declaration.len() == 2 => declaration,
-            _ => words,
-        };
         match (words, scope) {
-            ([b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
-            ([b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),
-            ([b"syntax" | b"edition", ..] | [b"option", b"features", ..], None) => {
+            // The value of an option, as in `Money total = 1 [(validate.rules).message = {`.
+            ([.., b"="], Some(scope)) => self.add_field(words, scope),
+            ([.., b"message" | b"enum" | b"service", b"="], None) => {}
+            // Before the keyword, there can be `export` or `local`, or a statement that lacks its `;`.
+            ([.., b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
+            ([.., b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),
+            ([b"syntax" | b"edition", ..], None)
+            | ([b"option", b"features" | b"java_string_check_utf8", ..], None) => {
                 self.is_setting = true;
             }
             ([b"extend", name @ ..], _) => self.extended.push(join(name)),

@@ -1,37 +1,17 @@
 //! Lists the types in a file without parsing it, which works even if the file has syntax errors.
 
-use super::header::FileHeader;
 use super::lexer::{Lexer, TokenKind};
+use super::scan::scan_file;
 use super::value::MAX_NAME_LENGTH;
 
 /// Returns the full names of the top-level messages, enums and services.
 pub fn scan_type_names(text: &[u8]) -> Vec<String> {
-    let mut prefix = FileHeader::scan(text).package;
-    if prefix.len() > MAX_NAME_LENGTH {
-        return Vec::new();
-    }
-    if !prefix.is_empty() {
-        prefix.push('.');
-    }
-
-    let mut names = Vec::new();
-    let mut lexer = Lexer::new(text);
-    let mut depth = 0usize;
-    loop {
-        let token = lexer.next_token();
-        match &text[token.span.range()] {
-            _ if token.kind == TokenKind::End => return names,
-            b"{" => depth += 1,
-            b"}" => depth = depth.saturating_sub(1),
-            b"message" | b"enum" | b"service"
-                if depth == 0 && lexer.peek_token().kind == TokenKind::Word =>
-            {
-                let name = String::from_utf8_lossy(&text[lexer.next_token().span.range()]);
-                names.push(format!("{prefix}{name}"));
-            }
-            _ => {}
-        }
-    }
+    let types = scan_file(text).types;
+    let names = types.iter().map(|scanned| &scanned.name);
+    names
+        .filter(|name| name.namespace.len() <= MAX_NAME_LENGTH)
+        .map(ToString::to_string)
+        .collect()
 }
 
 /// Returns the simple names of the extension fields, and possibly of other fields after them.

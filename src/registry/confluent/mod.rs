@@ -75,10 +75,13 @@ impl<'a> Confluent<'a> {
             }
         }
 
-        let verdict = if engines.options.has_verdict {
-            RegistryVerdict::from_results(&rejections)
-        } else {
-            RegistryVerdict::Unknown
+        let skips_file = |old| !engines.avro.plan(Some(old), request.proposed).is_complete();
+        let verdict = match RegistryVerdict::from_results(&rejections) {
+            _ if !engines.options.has_verdict => RegistryVerdict::Unknown,
+            RegistryVerdict::Accepted if request.compared().any(skips_file) => {
+                RegistryVerdict::Unknown
+            }
+            verdict => verdict,
         };
         Evaluation {
             rejections,

@@ -38,18 +38,13 @@ impl KnownSubjects {
             .into_group_map();
 
         // A registry need not have an older commit or tag, so only an unchanged subject is known.
-        let count = if engines.options.has_verdict {
-            usize::MAX
-        } else {
-            1
-        };
+        let mut registered = engines.options.full_versions_before(proposed);
+        if !engines.options.has_verdict {
+            registered.start = registered.start.max(proposed.saturating_sub(1));
+        }
+
         let mut known = Self::default();
-        for index in engines
-            .options
-            .full_versions_before(proposed)
-            .rev()
-            .take(count)
-        {
+        for index in registered.rev() {
             for (_, digest) in digests(index) {
                 if let Some(files) = unknown_files.remove(&digest) {
                     known.files.extend(files);

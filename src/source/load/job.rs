@@ -103,7 +103,7 @@ impl<'a> JobLoader<'a> {
             Baseline::New(_) => None,
             Baseline::Versions(existing) => existing.last().map(|last| last.version.origin.clone()),
         };
-        let found = found::find(self.context, job, baseline.as_ref());
+        let found = found::find(self.context, job, self.options.extent, baseline.as_ref());
         let names = found.versions.iter().map(|found| found.version.name());
         let lines = names.map(|name| format!("existing: {name}"));
         history.notes.log.splice(..0, lines);

@@ -165,9 +165,9 @@ impl BaselinePlanner<'_> {
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
-        // The index is exempt, because `--staged` reads the files that the user named from there.
+        // `--staged` reads the files that the user named from the index.
         if let [only] = &snapshots[..]
-            && !only.is_index()
+            && !(only.is_index() && self.context.inputs.staged)
             && !is_saved_response(&tracked.in_snapshot(only).place(), self.context.inputs)
         {
             self.job.provenance.kind = HistoryKind::Commits;

@@ -294,3 +294,21 @@ fn trees_that_contain_each_other_billions_of_times() {
         .run_safely(&["check", "repo", "--against", &format!("git:{commit}")])
         .exits_with(2, &["more than"]);
 }
+
+#[test]
+#[ignore = "long: run .ci/long-tests"]
+fn the_scanner_keeps_no_empty_statements() {
+    let scratch = Scratch::with_repository();
+    let semicolons = ";".repeat(20_000_000);
+    scratch.commit(&[("api/o.proto", SMALL), ("vendor/big.proto", &semicolons)]);
+    scratch.write(
+        "repo/api/o.proto",
+        &SMALL.replace("1; ", "1; int32 b = 2; "),
+    );
+
+    let script = "ulimit -d 1000000 && exec \"$0\" check api --strategy FULL_TRANSITIVE";
+    let mut command = scratch.command("sh", "repo");
+    command.args(["-c", script, env!("CARGO_BIN_EXE_protoward")]);
+    let output = command.output().expect("it runs");
+    assert!(output.status.success(), "{output:?}");
+}

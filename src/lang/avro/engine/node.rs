@@ -305,8 +305,8 @@ impl Node for EngineNode {
         }
     }
 
-    /// A field is also known by its aliases. The first name does not depend on the old version instead,
-    /// because a backport replaces that, and paths and namespaces can contain its number.
+    /// A field is also known by its aliases, and by its name in the new version. That name survives a
+    /// backport, which replaces the old version, and with it any number in a path or namespace.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let itself = self.pair.find_type(&self.element);
         let owner = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)));

@@ -361,6 +361,11 @@ impl<'a> AvroPlanner<'a> {
         mut old: TopLevelSchema,
         types: VersionedTypePair<'_>,
     ) -> Option<TopLevelSchema> {
+        // A registered schema takes its other types from references.
+        if self.options.has_verdict && matches!(self.versions.old.set, Some(AvroSet::Schema(_))) {
+            return Some(old);
+        }
+
         let sides = self.versions.zip(types);
         let documents = sides
             .map(|(version, avro_type)| avro_type.whole_file(version.set?))

@@ -1,9 +1,11 @@
 //! Runs the stages of a comparison: match, diff, search git history, apply the rules.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use super::history_search::{ForkPoints, VersionedDeclaration, search_history};
 use super::node::EngineNode;
+use super::reuse::Reuse;
 use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved};
@@ -15,7 +17,7 @@ use crate::lang::protobuf::load::files::FileSet;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
-use crate::model::rules::added;
+use crate::model::rules::{added, not_compared};
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
 const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
@@ -49,9 +51,15 @@ impl ProtobufEngine {
             let certain = self.compare_matched(request, &matching, checker);
             self.compare_copies(request, matching.ambiguities, checker, certain)
         };
-        // The search for found versions has dealt with their errors.
-        result.is_incomplete |=
-            !self.options.is_found(request.indices.old) && has_changed_broken_file(files);
+        if has_changed_broken_file(files) {
+            if self.options.is_found(request.indices.old) {
+                // Nobody can repair an old commit, and the search has noted what it lacks.
+                let violations = &mut result.violations;
+                violations.retain(|violation| *violation.rule != not_compared::RULE);
+            } else {
+                result.is_incomplete = true;
+            }
+        }
         result
     }
 
@@ -93,6 +101,7 @@ impl ProtobufEngine {
 
         let counts_additions =
             self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
+        let inherits_reuse = Cell::new(false);
         let options = RuleOptions {
             directions: request.directions(),
             is_wanted: &|rule| {
@@ -104,12 +113,18 @@ impl ProtobufEngine {
                 earlier.extend(self.earlier_versions_of(types, request.indices.old));
                 earlier
             },
+            reuses_number: &|types, member| {
+                let reuse = self.find_reuse(request, types, member);
+                inherits_reuse.set(inherits_reuse.get() || reuse == Some(Reuse::Inherited));
+                reuse == Some(Reuse::Break)
+            },
         };
         let compared = checker(&diff, options);
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result.work = compared.work;
         result.rollout = compared.rollout;
+        result.rollout.has_removals |= inherits_reuse.get();
 
         if counts_additions && request.is_latest() {
             result.unlisted = compared.unlisted_additions;

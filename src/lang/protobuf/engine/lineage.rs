@@ -18,7 +18,7 @@ use crate::parallel::lock;
 /// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
 
-/// The indices of two consecutive readable versions.
+/// The indices of two consecutive readable versions, or of a found version and the proposed one.
 type Step = OldNew<usize>;
 
 /// Caches the mapping from types to their predecessors for each pair of consecutive versions.
@@ -95,7 +95,7 @@ impl ProtobufEngine {
         found
     }
 
-    fn predecessors(&self, step: OldNew<usize>) -> Arc<Predecessors> {
+    pub(super) fn predecessors(&self, step: OldNew<usize>) -> Arc<Predecessors> {
         if let Some(known) = lock(&self.lineage.0).get(&step) {
             return Arc::clone(known);
         }
@@ -111,7 +111,7 @@ impl ProtobufEngine {
     /// Protobuf.
     fn match_types(&self, step: OldNew<usize>) -> Option<Predecessors> {
         if let Some(files) = self.files_of_both(step) {
-            return Some(predecessors_in(&Matching::of_files(files, &self.packages)));
+            return Some(predecessors_in(&self.match_files(step, files)));
         }
 
         let roots = self.root_messages(step)?;

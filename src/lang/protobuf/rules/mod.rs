@@ -132,6 +132,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     // level, only the first is reported.
     not_compared::check_unknown_types(diff, violations);
     enum_value_renumbered::check(diff, violations);
+    number_reused::check_former_owners(diff, violations);
     http_route_changed::check(diff, violations);
     validation_tightened::check(diff, violations);
     field_behavior_changed::check(diff, violations);

@@ -4,6 +4,7 @@
 
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
+use crate::model::RuleClass;
 pub use crate::model::rules::number_reused::RULE;
 
 /// The reason an added member's number is unavailable.
@@ -29,6 +30,49 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                 violations.add_explaining(violation, types.reserved_change());
             }
         }
+    }
+}
+
+/// Reports the members that read the values of another one, which the old version had at their number.
+///
+/// This is a break between the two versions, unlike the warnings of [`check`], which compares with the
+/// version that left the number free.
+pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for types in diff.types_and_substitutes() {
+        for (edit, member) in diff.added_members(types) {
+            if let Some(former) = types.members.old.numbered(member.number)
+                && former.name != member.name
+                && (violations.options().reuses_number)(types.ids, member)
+            {
+                violations.add(misread(diff, edit, [former, member].into()));
+            }
+        }
+    }
+}
+
+fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> ProtobufViolation {
+    let number = members.new.number;
+    let former_name = members.old.name.to_owned();
+    let describe = move |context: &mut Context<'_, '_>| {
+        let help = context.leave_number("a new number", number);
+        let (element, name) = (context.element, context.name());
+        let OldNew { old, new } = context.places;
+        Description::new(
+            format!("`{element}` uses number {number}, which was `{former_name}` {old}"),
+            help,
+        )
+        .consequence(format!(
+            "`{former_name}` written {old} reads as `{name}` {new}"
+        ))
+    };
+
+    // If the wire types differ, the rules about types know what happens to a value.
+    let wire_types = members.map(|member| member.field.map(|field| field.kind.wire_type()));
+    let changes = edit.changes_among(&[Property::Number, Property::Name]);
+    Violation {
+        class: RuleClass::Loss,
+        impact: (wire_types.old == wire_types.new).then_some(Impact::Misread),
+        ..Violation::about(&RULE, diff.pools, edit.node, changes, describe)
     }
 }
 

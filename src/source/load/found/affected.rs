@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::declaration::{Declaration, DeclarationId};
 use super::index::{FileStates, RepositoryTypes};
-use crate::model::{OldNew, ScannedExtension, ScannedFile};
+use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile};
 
 /// What a branch does to the types of the repository.
 pub struct BranchEdits {
@@ -16,6 +16,8 @@ pub struct BranchEdits {
     changed: Vec<Declaration>,
     /// The extensions that it adds or changes, each with its file.
     extensions: Vec<(Arc<str>, ScannedExtension)>,
+    /// The names that have fewer copies than before. Their users may now see another one.
+    removed: Vec<FullName>,
 }
 
 /// The types that the edits of a branch affect.
@@ -38,9 +40,17 @@ impl BranchEdits {
             .map(|extension| extension.statement.digest)
             .collect();
 
+        let new_counts = present(files.new)
+            .flat_map(|(_, file)| &file.types)
+            .counts_by(|new| &new.name);
+        let removed = old_types
+            .iter()
+            .filter(|(name, copies)| new_counts.get(name) < Some(&copies.len()));
+
         let mut edits = Self {
             changed: Vec::new(),
             extensions: Vec::new(),
+            removed: removed.map(|(name, _)| name.clone()).sorted().collect(),
         };
         for (path, file) in present(files.new) {
             // Without a valid baseline, nothing tells new breaks from old ones.
@@ -63,13 +73,16 @@ impl BranchEdits {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.changed.is_empty() && self.extensions.is_empty()
+        self.changed.is_empty() && self.extensions.is_empty() && self.removed.is_empty()
     }
 
     /// Finds the affected types among the `checked` ones and those that they use. `types` is the branch.
     pub fn affected(self, types: &RepositoryTypes, checked: Vec<Declaration>) -> AffectedTypes {
         let graph = UseGraph::new(types, checked);
         let mut changed = self.changed;
+        for name in &self.removed {
+            changed.extend(types.named(name).cloned());
+        }
         let mut extended = HashSet::default();
         for (file, extension) in &self.extensions {
             changed.extend(extended_by(types, file, extension).into_iter().cloned());

@@ -56,16 +56,16 @@ impl CommitChanges {
             .filter(|removed| self.is_retired(removed))
     }
 
-    /// Returns all retired declarations, in the order of their files and names.
-    pub fn all_retired(&self) -> Vec<Declaration> {
+    /// Returns all removed declarations, in the order of their files and names.
+    pub fn all_removed(&self) -> Vec<Declaration> {
         let removed = self.removed.values().flatten();
-        let retired = removed.filter(|removed| self.is_retired(removed)).cloned();
-        retired
-            .sorted_by_cached_key(|retired| (retired.file.clone(), retired.name().to_string()))
+        removed
+            .sorted_by_key(|removed| removed.key())
+            .cloned()
             .collect()
     }
 
-    fn is_retired(&self, removed: &Declaration) -> bool {
+    pub fn is_retired(&self, removed: &Declaration) -> bool {
         self.retired.contains(removed.name())
     }
 

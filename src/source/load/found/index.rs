@@ -118,8 +118,8 @@ impl RepositoryTypes {
         for part in written.split('.') {
             let qualifier = written[..start].trim_end_matches('.');
             let is_in_scope = |declaration: &&Declaration| {
-                let omitted = declaration.name().namespace.strip_suffix(qualifier);
-                omitted.is_some_and(|omitted| scope.starts_with(omitted.trim_end_matches('.')))
+                let omitted = strip_last_parts(&declaration.name().namespace, qualifier);
+                omitted.is_some_and(|omitted| is_within(scope, omitted))
             };
             let namesakes = self.by_simple_name.get(part).into_iter().flatten();
             found.extend(namesakes.filter(is_in_scope));
@@ -176,4 +176,19 @@ impl RepositoryTypes {
         }
         needed
     }
+}
+
+/// Turns `shop.auth.v1` into `shop` if the `parts` are `auth.v1`. `oauth.v1` does not end in them.
+fn strip_last_parts<'n>(namespace: &'n str, parts: &str) -> Option<&'n str> {
+    let rest = namespace.strip_suffix(parts)?;
+    if rest.is_empty() || parts.is_empty() {
+        return Some(rest);
+    }
+    rest.strip_suffix('.')
+}
+
+/// Whether a namespace is `outer`, or nested in it.
+fn is_within(namespace: &str, outer: &str) -> bool {
+    let rest = namespace.strip_prefix(outer);
+    outer.is_empty() || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }

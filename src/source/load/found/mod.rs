@@ -27,14 +27,16 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use branch::BranchFiles;
+use declaration::RepoPath;
 use foldhash::HashSet;
 use index::FileStates;
 use itertools::Itertools;
-use watch::{TypeState, Watch};
+use watch::Watch;
 
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
 use crate::model::{ErrorKind, MissingData, Origin, Result, ScannedFile, Version, with_slashes};
+use crate::source::arguments::Extent;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::{ChangeScope, Job, VersionSource};
@@ -50,7 +52,12 @@ const SCANS_PER_INPUT: u64 = 4;
 /// Returns the versions before the baseline of a `job`, oldest first, and what is missing from them.
 ///
 /// A schema that the branch adds has no `baseline`, but may have existed before.
-pub fn find(context: &LoadContext<'_>, job: &Job, baseline: Option<&Origin>) -> History {
+pub fn find(
+    context: &LoadContext<'_>,
+    job: &Job,
+    extent: Extent,
+    baseline: Option<&Origin>,
+) -> History {
     let (Some(base), Some(changes)) = (&job.provenance.base, job.changes()) else {
         return History::default();
     };
@@ -60,9 +67,12 @@ pub fn find(context: &LoadContext<'_>, job: &Job, baseline: Option<&Origin>) -> 
 
     let mut search = Search {
         context,
+        extent,
         base,
         found: Vec::new(),
         skipped: Vec::new(),
+        compared: HashSet::default(),
+        failed: HashSet::default(),
         oldest: Arc::clone(&base.name),
         loaded_count: 0,
         loaded_bytes: 0,
@@ -74,11 +84,16 @@ pub fn find(context: &LoadContext<'_>, job: &Job, baseline: Option<&Origin>) -> 
 
 struct Search<'a> {
     context: &'a LoadContext<'a>,
+    extent: Extent,
     base: &'a Snapshot,
     /// Newest first.
     found: Vec<LoadedVersion>,
     /// The names of the commits in which a followed type does not load.
     skipped: Vec<Arc<str>>,
+    /// The digests of the states in the baseline, and in the found versions that load.
+    compared: HashSet<u64>,
+    /// The digests of the states in the commits that did not load.
+    failed: HashSet<u64>,
     /// The name of the oldest commit that has been dealt with.
     oldest: Arc<str>,
     loaded_count: usize,
@@ -133,8 +148,9 @@ impl Search<'_> {
         let repository = &self.base.repository;
         let log = repository.log_of_suffixes(self.base_id(), &suffixes.copied().collect_vec())?;
 
-        let states = watch.states();
-        let mut compared: HashSet<u64> = states.iter().map(|state| state.digest).collect();
+        let states = watch.states(self.extent);
+        self.compared
+            .extend(states.iter().map(|state| state.digest));
         for (later, commit) in log.iter().tuple_windows() {
             if self.is_at_limit() {
                 return Ok(Some(HistoryGap::TooLong));
@@ -146,44 +162,51 @@ impl Search<'_> {
                 self.skip(&snapshot);
             }
 
-            let mut states = watch.states();
-            states.retain(|state| !compared.contains(&state.digest));
-            if !states.is_empty() {
-                let kept = self.keep_states(states, &watch, &snapshot, later)?;
-                compared.extend(kept.iter().map(|state| state.digest));
-            }
+            self.keep_if_new(&watch, &snapshot, later)?;
             self.oldest = snapshot.name;
         }
         Ok(None)
     }
 
-    /// Keeps a commit as a version if any of its new `states` load, and returns those. The others may
-    /// load in an older commit.
-    fn keep_states(
+    /// Keeps a commit as a version if it has a new state that loads.
+    fn keep_if_new(
         &mut self,
-        states: Vec<TypeState>,
         watch: &Watch<'_>,
         snapshot: &Snapshot,
         later: &LoggedCommit,
-    ) -> Result<Vec<TypeState>> {
+    ) -> Result<()> {
+        let states = watch.states(self.extent);
+        let mut new = states.iter().collect_vec();
+        new.retain(|state| !self.compared.contains(&state.digest));
+        if new.is_empty() {
+            return Ok(());
+        }
         if watch.lacks_former_type() {
             self.skip(snapshot);
-            return Ok(Vec::new());
+            return Ok(());
         }
-        let Some(version) = self.load_types(watch, snapshot, later)? else {
-            return Ok(Vec::new());
-        };
 
-        let (loaded, invalid): (Vec<_>, Vec<_>) = states
-            .into_iter()
-            .partition(|state| loads(&version, &state.file));
-        if !invalid.is_empty() {
+        // Loading would fail again, unless a file has changed that it needs.
+        let needed = watch.types.with_dependencies(&watch.files());
+        if new.iter().all(|state| self.failed.contains(&state.digest))
+            && !later.files.iter().any(|file| needed.contains(&*file.path))
+        {
+            return Ok(());
+        }
+
+        // One invalid file can hide the types of another, so all new states get another chance.
+        let version = self.load_types(watch, &needed, snapshot)?;
+        let digests = new.iter().map(|state| state.digest);
+        if states.iter().all(|state| loads(&version, &state.file)) {
+            self.compared.extend(digests);
+        } else {
+            self.failed.extend(digests);
             self.skip(snapshot);
         }
-        if !loaded.is_empty() {
+        if new.iter().any(|state| loads(&version, &state.file)) {
             self.keep(version);
         }
-        Ok(loaded)
+        Ok(())
     }
 
     /// Scans the files that a commit changed, as they were before it.
@@ -213,21 +236,15 @@ impl Search<'_> {
         }))
     }
 
-    /// Loads the files of the watched types. Returns `None` if the `later` commit changed none that they
-    /// need, so that they would fail as they did there.
+    /// Loads the files of the watched types, which are among the `needed` ones.
     fn load_types(
         &mut self,
         watch: &Watch<'_>,
+        needed: &BTreeSet<RepoPath>,
         snapshot: &Snapshot,
-        later: &LoggedCommit,
-    ) -> Result<Option<LoadedVersion>> {
-        let files = watch.files();
-        let needed = watch.types.with_dependencies(&files);
-        if !later.files.iter().any(|file| needed.contains(&*file.path)) {
-            return Ok(None);
-        }
-
+    ) -> Result<LoadedVersion> {
         // An Avro schema contains the types that it uses, so their files are compared with it.
+        let files = watch.files();
         let imported = needed.difference(&files).map(|file| PathBuf::from(&**file));
         let selection = LoadSelection {
             scope: SearchScope::Repository,
@@ -237,7 +254,7 @@ impl Search<'_> {
         let listed = needed.iter().map(ToString::to_string).collect();
         let top = self.context.workspace().part_of(snapshot, listed).at("");
         let types = FoundTypes::Followed(watch.followed());
-        self.load(&top, snapshot, &selection, types).map(Some)
+        self.load(&top, snapshot, &selection, types)
     }
 
     /// Loads each distinct state of a file that cannot be scanned, such as a descriptor set.
@@ -332,7 +349,10 @@ impl Search<'_> {
         };
 
         if matches!(gap, Some(HistoryGap::TooLong)) {
-            diagnostics.note(HistoryGap::note_on_limit(&self.oldest));
+            diagnostics.note(format!(
+                "the history is too long, so the versions before {} were not compared",
+                self.oldest
+            ));
         }
         if !self.skipped.is_empty() {
             let names = wording::list(self.skipped.iter().dedup());

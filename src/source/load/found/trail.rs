@@ -12,7 +12,7 @@ use itertools::Itertools;
 use super::commit::CommitChanges;
 use super::declaration::{Declaration, RepoPath};
 use super::index::RepositoryTypes;
-use crate::model::{OldNew, file_name, is_test_or_third_party, shared_parts};
+use crate::model::{FullName, OldNew, file_name, is_test_or_third_party, shared_parts};
 
 pub type IsExcluded<'a> = &'a dyn Fn(&Declaration) -> bool;
 
@@ -26,23 +26,31 @@ pub struct Trail {
     pub is_present: bool,
     /// The files of the other copies, each of which has a history of its own.
     rivals: HashSet<RepoPath>,
+    /// The aliases of all declarations that it has seen. One can be added long after its rename.
+    aliases: HashSet<FullName>,
 }
 
 impl Trail {
-    pub fn new(newest: Declaration, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) -> Self {
-        let is_copy = |other: &Declaration| {
-            other.file != newest.file
-                && is_peer(other, &newest, is_excluded)
-                && is_auxiliary(other) == is_auxiliary(&newest)
-        };
-        let copies = types.named(newest.name()).filter(|other| is_copy(other));
-        let rivals = copies.map(|copy| Arc::clone(&copy.file)).collect();
+    pub fn new(newest: Declaration) -> Self {
         Self {
+            aliases: newest.scanned.aliases.iter().cloned().collect(),
             oldest: newest.clone(),
             newest,
             is_present: true,
-            rivals,
+            rivals: HashSet::default(),
         }
+    }
+
+    /// Records the other copies among `types`, which must be the current point of the walk.
+    pub fn add_rivals(&mut self, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) {
+        let is_copy = |other: &&Declaration| {
+            other.file != self.oldest.file
+                && is_peer(other, &self.oldest, is_excluded)
+                && is_auxiliary(other) == is_auxiliary(&self.oldest)
+        };
+        let copies = types.named(self.oldest.name()).filter(is_copy);
+        self.rivals
+            .extend(copies.map(|copy| Arc::clone(&copy.file)));
     }
 
     /// Finds the type in `types`, which are the state before a `commit`.
@@ -60,6 +68,7 @@ impl Trail {
         self.is_present = found.is_some();
         if let Some(found) = found {
             self.oldest = found.clone();
+            self.aliases.extend(found.scanned.aliases.iter().cloned());
         }
     }
 
@@ -108,8 +117,7 @@ impl Trail {
 
     fn by_alias<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
         let mut found = Vec::new();
-        let aliases = self.newest.scanned.aliases.iter();
-        for alias in aliases.chain(&self.oldest.scanned.aliases) {
+        for alias in &self.aliases {
             let retired = commit.retired(&alias.simple);
             found.extend(retired.filter(|other| other.name() == alias));
         }
@@ -121,7 +129,7 @@ impl Trail {
     fn in_other_package<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
         let is_same_file = |other: &&Declaration| {
             let (old, new) = (&*other.file, &*self.oldest.file);
-            old == new || (self.resembles(other) && commit.keeps_most_types(OldNew { old, new }))
+            old == new || commit.keeps_most_types(OldNew { old, new })
         };
         let retired = commit.retired(&self.oldest.name().simple);
         retired.filter(is_same_file).collect()
@@ -140,7 +148,9 @@ impl Trail {
         };
         let nearest = candidates.into_iter().max_set_by_key(similarity);
         let are_same = nearest.iter().map(|other| other.scanned.digest).all_equal();
-        let first = nearest.into_iter().min_by_key(|other| &other.file);
+        let first = nearest
+            .into_iter()
+            .min_by_key(|other| (&other.file, &other.name().simple));
         first.filter(|_| are_same)
     }
 }

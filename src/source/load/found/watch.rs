@@ -7,6 +7,7 @@ use std::sync::Arc;
 use ecow::EcoString;
 use foldhash::quality::RandomState;
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::affected::AffectedTypes;
 use super::declaration::{Declaration, DeclarationId, RepoPath};
@@ -14,6 +15,7 @@ use super::index::{FileStates, RepositoryTypes};
 use super::trail::{IsExcluded, Trail};
 use crate::lang::{FollowedType, TypeAddress};
 use crate::model::{ScannedExtension, TypeUse};
+use crate::source::arguments::Extent;
 use crate::wording::simple_name;
 
 /// The affected types, at the current point of a walk.
@@ -46,9 +48,12 @@ struct WatchedType {
 struct MemberType {
     /// The name as it is written.
     name: EcoString,
-    is_affected: bool,
-    is_nested: bool,
+    /// The affected types that the name may mean, or that it may be nested in.
+    affected: Vec<DeclarationId>,
 }
+
+/// Where each watched type is at the current point of a walk, by its newest declaration.
+type Positions = HashMap<DeclarationId, DeclarationId>;
 
 impl WatchedType {
     /// Records the baseline, which the trail must have reached, and drops the members that cannot have a
@@ -61,9 +66,10 @@ impl WatchedType {
         let uses = baseline.iter().flat_map(|baseline| &baseline.scanned.uses);
         let uses: HashSet<_> = uses.map(|used| (used.member, &used.name)).collect();
         self.members.retain(|&member, types| {
+            let is_affected = |used: &MemberType| !used.affected.is_empty();
             let is_kept = |used: &MemberType| uses.contains(&(member, &used.name));
-            let can_break = types.iter().any(|used| used.is_affected || !is_kept(used));
-            types.retain(|used| used.is_affected || is_kept(used));
+            let can_break = types.iter().any(|used| is_affected(used) || !is_kept(used));
+            types.retain(|used| is_affected(used) || is_kept(used));
             can_break
         });
     }
@@ -85,19 +91,27 @@ impl<'a> Watch<'a> {
             hasher: RandomState::default(),
         };
         watch.add(affected.changed, affected.users);
+        for watched in &mut watch.watched {
+            watched.trail.add_rivals(&watch.types, is_excluded);
+        }
 
         let commit = watch.types.undo(baseline);
         for watched in &mut watch.watched {
             watched.trail.step_back(&watch.types, &commit, is_excluded);
         }
 
-        // The comparison with the baseline may find that a removed type was renamed, or is now nested.
-        let present = watch.present_ids();
-        let mut removed = commit.all_retired();
+        // The comparison with the baseline may find that a removed type was renamed, is now nested, or
+        // gave way to another copy.
+        let present: HashSet<_> = watch.positions().into_values().collect();
+        let watched = watch.watched.iter().map(|watched| &watched.trail.newest);
+        let names: HashSet<_> = watched.map(Declaration::name).collect();
+        let mut removed = commit.all_removed();
+        removed.retain(|removed| commit.is_retired(removed) || names.contains(removed.name()));
         removed.retain(|removed| !present.contains(&removed.id()));
         watch.add(removed, Vec::new());
 
         for watched in &mut watch.watched {
+            watched.trail.add_rivals(&watch.types, is_excluded);
             watched.enter_baseline();
         }
         watch
@@ -109,7 +123,7 @@ impl<'a> Watch<'a> {
             for declaration in declarations {
                 self.watched.push(WatchedType {
                     members: self.members_of(&declaration, &affected),
-                    trail: Trail::new(declaration, &self.types, self.is_excluded),
+                    trail: Trail::new(declaration),
                     in_baseline: None,
                     is_changed,
                 });
@@ -124,11 +138,10 @@ impl<'a> Watch<'a> {
     ) -> HashMap<u64, Vec<MemberType>> {
         let mut members: HashMap<_, Vec<_>> = HashMap::default();
         for used in &user.scanned.uses {
-            let mut targets = self.targets(user, used).into_iter();
+            let targets = self.targets(user, used).into_iter().map(Declaration::id);
             members.entry(used.member).or_default().push(MemberType {
                 name: used.name.clone(),
-                is_nested: self.is_nested(user, used),
-                is_affected: targets.any(|target| affected.contains(&target.id())),
+                affected: targets.filter(|id| affected.contains(id)).collect(),
             });
         }
         members
@@ -162,7 +175,7 @@ impl<'a> Watch<'a> {
 
     /// Returns the states that can have a new break. A member that once had another type is compared with
     /// that, and with all that it used.
-    pub fn states(&self) -> Vec<TypeState> {
+    pub fn states(&self, extent: Extent) -> Vec<TypeState> {
         let mut states = Vec::new();
         for watched in self.present().filter(|watched| watched.is_changed) {
             let Declaration { file, scanned } = &watched.trail.oldest;
@@ -180,7 +193,23 @@ impl<'a> Watch<'a> {
         for (file, extension) in self.extensions() {
             states.push(self.state(extension.statement.digest, file));
         }
+
+        // A state is not compared in a commit whose root does not reach it, so it must count again.
+        if extent == Extent::Roots {
+            let uses = self.digest_of_uses();
+            for state in &mut states {
+                state.digest ^= uses;
+            }
+        }
         states
+    }
+
+    /// Returns a hash of the present types and all that they use, which decide what a root reaches.
+    fn digest_of_uses(&self) -> u64 {
+        let present = self.present().map(|watched| &watched.trail.oldest);
+        let reached = self.types.reachable_from(present.collect());
+        let digests = reached.iter().map(|used| used.scanned.digest);
+        self.hasher.hash_one(digests.sorted().collect_vec())
     }
 
     /// Whether a member once had a type that only later commits declare, as if its file were invalid. That
@@ -192,11 +221,11 @@ impl<'a> Watch<'a> {
 
     /// Returns the uses of the types that a member had before its current one.
     fn replaced_uses(&self) -> Vec<(&Trail, &TypeUse)> {
-        let present = self.present_ids();
+        let positions = self.positions();
         let mut replaced = Vec::new();
         for watched in self.present() {
             for used in &watched.trail.oldest.scanned.uses {
-                if self.was_replaced(watched, used, &present) {
+                if self.was_replaced(watched, used, &positions) {
                     replaced.push((&watched.trail, used));
                 }
             }
@@ -211,31 +240,26 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Whether the branch has a member too, but not with a later version of the `used` type.
-    fn was_replaced(
-        &self,
-        watched: &WatchedType,
-        used: &TypeUse,
-        present: &HashSet<DeclarationId>,
-    ) -> bool {
+    /// Whether a member has another type on the branch than the one that it `used` in this commit.
+    ///
+    /// If `total` was a `Price` and is now a `Money`, then the branch reads a `Price` as a `Money`. So
+    /// the states of `Price` matter, although the branch does not affect that type.
+    fn was_replaced(&self, watched: &WatchedType, used: &TypeUse, positions: &Positions) -> bool {
         let Some(on_branch) = watched.members.get(&used.member) else {
             return false;
         };
-        let is_watched = || {
-            let mut targets = self.targets(&watched.trail.oldest, used).into_iter();
-            targets.any(|target| present.contains(&target.id()))
-        };
-        !on_branch.iter().any(|member_type| {
-            simple_name(&member_type.name) == simple_name(&used.name)
-                && member_type.is_nested == self.is_nested(&watched.trail.oldest, used)
-                && (!member_type.is_affected || is_watched())
-        })
-    }
+        let targets = self.targets(&watched.trail.oldest, used);
+        let is_target = |id: &DeclarationId| targets.iter().any(|target| target.id() == *id);
 
-    fn is_nested(&self, owner: &Declaration, used: &TypeUse) -> bool {
-        self.targets(owner, used)
-            .iter()
-            .any(|target| target.id() == owner.id())
+        let is_same_type = |later: &MemberType| {
+            if later.affected.is_empty() {
+                return later.name == used.name;
+            }
+            // Nested types have the position of their outermost message, so only a name tells them apart.
+            let mut positions = later.affected.iter().filter_map(|id| positions.get(id));
+            positions.any(is_target) && simple_name(&later.name) == simple_name(&used.name)
+        };
+        !on_branch.iter().any(is_same_type)
     }
 
     /// Resolves a use. An unknown name may be that of a type which is nested in its `owner`.
@@ -278,8 +302,10 @@ impl<'a> Watch<'a> {
             .filter(|watched| watched.trail.is_present)
     }
 
-    fn present_ids(&self) -> HashSet<DeclarationId> {
-        let present = self.present();
-        present.map(|watched| watched.trail.oldest.id()).collect()
+    fn positions(&self) -> Positions {
+        let trails = self.present().map(|watched| &watched.trail);
+        trails
+            .map(|trail| (trail.newest.id(), trail.oldest.id()))
+            .collect()
     }
 }

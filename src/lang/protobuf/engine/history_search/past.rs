@@ -10,11 +10,11 @@ use itertools::Itertools;
 
 use super::moves::{self, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
-use crate::compiler::Excerpt;
+use crate::compiler::scan_file;
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::{Earlier, Occasion};
-use crate::model::{OldNew, Result};
+use crate::model::{FullName, OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, Followed, Presence, Trace};
 
 /// Returns the versions of `tracked_types` before the baseline, newest first for each type.
@@ -26,6 +26,9 @@ pub(super) fn search(archive: &mut Archive, tracked_types: &[TrackedType]) -> Re
     archive.walk(&mut past, followed)?;
     Ok(past.earlier)
 }
+
+/// The names and digests of some top-level declarations of a file, and of all that may extend them.
+type Excerpt = Vec<(FullName, u64)>;
 
 #[derive(Default)]
 struct Past {
@@ -77,9 +80,8 @@ impl Past {
         // of a full name.
         let names: HashSet<_> = types()
             .flat_map(|tracked| tracked.place.name.split('.'))
-            .map(str::as_bytes)
             .collect();
-        let excerpt = Arc::new(Excerpt::scan(&text.bytes, &names));
+        let excerpt = Arc::new(excerpt(&text.bytes, &names));
         let mut searched = types()
             .map(|tracked| self.searched.get(&tracked.start))
             .dedup();
@@ -130,4 +132,15 @@ impl Past {
             });
         }
     }
+}
+
+fn excerpt(text: &[u8], simple_names: &HashSet<&str>) -> Excerpt {
+    let file = scan_file(text);
+    let types = file.types.iter();
+    let extensions = file.extensions.iter().map(|extension| &extension.statement);
+    types
+        .filter(|scanned| simple_names.contains(&*scanned.name.simple))
+        .chain(extensions)
+        .map(|scanned| (scanned.name.clone(), scanned.digest))
+        .collect()
 }

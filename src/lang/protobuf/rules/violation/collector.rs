@@ -6,6 +6,7 @@ use itertools::Itertools;
 use super::node::ProtobufViolation;
 use crate::compiler::schema::{ElementId, Target};
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
+use crate::lang::protobuf::compare::matching::Member;
 use crate::model::{Change, Direction, OldNew, Property, Rule, RuleClass};
 
 /// The parameters of a comparison.
@@ -21,6 +22,9 @@ pub struct RuleOptions<'r> {
     /// Returns other versions of the given old types, with past versions ordered newest first. Only
     /// called if members were added.
     pub earlier: FindEarlierVersions<'r>,
+    /// Whether a member of the new type took its number after a version between the two had left it
+    /// free. To the diff, that looks like a rename.
+    pub reuses_number: &'r dyn Fn(OldNew<Target>, Member<'_>) -> bool,
 }
 
 /// See [`RuleOptions::earlier`].
@@ -87,8 +91,10 @@ impl<'r> Collector<'r> {
         violation: ProtobufViolation,
         explained: impl IntoIterator<Item = LocatedChange<'c>>,
     ) {
-        let is_wanted = matches!(violation.class, RuleClass::Route | RuleClass::Break)
-            || self.wants(violation.rule);
+        // `wants` only knows the class of the rule.
+        let is_raised =
+            violation.class != violation.rule.class && violation.class.is_about_reading();
+        let is_wanted = is_raised || self.wants(violation.rule);
         let counts =
             violation.direction.is_none() || violation.counts_for_any(self.options.directions);
         let treatment = if is_wanted && counts {

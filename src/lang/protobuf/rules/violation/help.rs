@@ -98,7 +98,7 @@ impl<'c> Context<'c, '_> {
     }
 
     /// Suggests using a `replacement` for the `number` of a removed member, and reserving that.
-    fn leave_number(&mut self, replacement: &str, number: i32) -> String {
+    pub fn leave_number(&mut self, replacement: &str, number: i32) -> String {
         if self
             .member()
             .is_some_and(|member| member.new.is_extension())

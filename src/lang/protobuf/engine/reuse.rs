@@ -1,0 +1,150 @@
+//! Tells a reused number from a rename.
+//!
+//! Both look the same between two versions. Only the versions in between show whether the number was
+//! ever free, and so went to another member.
+
+use std::sync::Arc;
+
+use super::ProtobufEngine;
+use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::lang::engine::Mode;
+use crate::lang::found::FoundTypes;
+use crate::lang::protobuf::compare::matching::{Member, Members};
+use crate::lang::request::ComparisonRequest;
+use crate::model::OldNew;
+use crate::parallel::lock;
+use crate::wording::simple_name;
+
+/// How a member came to have the number of another one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Reuse {
+    Break,
+    /// A version before the checked one took the number, and no later version can undo that.
+    Inherited,
+}
+
+/// A message or enum in an earlier version.
+struct Counterpart {
+    pool: Arc<Pool>,
+    target: Target,
+}
+
+impl Counterpart {
+    fn members(&self) -> Option<Members<'_>> {
+        Members::of(&self.pool, self.target)
+    }
+}
+
+impl ProtobufEngine {
+    /// Returns how a `member` of the new type reuses a number of the old type, unless it was only renamed.
+    pub(super) fn find_reuse(
+        &self,
+        request: &ComparisonRequest<'_>,
+        types: OldNew<Target>,
+        member: Member<'_>,
+    ) -> Option<Reuse> {
+        let OldNew { old, new } = request.indices;
+        let is_check = self.options.mode == Mode::Check;
+        let is_previous = request.is_latest() && !self.options.is_found(old);
+        // The broker accepts a reused number, and a consumer does not change the schema.
+        let is_consumer = is_check && !request.is_about_edits;
+        if is_previous || is_consumer || request.levels.profile.mirrors_broker() {
+            return None;
+        }
+
+        let known = lock(&self.takers).get(&(new, member.id)).copied();
+        let taken_in = known.unwrap_or_else(|| self.number_taken_in(new, types.new, member));
+        lock(&self.takers).insert((new, member.id), taken_in);
+
+        let taken_in = taken_in.filter(|&taken_in| old < taken_in)?;
+        if !self.is_certainly_same_type(request.indices, types) {
+            return None;
+        }
+        Some(if is_check && taken_in < new {
+            Reuse::Inherited
+        } else {
+            Reuse::Break
+        })
+    }
+
+    /// Returns the version since which the number of a `member` of version `new` has been in use, under any
+    /// name. Returns `None` if that version only restored a member.
+    fn number_taken_in(&self, new: usize, owner: Target, member: Member<'_>) -> Option<usize> {
+        let ancestors = self.ancestors(new, owner);
+        let (mut taken_in, mut taker) = (new, member);
+        for (index, ancestor) in &ancestors {
+            let members = ancestor.as_ref().and_then(Counterpart::members);
+            let Some(former) = members.and_then(|members| members.numbered(member.number)) else {
+                break;
+            };
+            (taken_in, taker) = (*index, former);
+        }
+        // In a found history, that would be an old break.
+        if taken_in < new && !self.options.found.is_empty() {
+            return None;
+        }
+
+        let has_taker = |earlier: &Counterpart| {
+            let namesake = earlier
+                .members()
+                .and_then(|members| members.named(taker.name));
+            namesake.is_some_and(|namesake| namesake.number == taker.number)
+        };
+        let before = ancestors.iter().filter(|(index, _)| *index < taken_in);
+        let mut found = (0..self.options.found.len()).filter_map(|old| {
+            let target = *self.predecessors(OldNew { old, new }).get(&owner)?;
+            let pool = self.pool(old)?;
+            Some(Counterpart { pool, target })
+        });
+        let is_restored = before.flat_map(|(_, ancestor)| ancestor).any(has_taker)
+            || found.any(|earlier| has_taker(&earlier));
+        (!is_restored).then_some(taken_in)
+    }
+
+    /// Whether two types have the same simple name, or a user shows that one was renamed to the other.
+    fn is_certainly_same_type(&self, indices: OldNew<usize>, types: OldNew<Target>) -> bool {
+        let pools = self.pools(indices);
+        let Some(names) = pools
+            .as_ref()
+            .and_then(|pools| pools.as_ref().map(Arc::as_ref).type_names(types))
+        else {
+            return false;
+        };
+        if simple_name(names.old) == simple_name(names.new) {
+            return true;
+        }
+
+        // A rename of a message that nothing uses is guessed from the names of its fields.
+        let users = self.with_users(indices.new, |users| {
+            users.users_of(ElementId::from_target(types.new)?)
+        });
+        if users.is_some_and(|users| users.is_empty()) {
+            return false;
+        }
+        if let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) {
+            let mut former_names = followed
+                .iter()
+                .filter_map(|followed| followed.name_in_found(names.new));
+            return former_names.any(|name| name == names.old);
+        }
+        let mut ancestors = self.ancestors(indices.new, types.new).into_iter();
+        let ancestor = ancestors.find(|(index, _)| *index == indices.old);
+        ancestor
+            .and_then(|(_, ancestor)| ancestor)
+            .is_some_and(|ancestor| ancestor.target == types.old)
+    }
+
+    /// Returns the index of each readable version before `new`, newest first, with the counterpart that it
+    /// has for a type. Leaves out the found versions.
+    fn ancestors(&self, new: usize, target: Target) -> Vec<(usize, Option<Counterpart>)> {
+        let indices = self.options.full_versions_before(new).rev();
+        let versions = self.earlier_versions_of(&[target], new).into_iter();
+        let counterparts = versions.map(|version| {
+            let (_, target) = *version.types.first()?;
+            let pool = version.pool;
+            Some(Counterpart { pool, target })
+        });
+        let readable = indices.filter(|&index| self.pool(index).is_some());
+        readable.zip(counterparts).collect()
+    }
+}
