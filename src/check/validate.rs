@@ -195,7 +195,9 @@ pub fn missing_history(
         return None;
     };
     let is_changed = |result: &ComparisonResult| {
-        result.existing.is_some() && !result.is_identical && !result.is_unchanged()
+        // Only the comparison with the latest version reports harmless changes.
+        let is_known_unchanged = result.is_latest() && result.is_unchanged();
+        result.existing.is_some() && !result.is_identical && !is_known_unchanged
     };
     let has_changes = results.iter().any(is_changed)
         || context.history.is_new()

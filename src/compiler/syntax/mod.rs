@@ -27,8 +27,8 @@ mod value;
 mod checks;
 mod statements;
 mod outline;
-mod type_names;
 mod scan;
+mod type_names;
 
 #[cfg(test)]
 pub use bundled::bundled_paths;

@@ -115,10 +115,11 @@ impl ProtobufEngine {
         }
 
         // A rename of a message that nothing uses is guessed from the names of its fields.
-        let users = self.with_users(indices.new, |users| {
-            users.users_of(ElementId::from_target(types.new)?)
+        let is_unused = self.with_users(indices.new, |users| {
+            let itself = ElementId::from_target(types.new)?;
+            Some(users.users_of(itself)?.iter().all(|&user| user == itself))
         });
-        if users.is_some_and(|users| users.is_empty()) {
+        if is_unused == Some(true) {
             return false;
         }
         if let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) {

@@ -187,28 +187,33 @@ impl<'a> Watch<'a> {
             states.push(self.state((newest.id(), used.member, &used.name), &oldest.file));
             former_types.extend(self.targets(oldest, used));
         }
-        for former in self.types.reachable_from(former_types) {
-            states.push(self.state((former.name(), former.scanned.digest), &former.file));
-        }
+        // These count together, because only loading tells which of several copies a file imports.
+        let former_types = self.types.reachable_from(former_types);
+        let digest = self.digest_of(&former_types);
+        states.extend(
+            former_types
+                .iter()
+                .map(|former| self.state(digest, &former.file)),
+        );
         for (file, extension) in self.extensions() {
             states.push(self.state(extension.statement.digest, file));
         }
 
         // A state is not compared in a commit whose root does not reach it, so it must count again.
         if extent == Extent::Roots {
-            let uses = self.digest_of_uses();
+            let present = self.present().map(|watched| &watched.trail.oldest);
+            let reached = self.digest_of(&self.types.reachable_from(present.collect()));
             for state in &mut states {
-                state.digest ^= uses;
+                state.digest ^= reached;
             }
         }
         states
     }
 
-    /// Returns a hash of the present types and all that they use, which decide what a root reaches.
-    fn digest_of_uses(&self) -> u64 {
-        let present = self.present().map(|watched| &watched.trail.oldest);
-        let reached = self.types.reachable_from(present.collect());
-        let digests = reached.iter().map(|used| used.scanned.digest);
+    fn digest_of(&self, declarations: &[&Declaration]) -> u64 {
+        let digests = declarations
+            .iter()
+            .map(|declaration| declaration.scanned.digest);
         self.hasher.hash_one(digests.sorted().collect_vec())
     }
 
