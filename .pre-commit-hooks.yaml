@@ -8,7 +8,9 @@
   always_run: true
   # Shows warnings, too.
   verbose: true
+  # These names of stages are new in pre-commit 3.2.
   stages: [pre-commit, pre-merge-commit, pre-push, manual]
+  minimum_pre_commit_version: 3.2.0
 - id: protoward-system
   name: protoward (installed)
   description: Runs the protoward binary from PATH.
@@ -18,3 +20,4 @@
   always_run: true
   verbose: true
   stages: [pre-commit, pre-merge-commit, pre-push, manual]
+  minimum_pre_commit_version: 3.2.0

@@ -12,6 +12,12 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
+        stage: [lints, tests]
+        include:
+          - { os: ubuntu-latest, stage: large }
+          - { os: ubuntu-latest, stage: tools }
+          - { os: ubuntu-latest, stage: servers }
+          - { os: ubuntu-latest, stage: portability }
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -20,8 +26,14 @@ jobs:
       # Each release of Rust adds lints, which must not fail an unrelated pull request.
       - run: rustup toolchain install 1.95.0 --profile minimal --component clippy,rustfmt --no-self-update
       - run: rustup default 1.95.0
-      - run: .ci/run
+      - uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
+        with:
+          key: ${{ matrix.stage }}
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+      - run: .ci/run "$STAGE"
         shell: bash
+        env:
+          STAGE: ${{ matrix.stage }}
 
   long-tests:
     runs-on: ubuntu-latest
@@ -29,6 +41,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: Swatinem/rust-cache@779680da715d629ac1d338a641029a2f4372abb5 # v2.8.2
+        with:
+          save-if: ${{ github.ref == 'refs/heads/main' }}
       - run: .ci/long-tests 60
 
   packages:

@@ -34,6 +34,12 @@ jobs:
         run: |
           grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
           grep -Fx "repository = \"$GITHUB_SERVER_URL/$GITHUB_REPOSITORY\"" Cargo.toml
+      - name: Prepare the README for PyPI
+        run: |
+          .ci/pypi-readme "$GITHUB_REPOSITORY" "$GITHUB_REF_NAME" < README.md > "$RUNNER_TEMP/README.md"
+          cp "$RUNNER_TEMP/README.md" README.md
+          # A published README cannot be changed.
+          if grep -F "no published release" README.md; then exit 1; fi
       - name: Build the wheel and the archive
         run: |
           rustup target add "$TARGET"

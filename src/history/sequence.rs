@@ -82,7 +82,7 @@ pub struct Provenance {
 /// Who chose the versions of a history, and whether they can stand for those in a registry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum HistoryKind {
-    /// The user named none, so a branch only answers for the breaks that it adds.
+    /// The user named none, so only the breaks that the branch adds count.
     #[default]
     Found,
     /// The user named commits or tags. A registry also holds hotfixes, release candidates and

@@ -228,7 +228,7 @@ fn cycles_of_different_lengths() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn long_cycles_of_different_lengths() {
     let compared = compare(&cycle(2_000), &cycle(2_001));
     assert!(
@@ -318,7 +318,7 @@ fn default_values_that_grow_or_never_end() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn long_inherited_names_are_an_error() {
     let types = records(0..2_000, |_| String::new());
     let text = format!(

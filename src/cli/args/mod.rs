@@ -122,8 +122,8 @@ pub struct CheckArgs {
     /// For example: main, 'v*', old.proto, history/, pulsar:TOPIC or confluent:SUBJECT. List
     /// several from oldest to newest.
     ///
-    /// If you name the history, every break counts. If protoward finds it, a branch only answers
-    /// for the breaks that it adds. Commits and tags never have a registry's verdict.
+    /// Every break against these versions counts. Without this option, only the breaks that the
+    /// branch adds do. Commits and tags never have a registry's verdict.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub against: Vec<Source>,
 

@@ -12,4 +12,4 @@ mod relative;
 mod soundness;
 mod sources;
 
-pub(crate) use numbers::{Random, repeat, sample};
+pub(crate) use numbers::{Random, is_small_sample, repeat, sample};

@@ -34,16 +34,22 @@ impl Random {
     }
 }
 
-/// `cargo test` runs one in this many cases of a slow property test.
-const SAMPLE_RATIO: usize = 5;
+/// The share of the cases of a slow property test that runs. `.ci/run` and `.ci/long-tests` raise it.
+static PERCENT: LazyLock<usize> = LazyLock::new(|| {
+    let percent = std::env::var("PROTOWARD_TEST_PERCENT");
+    percent.map_or(4, |text| {
+        text.parse().expect("PROTOWARD_TEST_PERCENT is a number")
+    })
+});
 
-/// Scales a number of cases, or a threshold that depends on it, down to the default sample.
-/// Returns `full` unchanged if `PROTOWARD_TEST_FULL` is set.
+/// Scales a number of cases, or a threshold that depends on it, down to the sample.
 pub(crate) fn sample(full: usize) -> usize {
-    if std::env::var_os("PROTOWARD_TEST_FULL").is_some() {
-        return full;
-    }
-    full.div_ceil(SAMPLE_RATIO)
+    (full * *PERCENT).div_ceil(100)
+}
+
+/// Whether the sample is too small to tell what a generator can produce.
+pub(crate) fn is_small_sample() -> bool {
+    *PERCENT < 20
 }
 
 /// The deadline for a long run (`.ci/long-tests`).

@@ -1,6 +1,6 @@
 //! Our parser and `protoc` produce equivalent descriptors for random sources.
 
-use super::{repeat, sample};
+use super::{is_small_sample, repeat, sample};
 use crate::tests::proto::differential::{disagreement, protoc};
 use crate::tests::proto::generate;
 
@@ -20,7 +20,7 @@ fn random_sources() {
         }
     });
     assert!(
-        accepted > sample(80),
+        is_small_sample() || accepted > sample(80),
         "only {accepted} of the generated files are valid"
     );
 }

@@ -20,7 +20,7 @@ import pulsar
 import servers
 
 PROTOWARD = os.path.abspath(os.environ.get("PROTOWARD", "target/debug/protoward"))
-HISTORY_COUNT = 100 if os.environ.get("PROTOWARD_TEST_FULL") else 10
+HISTORY_COUNT = 100 if os.environ.get("PROTOWARD_TEST_PERCENT") == "100" else 10
 TRANSITIVE = ["BACKWARD_TRANSITIVE", "FORWARD_TRANSITIVE", "FULL_TRANSITIVE"]
 
 

@@ -173,7 +173,7 @@ fn invalid_utf8_and_unusual_names() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn large_directories() {
     let scratch = Scratch::new();
     scratch.write("a.proto", SMALL);

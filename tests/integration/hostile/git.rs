@@ -273,7 +273,7 @@ fn unusual_file_names() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn trees_that_contain_each_other_billions_of_times() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);
@@ -296,7 +296,7 @@ fn trees_that_contain_each_other_billions_of_times() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn the_scanner_keeps_no_empty_statements() {
     let scratch = Scratch::with_repository();
     let semicolons = ";".repeat(20_000_000);

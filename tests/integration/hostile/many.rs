@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::support::scratch::Scratch;
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn an_audit_of_many_versions_does_not_compare_all_pairs() {
     let scratch = Scratch::new();
     let version = |at: u32| json!({ "version": at, "type": "PROTOBUF_NATIVE", "data": "{}" });
@@ -57,7 +57,7 @@ fn a_change_in_each_message_of_a_cycle() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 #[cfg(target_os = "linux")] // macOS rejects `ulimit -v`.
 fn too_many_pairs_of_messages() {
     let scratch = Scratch::new();
@@ -141,7 +141,7 @@ fn inspecting_many_files() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn many_files_with_the_same_name() {
     let scratch = Scratch::with_repository();
     let user = "syntax = \"proto3\"; import \"common.proto\"; message User { common.Id id = 1; }";
@@ -272,7 +272,7 @@ fn too_many_similar_names_are_an_error() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn many_versions_that_share_a_large_reference() {
     let scratch = Scratch::new();
     let values: Vec<String> = (0..20_000).map(|at| format!("V{at} = {at};")).collect();

@@ -167,7 +167,7 @@ fn the_program_works_without_threads() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn too_many_declarations_in_a_source() {
     let scratch = Scratch::new();
     let values = |count| {
@@ -190,7 +190,7 @@ fn many_declarations() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn very_many_declarations_take_linear_time() {
     check_declarations(100_000);
 }
@@ -238,7 +238,7 @@ fn check_declarations(many: usize) {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn many_findings_in_one_line() {
     let scratch = Scratch::new();
     let of = |kind: &'static str| {
@@ -307,7 +307,7 @@ fn invalid_base64_and_arrays() {
 }
 
 #[test]
-#[ignore = "long: run .ci/long-tests"]
+#[ignore = "slow: run `.ci/run large`"]
 fn long_invalid_base64_and_arrays() {
     check_invalid_data(1_000_000);
 }

@@ -7,7 +7,7 @@ use strum::VariantArray as _;
 
 use super::schema::{Schema, Syntax};
 use super::version::{InputForm, PROFILES, Version, list_findings};
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 use crate::support::scratch::Scratch;
 
 /// How many further edits are tried after each `accept`.
@@ -65,11 +65,11 @@ fn accept_covers_its_breaks_and_no_others() {
     });
 
     assert!(
-        accepted_count > sample(10),
+        is_small_sample() || accepted_count > sample(10),
         "only {accepted_count} cases had a break"
     );
     assert!(
-        further_count > sample(10),
+        is_small_sample() || further_count > sample(10),
         "only {further_count} further edits did"
     );
 }

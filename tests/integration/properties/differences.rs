@@ -7,7 +7,7 @@ use strum::VariantArray as _;
 use super::edit::KIND_COUNT;
 use super::schema::{Schema, Syntax};
 use super::version::{InputForm, PROFILES, Version, list_findings};
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 
 /// How many edits are tried on each schema, one at a time.
 const EDITS_PER_SCHEMA: usize = 8;
@@ -46,11 +46,11 @@ fn random_differences_are_reported() {
     });
 
     assert!(
-        different_count > sample(120),
+        is_small_sample() || different_count > sample(120),
         "only {different_count} edits made a difference"
     );
     assert!(
-        kinds.len() > sample(KIND_COUNT * 2 / 3),
+        is_small_sample() || kinds.len() > sample(KIND_COUNT * 2 / 3),
         "of {KIND_COUNT} kinds, only {kinds:?} occurred"
     );
 }
@@ -81,7 +81,7 @@ fn random_spellings_are_not_reported() {
     });
 
     assert!(
-        valid_count > sample(30),
+        is_small_sample() || valid_count > sample(30),
         "only {valid_count} schemas were valid"
     );
 }

@@ -7,7 +7,7 @@ use strum::VariantArray as _;
 
 use super::schema::{Schema, Syntax};
 use super::version::{InputForm, Version, list_findings};
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 
 const MAX_REMOVALS: usize = 3;
 const MAX_OTHER_EDITS: usize = 2;
@@ -64,11 +64,12 @@ fn random_fixes_remove_what_was_called_fixable() {
 
     let promising_count: usize = promises.values().sum();
     assert!(
-        promising_count > sample(30) && promises.len() == Profile::VARIANTS.len(),
+        is_small_sample()
+            || (promising_count > sample(30) && promises.len() == Profile::VARIANTS.len()),
         "too few cases had something fixable: {promises:?}"
     );
     assert!(
-        unpromised_count > sample(10),
+        is_small_sample() || unpromised_count > sample(10),
         "only {unpromised_count} cases had a fix that leaves its finding"
     );
 }

@@ -7,7 +7,7 @@ use strum::VariantArray as _;
 
 use super::schema::{Schema, Scope, Syntax, TypeKind, ValueType, Visibility};
 use super::version::{InputForm, PROFILES, Version, list_findings};
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 
 const FILE_COUNT: usize = 3;
 
@@ -62,7 +62,7 @@ fn random_moves_keep_the_findings_about_members() {
     });
 
     assert!(
-        reported_count > sample(25),
+        is_small_sample() || reported_count > sample(25),
         "only {reported_count} cases had findings about members"
     );
 }

@@ -7,7 +7,7 @@ use strum::VariantArray as _;
 
 use super::schema::{Schema, Syntax, TypeKind, ValueType};
 use super::version::{InputForm, Version, list_findings};
-use crate::support::random::{repeat, sample};
+use crate::support::random::{is_small_sample, repeat, sample};
 
 #[test]
 fn a_pass_without_a_root_holds_for_each_outermost_message() {
@@ -48,7 +48,10 @@ fn a_pass_without_a_root_holds_for_each_outermost_message() {
             }
         }
     });
-    assert!(checked > sample(50), "only {checked} roots passed");
+    assert!(
+        is_small_sample() || checked > sample(50),
+        "only {checked} roots passed"
+    );
 }
 
 fn subject(new: &Version, old: &Version, root: Option<&String>) -> Subject {

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use super::{Reports, list};
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 use crate::support::scratch::Scratch;
 
 /// The alternatives for each part of a schema.
@@ -155,7 +155,7 @@ fn all_formats_agree_with_the_exit_code() {
         }
     });
     assert!(
-        exits.len() == 4 && accepted > sample(10),
+        is_small_sample() || (exits.len() == 4 && accepted > sample(10)),
         "{exits:?}, {accepted} with accepted breaks"
     );
 }

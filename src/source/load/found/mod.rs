@@ -1,7 +1,7 @@
 //! Finds the history of a transitive strategy in git, if the user names none.
 //!
 //! The versions are the first-parent commits before the baseline. They have almost everything in
-//! common, and a branch only answers for the breaks that it adds. So one walk scans each changed file,
+//! common, and only the breaks that the branch adds count. So one walk scans each changed file,
 //! and a commit is only loaded if the types that the branch affects differ there, and only in part.
 //!
 //! | module | purpose |

@@ -13,7 +13,7 @@ use protoward::{Direction, Profile, Source, Subject};
 use serde_json::json;
 
 use crate::support::only_subject;
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 use crate::support::scratch::Scratch;
 
 const COMMIT_COUNT: usize = 14;
@@ -70,7 +70,7 @@ fn compare_with_oracle(language: Language, scope: Scope) {
         assert_eq!(failing("FULL_TRANSITIVE"), expected, "with tags, in {path}");
     });
     assert!(
-        needed_history > sample(10),
+        is_small_sample() || needed_history > sample(10),
         "only {needed_history} cases needed the history"
     );
 }

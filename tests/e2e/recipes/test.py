@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Runs the recipes in the guides as they are printed. `.ci/test-reports` runs this.
+
+The CI systems are imitated: a job's script runs with their variables, in a clone like theirs, with a stand-in for `cargo`.
+"""
+
+import os
+import re
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+import yaml
+
+PROTOWARD = Path(os.environ.get("PROTOWARD", "target/debug/protoward")).resolve()
+SCHEMA = "orders/src/main/proto/order.proto"
+
+# The repository has a second package in `fuzz/`, so Cargo needs the name.
+CARGO = '#!/bin/sh\n[ "$*" = "install --locked --git https://github.com/OWNER/NAME protoward" ]\n'
+
+POM = """<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>shop</groupId><artifactId>{name}</artifactId><version>1</version><packaging>pom</packaging>
+  {body}
+</project>"""
+
+
+def recipe(guide, heading, containing=""):
+    """The first code block below a heading that contains a text."""
+    section = Path(f"docs/guides/{guide}.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return next(block for block in re.findall(r"```\w+\n(.*?)```", section, re.S) if containing in block)
+
+
+class Recipes(unittest.TestCase):
+    def setUp(self):
+        """Creates `origin`, where `develop` adds a field to `main`. `safe` adds another, and `broken` retypes the first."""
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.write("bin/cargo", CARGO).chmod(0o755)
+        self.shell(".", "git init -qb main origin")
+        self.commit("main", "int32 id = 1;")
+        self.commit("develop", "int32 id = 1; int32 tip = 2;")
+        self.commit("safe", "int32 id = 1; int32 tip = 2; string note = 3;")
+        self.shell("origin", "git switch -q develop")
+        self.commit("broken", "int32 id = 1; string tip = 2;")
+        self.shell("origin", "git switch -q main")
+        self.commit("retyped", "string id = 1;")
+        # Only a check of the whole branch sees its break.
+        self.shell("origin", "git commit -qm later --allow-empty && git switch -q main && git tag nightly")
+        self.shell(".", "git clone -q origin clone")
+
+    def write(self, name, text):
+        path = self.home / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        return path
+
+    def commit(self, branch, fields):
+        self.write(f"origin/{SCHEMA}", f'syntax = "proto3"; message Order {{ {fields} }}\n')
+        self.shell("origin", f"git checkout -qB {branch} && git add . && git commit -qm {branch}")
+
+    def shell(self, folder, script, status=0, **variables):
+        env = {"PATH": f"{self.home}/bin:{PROTOWARD.parent}:{os.environ['PATH']}", "HOME": str(self.home), **variables}
+        env |= {f"GIT_{role}_{key}": "a" for role in ["AUTHOR", "COMMITTER"] for key in ["NAME", "EMAIL"]}
+        done = subprocess.run(["bash", "-ec", script], cwd=self.home / folder, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.assertEqual(done.returncode, status, f"{script}\n{done.stdout}")
+        return done.stdout
+
+    def run_job(self, branch, commands, status, **variables):
+        checkout = [f"git fetch -q origin {branch}", "git checkout -qf FETCH_HEAD"]
+        output = self.shell("clone", "\n".join(checkout + commands), status, CI="true", **variables)
+        self.assertEqual("TYPE_CHANGED" in output, status == 1, output)
+
+    def test_gitlab(self):
+        job = yaml.safe_load(recipe("ci", "GitLab"))["protoward"]
+        self.assertEqual(job["rules"], [{"if": '$CI_PIPELINE_SOURCE == "merge_request_event"'}])
+        variables = {name: str(value) for name, value in job["variables"].items()}
+        variables |= {"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "develop"}
+        for branch, status in [("safe", 0), ("broken", 1)]:
+            self.run_job(branch, job["script"], status, **variables)
+            for report in job["artifacts"]["reports"].values():
+                (self.home / "clone" / report).unlink()
+
+    def test_buildkite_after_a_tag_has_moved(self):
+        [step] = yaml.safe_load(recipe("ci", "Buildkite"))["steps"]
+        self.shell("origin", "git tag -f nightly develop")
+        variables = {"BUILDKITE": "true", "BUILDKITE_PIPELINE_DEFAULT_BRANCH": "main"}
+        for branch, target, status in [("safe", "develop", 0), ("broken", "develop", 1), ("retyped", "", 1)]:
+            self.run_job(branch, step["commands"], status, BUILDKITE_PULL_REQUEST_BASE_BRANCH=target, **variables)
+
+    def test_circleci(self):
+        steps = yaml.safe_load(recipe("ci", "CircleCI"))["jobs"]["protoward"]["steps"]
+        commands = [step["run"] for step in steps if "run" in step]
+        for branch, status in [("safe", 0), ("retyped", 1)]:
+            self.run_job(branch, commands, status, CIRCLECI="true")
+
+    def test_default_branch(self):
+        self.shell("origin", "git tag v1.0 && git merge -q retyped~1")
+        self.shell("clone", "git fetch -q --tags")
+        self.shell("clone", "git merge -q origin/main && protoward check", 2, CIRCLECI="true")
+        for command in recipe("ci", "Builds of the default branch").splitlines():
+            self.run_job("main", [command], 1, CIRCLECI="true")
+
+    def test_branch_of_develop(self):
+        self.shell("clone", "git checkout -q broken && git reset -q --soft HEAD~1")
+        self.shell("clone", "protoward check --staged")
+        self.shell("clone", recipe("ci", "Before each commit", "set-head"))
+        self.shell("clone", "protoward check --staged", 1)
+
+    def test_trusted_settings(self):
+        self.shell("origin", "touch protoward.toml && git add . && git commit -qm settings")
+        self.shell("clone", "git fetch -q && git checkout -q retyped")
+        self.write("clone/protoward.toml", 'strategy = "ALWAYS_COMPATIBLE"')
+        self.assertIn("TYPE_CHANGED", self.shell("clone", recipe("ci", "Untrusted pull requests", "mktemp"), 1))
+
+    def test_maven_with_two_modules(self):
+        modules = "<modules><module>orders</module><module>app</module></modules>"
+        self.write("clone/pom.xml", POM.format(name="shop", body=f"{modules}<build><plugins>{recipe('builds', 'Maven')}</plugins></build>"))
+        for name in ["orders", "app"]:
+            parent = "<parent><groupId>shop</groupId><artifactId>shop</artifactId><version>1</version></parent>"
+            self.write(f"clone/{name}/pom.xml", POM.format(name=name, body=parent))
+
+        # Maven needs the user's settings for downloads, but not the variables of the CI system that runs this test.
+        kept = {name: value for name, value in os.environ.items() if re.match("HOME|JAVA_|MAVEN_", name)}
+        for branch, status in [("safe", 0), ("retyped", 1)]:
+            output = self.shell("clone", f"git checkout -q {branch} && mvn -q -B validate", status, **kept)
+            self.assertEqual(output.count("compatible with" if status == 0 else "error[TYPE_CHANGED]"), 1, output)
+
+    def test_man_pages(self):
+        example = self.shell(".", "protoward man --help").split("`man protoward-check`:\n")[1].split("\n\n")[0]
+        self.shell(".", example)
+        self.assertTrue((self.home / ".local/share/man/man1/protoward-check.1").is_file())
+
+    def test_readme_on_pypi_has_no_relative_links(self):
+        readme = self.shell(".", f"'{Path.cwd()}/.ci/pypi-readme' shop/protoward v1 < '{Path.cwd()}/README.md'")
+        self.assertIn("](https://raw.githubusercontent.com/shop/protoward/v1/docs/finding.svg)", readme)
+        self.assertEqual(re.findall(r"\]\((?!https://).*?\)", readme), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
