@@ -62,6 +62,14 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
     one.eq_ignore_ascii_case(&other)
 }
 
+/// The help for [`wrong_case`]. Where file names ignore case, git does not notice a plain rename.
+pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`";
+
+/// Says that an import misses `file` only because of its case.
+pub fn wrong_case(import: &str, file: &str) -> String {
+    format!("the import `{import}` differs only in case from `{file}`")
+}
+
 /// Quotes the first few names, and counts the rest: "`a`, `b` and 7 more".
 pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     const MAX_SHOWN: usize = 8;

@@ -16,7 +16,7 @@ use crate::parallel::lock;
 pub struct FileIndex {
     /// The regular files, sorted by path.
     files: Vec<String>,
-    /// Indices for [`Self::entry`], sorted by reversed path so that files with the same name are adjacent.
+    /// Indices for [`Self::entry`], sorted by reversed lowercase path so that files with the same name are adjacent.
     by_ending: OnceLock<Vec<usize>>,
     /// The symlinks to files, and the files behind symlinks to directories. Sorted by path.
     symlinks: Vec<IndexedSymlink>,
@@ -201,7 +201,14 @@ impl FileIndex {
             .find(|path| *path != importer)
     }
 
-    /// Returns the indices of the files whose trailing path components match `import`.
+    /// Returns a file that `import` would match if case were ignored, as it usually is on macOS.
+    pub fn find_in_other_case(&self, import: &str) -> Option<&str> {
+        let indices = self.files_ending_with(import).into_iter();
+        let mut names = indices.map(|index| self.entry(index).name);
+        names.find(|name| !name.ends_with(import))
+    }
+
+    /// Returns the indices of the files whose trailing path components match `import` in any case.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {
         let by_ending = self.by_ending.get_or_init(|| {
             (0..self.files.len() + self.symlinks.len())
@@ -216,10 +223,12 @@ impl FileIndex {
 
         let mut indices = Vec::new();
         for &index in &by_ending[first..] {
-            let Some(start) = self.entry(index).name.strip_suffix(import) else {
+            let name = self.entry(index).name.as_bytes();
+            let (start, end) = name.split_at(name.len().saturating_sub(import.len()));
+            if !end.eq_ignore_ascii_case(import.as_bytes()) {
                 break;
-            };
-            if start.is_empty() || start.ends_with('/') {
+            }
+            if start.is_empty() || start.ends_with(b"/") {
                 indices.push(index);
             }
         }
@@ -231,6 +240,7 @@ impl FileIndex {
     /// Many files can share a name, so they are ranked once rather than once per importer.
     fn nearest_files(&self, import: &str) -> NearestFiles {
         let mut candidates = self.files_ending_with(import);
+        candidates.retain(|&index| self.entry(index).name.ends_with(import));
         candidates.sort_by_key(|&index| {
             let path = self.entry(index).name;
             (rank(path, import), path)
@@ -308,7 +318,9 @@ fn is_fixture(path: &str, import: &str) -> bool {
 }
 
 fn compare_ends(one: &str, other: &str) -> Ordering {
-    one.bytes().rev().cmp(other.bytes().rev())
+    let lowercase = |byte: u8| byte.to_ascii_lowercase();
+    let one = one.bytes().rev().map(lowercase);
+    one.cmp(other.bytes().rev().map(lowercase))
 }
 
 /// Returns the ancestors of `path`, from its parent up to the root.

@@ -188,13 +188,18 @@ impl<'a> Describer<'a> {
             .violations()
             .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
-            let help = if affects_latest && group.blocks_deployment() {
-                "an existing version cannot be changed: use a new topic"
-            } else if affects_latest {
-                "an existing version cannot be changed: accept this, or use a new topic"
-            } else {
-                "only older versions are affected: use a strategy without `_TRANSITIVE`"
+            if !affects_latest {
+                let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
+                return description.with_only_help(help);
+            }
+            let is_topic = self.context.levels().profile.mirrors_broker();
+            let action = match (group.blocks_deployment(), is_topic) {
+                (true, true) => "use a new topic",
+                (true, false) => "use a new subject",
+                (false, true) => "accept this, or use a new topic",
+                (false, false) => "accept this",
             };
+            let help = format!("an existing version cannot be changed: {action}");
             return description.with_only_help(help);
         }
 

@@ -17,6 +17,7 @@ use crate::compiler::descriptor::features::Unsupported;
 use crate::compiler::descriptor::options::{Behaviors, WrittenOptions};
 use crate::compiler::descriptor::{FileFormat, Kind, Visibility, default_json_name};
 use crate::model::to_u32;
+use crate::wording;
 
 pub const MIN_FIELD_NUMBER: i32 = 1;
 
@@ -91,6 +92,14 @@ impl File {
             .map(|import| &*import.written)
     }
 
+    /// Describes the first import that is unresolved only because of its case.
+    pub fn describe_wrong_case(&self) -> Option<String> {
+        self.imports.iter().find_map(|import| {
+            let file = import.other_case.as_ref()?;
+            Some(wording::wrong_case(&import.written, file))
+        })
+    }
+
     /// Whether the file is under a `google/protobuf` directory.
     fn is_in_protobuf_directory(&self) -> bool {
         self.name.starts_with("google/protobuf/") || self.name.contains("/google/protobuf/")
@@ -107,6 +116,8 @@ pub struct Import {
     /// Whether the file was not found or has syntax errors. Any types it declares are known only by
     /// name.
     pub is_missing: bool,
+    /// If the file was not found, the path of one that differs only in case.
+    pub other_case: Option<Arc<str>>,
 }
 
 impl Import {
@@ -118,6 +129,7 @@ impl Import {
             written,
             kind,
             is_missing: false,
+            other_case: None,
         }
     }
 

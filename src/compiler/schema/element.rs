@@ -140,6 +140,17 @@ impl Pool {
         self[service].methods.get(index as usize)
     }
 
+    /// The requests and responses of a service or method. Other elements have none.
+    pub fn payloads(&self, element: ElementId) -> impl Iterator<Item = MessageId> {
+        let methods = match element {
+            ElementId::Service(id) => &self[id].methods[..],
+            _ => self.method(element).map_or(&[][..], std::slice::from_ref),
+        };
+        methods
+            .iter()
+            .flat_map(|method| [method.request, method.response])
+    }
+
     /// The ids of all methods, in the order of [`Self::methods`].
     pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
         let services = indices(&self.services).map(ServiceId);

@@ -13,7 +13,6 @@ pub static RULE: Rule = rule!(
 pub fn describe(element: &str) -> Description {
     Description::new(
         format!("the comparison exceeds the work limit at `{element}`"),
-        "use a root that reaches fewer types and fields",
+        "compare fewer types at a time, for example one directory",
     )
-    .or("check one directory at a time")
 }

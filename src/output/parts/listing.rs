@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use super::entry::{Entry, Severity};
 use super::printer::Style;
 use super::{diagnostic, words};
-use crate::model::Level;
+use crate::model::{Finding, Level};
 use crate::wording;
 
 // These limits keep a report within 200 lines, including the closing help.
@@ -142,6 +142,10 @@ fn group<'a>(
             });
         }
         sections[index].entries.push(entry);
+    }
+    // Only the first few are explained, so start with those that affect values.
+    for ReportSection { entries, .. } in &mut sections {
+        entries.sort_by_key(|entry| entry.finding().is_some_and(Finding::affects_no_value));
     }
     sections
 }

@@ -48,7 +48,7 @@ impl<'a> Externals<'a> {
                 .types
                 .extend(index.outline(file).names.missing.iter().map(String::as_str));
             for (import, target) in index.imports_of(file) {
-                if *target == ImportTarget::Missing {
+                if matches!(target, ImportTarget::Missing(_)) {
                     externals.imports.insert(&import.path);
                 }
             }

@@ -190,16 +190,16 @@ impl<'a> NeededAvroFiles<'a> {
             match target {
                 ImportTarget::File(_) => {}
                 ImportTarget::Ambiguous => self.imports.is_ambiguous = true,
-                ImportTarget::Missing if !source.is_confidential => {
+                ImportTarget::Missing(_) if !source.is_confidential => {
                     self.count_import()?;
-                    let error = self.missing_import_error(&source, import);
+                    let error = self.missing_import_error(&source, import, target);
                     self.imports.missing.push(MissingImport {
                         path: import.path.clone(),
                         error,
                     });
                 }
-                ImportTarget::Missing | ImportTarget::Forbidden => {
-                    return Err(self.missing_import_error(&source, import));
+                ImportTarget::Missing(_) | ImportTarget::Forbidden => {
+                    return Err(self.missing_import_error(&source, import, target));
                 }
             }
         }
@@ -215,10 +215,23 @@ impl<'a> NeededAvroFiles<'a> {
         Err(error.help("check fewer schemas at a time"))
     }
 
-    fn missing_import_error(&self, source: &AvroFile, import: &AvroImport) -> InputError {
-        let message = format!("cannot find the import `{}`", wording::cut(&import.path));
-        let help = "pass its directory with `-I DIR`; imports are relative to the \
-                    importing file and cannot leave the repository";
+    fn missing_import_error(
+        &self,
+        source: &AvroFile,
+        import: &AvroImport,
+        target: &ImportTarget,
+    ) -> InputError {
+        let path = wording::cut(&import.path);
+        let (message, help) = match target {
+            ImportTarget::Missing(Some(file)) => {
+                (wording::wrong_case(&path, file), wording::FIX_THE_CASE)
+            }
+            _ => (
+                format!("cannot find the import `{path}`"),
+                "pass its directory with `-I DIR`; imports are relative to the importing file \
+                 and cannot leave the repository",
+            ),
+        };
         let mut error =
             InputError::new(ErrorKind::InvalidSchema, self.importer, message).help(help);
         error.location = Some(source.locate_token(import.offset));

@@ -45,7 +45,8 @@ pub(super) enum ImportTarget {
     File(PathBuf),
     /// Several files in the repository match, and only the build system knows which is right.
     Ambiguous,
-    Missing,
+    /// Holds the path of a file that differs only in case, if there is one.
+    Missing(Option<String>),
     /// The path leaves the repository or enters `.git`.
     Forbidden,
 }
@@ -54,7 +55,7 @@ impl ImportTarget {
     pub(super) fn file(&self) -> Option<&Path> {
         match self {
             Self::File(file) => Some(file),
-            Self::Ambiguous | Self::Missing | Self::Forbidden => None,
+            Self::Ambiguous | Self::Missing(_) | Self::Forbidden => None,
         }
     }
 }

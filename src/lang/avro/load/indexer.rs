@@ -307,14 +307,16 @@ impl<'a> Indexer<'a> {
         let TreeIndex { top, files, .. } = match &located {
             Some(located) => located.index()?,
             None if self.is_whole_directory => self.tree.index(&self.top)?,
-            None => return Ok(ImportTarget::Missing),
+            None => return Ok(ImportTarget::Missing(None)),
         };
         if files.symlink(&with_slashes(&beside)).is_some() {
             return Ok(ImportTarget::Forbidden);
         }
         let found = files.find_match(import, &with_slashes(from_top));
         let Some(found) = found.filter(|_| !import.contains("../")) else {
-            return Ok(ImportTarget::Missing);
+            let other_case = files.find_in_other_case(&with_slashes(&beside));
+            let other_case = other_case.or_else(|| files.find_in_other_case(import));
+            return Ok(ImportTarget::Missing(other_case.map(str::to_owned)));
         };
 
         let target = match located {

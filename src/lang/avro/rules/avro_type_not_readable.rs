@@ -24,7 +24,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             format!("the schema changed from {old} to {new}"),
             "restore the type",
         )
-        .or("use a new topic")
+        .or("put the new type in a separate schema")
         .label_values(problem.change.texts()),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),

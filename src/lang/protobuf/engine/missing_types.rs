@@ -56,7 +56,7 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
             continue;
         }
 
-        let violation = report(pool.full_name(user), type_name, existing, old_file);
+        let violation = report(pool, user, type_name, existing, old_file);
         violations.push((user, violation.located(files.new.locate(user))));
     }
     violations
@@ -76,16 +76,25 @@ fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<
     users
 }
 
-fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> FileViolation {
-    let message = format!(
-        "`{element}` uses `{}`, which is only declared in {}",
-        wording::cut(type_name),
-        existing.name()
-    );
-    let help = format!(
-        "restore the type in `{old_file}`, fix the name or import, or add `-I DIR` if it moved to \
-         another repository"
-    );
+fn report(
+    pool: &Pool,
+    user: ElementId,
+    type_name: &str,
+    existing: &Version,
+    old_file: &str,
+) -> FileViolation {
+    let element = pool.full_name(user);
+    let (cause, help) = match pool[pool.file(user)].describe_wrong_case() {
+        Some(cause) => (format!("but {cause}"), wording::FIX_THE_CASE.to_owned()),
+        None => (
+            format!("which is only declared in {}", existing.name()),
+            format!(
+                "restore the type in `{old_file}`, fix the name or import, or add `-I DIR` if it \
+                 moved to another repository"
+            ),
+        ),
+    };
+    let message = format!("`{element}` uses `{}`, {cause}", wording::cut(type_name));
 
     let mut violation = not_compared::change(element, message, help);
     // The comparison rules can report the same problem as a type change, so use their deduplication

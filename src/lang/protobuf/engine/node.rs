@@ -4,7 +4,7 @@ use std::any::Any;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{ElementId, File, Pool, Reserved};
+use crate::compiler::schema::{ElementId, File, FileId, Pool, Reserved};
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::lang::protobuf::compare::matching::Member;
@@ -56,23 +56,11 @@ impl EngineNode {
 
     fn payloads(&self) -> Option<Vec<String>> {
         let pool = self.engine.pool(self.indices.new)?;
-        let methods = match self.node.location.declarations.new? {
-            ElementId::Service(id) => &pool[id].methods[..],
-            id => std::slice::from_ref(pool.method(id)?),
-        };
-        let names = methods
-            .iter()
-            .flat_map(|method| [method.request, method.response])
-            .map(|id| pool[id].name.to_string());
-        Some(
-            names
-                .filter(|name| {
-                    ["Request", "Response", "Reply", "Req", "Resp"]
-                        .iter()
-                        .any(|ending| name.ends_with(ending))
-                })
-                .collect(),
-        )
+        let payloads = pool.payloads(self.node.location.declarations.new?);
+        let endings = ["Request", "Response", "Reply", "Req", "Resp"];
+        let names = payloads.map(|id| pool[id].name.to_string());
+        let named_as_such = names.filter(|name| endings.iter().any(|end| name.ends_with(end)));
+        Some(named_as_such.collect())
     }
 
     /// Whether a violation only reports that a file or one of its declarations was removed or
@@ -92,18 +80,20 @@ impl EngineNode {
     }
 
     fn is_old_file_deleted(&self) -> bool {
-        let files = self.engine.files_of_both(self.indices);
-        let (Some(OldNew { old, new }), Some(id)) = (files, self.node.location.declarations.old)
-        else {
+        let pool = self.engine.pool(self.indices.old);
+        let (Some(pool), Some(id)) = (pool, self.node.location.declarations.old) else {
             return false;
         };
+        let is_deleted = self.is_file_deleted(pool.file(id));
+        is_deleted.unwrap_or(self.declarations().new.is_none())
+    }
 
-        // Single files and descriptor sets may have different names for the same file.
-        if !old.is_tree || !new.is_tree || old.has_sources() != new.has_sources() {
-            return self.declarations().new.is_none();
-        }
-        let file = old.pool().file(id);
-        old.is_own(file) && !new.has_own_file(&old.pool()[file].name)
+    /// Returns `None` for single files and descriptor sets, which may have different names for the
+    /// same file.
+    fn is_file_deleted(&self, file: FileId) -> Option<bool> {
+        let OldNew { old, new } = self.engine.files_of_both(self.indices)?;
+        let have_same_names = old.is_tree && new.is_tree && old.has_sources() == new.has_sources();
+        have_same_names.then(|| old.is_own(file) && !new.has_own_file(&old.pool()[file].name))
     }
 
     fn old_name(&self) -> Option<String> {
@@ -142,6 +132,7 @@ impl Node for EngineNode {
             latest: (self.indices.old + 1 < self.indices.new)
                 .then(|| engine.pool(self.indices.new - 1))
                 .flatten(),
+            is_file_deleted: &|file| self.is_file_deleted(file) == Some(true),
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),
         };
@@ -244,30 +235,11 @@ impl Node for EngineNode {
     fn types_of_removed_call(&self) -> Vec<String> {
         const MAX_TYPES: usize = 200;
 
-        let (
-            OldNew {
-                old: Some(id),
-                new: None,
-            },
-            Some(pool),
-        ) = (
-            self.node.location.declarations,
-            self.engine.pool(self.indices.old),
-        )
-        else {
+        let OldNew { old, new } = self.node.location.declarations;
+        let (Some(id), None, Some(pool)) = (old, new, self.engine.pool(self.indices.old)) else {
             return Vec::new();
         };
-        let methods = match id {
-            ElementId::Service(service) => pool[service].methods.iter().collect(),
-            ElementId::Method(..) => Vec::from_iter(pool.method(id)),
-            _ => return Vec::new(),
-        };
-        let types = pool.nearest_types(
-            methods
-                .iter()
-                .flat_map(|method| [method.request, method.response]),
-            MAX_TYPES,
-        );
+        let types = pool.nearest_types(pool.payloads(id), MAX_TYPES);
         types
             .into_iter()
             .filter_map(|target| pool.target_name(target))

@@ -284,7 +284,11 @@ impl ImportLoader<'_, '_> {
         let imports = parsed.declarations.imports_mut();
         for (import, &span) in imports.iter_mut().zip(&parsed.import_spans) {
             match self.find_target(&import.written, place, root)? {
-                ImportTarget::Missing => import.resolve(None),
+                ImportTarget::Missing => {
+                    import.resolve(None);
+                    let other_case = self.resolver.find_in_other_case(&import.written);
+                    import.other_case = other_case.map(Arc::from);
+                }
                 ImportTarget::Known(name) => import.resolve(Some(name)),
                 ImportTarget::New(mut target) => {
                     import.resolve(Some(Arc::clone(&target.name)));

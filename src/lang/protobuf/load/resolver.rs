@@ -132,6 +132,12 @@ impl<'a> ImportResolver<'a> {
         Ok(Some(file))
     }
 
+    /// Returns the path of a file that differs only in case from an unresolved `import`.
+    pub fn find_in_other_case(&self, import: &str) -> Option<&str> {
+        let index = self.file_index.get()?.as_ref()?;
+        index.files.find_in_other_case(import)
+    }
+
     /// Returns a handle to a file's text.
     ///
     /// Files available on disk are read lazily, so they can be read in parallel. All others are

@@ -3,6 +3,7 @@
 //! See `DEFAULT_CHANGED.md` for the user documentation.
 
 use super::prelude::*;
+use super::violation::Feature;
 use crate::compiler::schema::DefaultValue;
 use crate::lang::protobuf::compare::diff::{default_texts, enum_default_texts};
 use crate::wording;
@@ -108,7 +109,22 @@ fn describe_field(context: &mut Context<'_, '_>) -> Description {
 
 fn describe_enum(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
-    let help = format!("keep `{old}` first and have writers set `{new}` explicitly");
+    // An open enum only compiles if it starts with zero.
+    let must_close = context.enums().is_some_and(|enums| {
+        !enums.new.closed
+            && enums
+                .old
+                .values
+                .first()
+                .is_some_and(|first| first.number != 0)
+    });
+    let help = if must_close {
+        let close = context.restore_feature(Feature::EnumType, "CLOSED");
+        let close = close.as_deref().unwrap_or("keep the enum closed");
+        format!("{close}, with `{old}` as the first value")
+    } else {
+        format!("keep `{old}` first and have writers set `{new}` explicitly")
+    };
     let owner = format!("enum {} (its first value)", context.subject());
     describe(context, &owner, "field", help)
 }

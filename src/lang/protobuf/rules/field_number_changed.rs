@@ -68,11 +68,11 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
         let old_field = context.fields().old;
         let step = old_field.and_then(|field| context.step_to_free(field.number));
         let step = step.map(|step| format!(", {step}")).unwrap_or_default();
-        format!(
+        context.restoring_types(format!(
             "keep `{}` with its old type and number {old}{step}, \
              and give the new field a different name and an unused number",
             context.name()
-        )
+        ))
     } else {
         context.restore_number()
     };

@@ -30,8 +30,8 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
         return Description::new(message, context.add_field_instead());
     }
 
-    let name = context.name();
-    Description::new(message, format!("keep the name `{old_name}`")).or(format!(
-        "if the meaning changed, keep `{old_name}` and add `{name}` with a new number"
+    // Without names, the help is printed only once for many renames.
+    Description::new(message, "keep the old name").or(format!(
+        "if the meaning changed, keep the old {noun} and give the new one a new number"
     ))
 }

@@ -10,7 +10,6 @@ use super::prelude::*;
 use crate::compiler::schema::FileId;
 use crate::lang::protobuf::compare::diff::LocatedChange;
 pub use crate::model::rules::message_removed::RULE;
-use crate::model::rules::message_removed::describe_removed;
 
 /// The properties covered by the violation for a renamed type. The rename subsumes any move.
 pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
@@ -139,12 +138,14 @@ fn added_by_shape<'d>(diff: &'d Diff<'_>) -> HashMap<MessageShape<'d>, &'d Edit>
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.element;
     let Some(ElementId::Message(successor)) = context.node.positions().new else {
-        return describe_removed("message", name).labels("", format!("without `{name}` now"));
+        let help = context.restore_it() + " if stored data or other programs use it";
+        return Description::new(format!("message `{name}` was removed"), help)
+            .labels("", format!("without `{name}` now"));
     };
 
     let new_name = &context.pools.new[successor].name;
     Description::new(
         format!("message `{name}` was removed or renamed to `{new_name}`"),
-        "keep the old name if it is in a `google.protobuf.Any` or a topic's root: PIP-246 rejects a renamed root",
+        "keep the old name if it is stored, for example in a `google.protobuf.Any`",
     )
 }

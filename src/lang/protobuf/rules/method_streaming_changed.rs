@@ -21,7 +21,9 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.name();
     Description::new(
         format!("method {} changed from {old} to {new}", context.subject()),
-        format!("keep `{name}` and add a new method for {new} calls"),
+        context.restoring_types(format!(
+            "keep `{name}` and add a new method for {new} calls"
+        )),
     )
     .label_values(context.values())
     .consequence(

@@ -11,20 +11,14 @@ use crate::lang::protobuf::annotations::options::OptionMeaning;
 pub use crate::model::rules::not_compared::RULE;
 use crate::wording;
 
-const SUPPLY_THE_TYPE: &str =
-    "check the type names and add any missing import directory with `-I DIR`";
-
 /// Reports changes that cannot be evaluated because the field's type comes from a missing import.
 pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         if keeps_unknown_type(diff.pools, edit) {
             for change in changes_that_depend_on_type(edit) {
                 violations.add(diff.violation(&RULE, edit, change, |context| {
-                    describe_change(
-                        context,
-                        &format!("but its type is unknown: {}", describe_missing(context)),
-                        SUPPLY_THE_TYPE,
-                    )
+                    let (cause, help) = explain_missing(context);
+                    describe_change(context, &format!("but its type is unknown: {cause}"), help)
                 }));
             }
         }
@@ -109,11 +103,11 @@ pub fn messages_violation(
 pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let subject = context.subject();
-    let message = format!(
-        "{subject} changed from `{old}` to `{new}`, but {}",
-        describe_missing(context)
-    );
-    Description::new(message, SUPPLY_THE_TYPE)
+    let (cause, help) = explain_missing(context);
+    Description::new(
+        format!("{subject} changed from `{old}` to `{new}`, but {cause}"),
+        help,
+    )
 }
 
 fn describe_change(context: &Context<'_, '_>, reason: &str, help: &str) -> Description {
@@ -122,12 +116,16 @@ fn describe_change(context: &Context<'_, '_>, reason: &str, help: &str) -> Descr
     description
 }
 
-/// Names the imports that are missing from the element's file.
-fn describe_missing(context: &Context<'_, '_>) -> String {
+/// Names the imports that are missing from the element's file, and says what to do.
+fn explain_missing(context: &Context<'_, '_>) -> (String, &'static str) {
     let files = context
         .pools
         .zip(context.node.positions())
         .map(|(pool, id)| Some(&pool[pool.file(id?)]));
+    if let Some(cause) = files.new.and_then(|file| file.describe_wrong_case()) {
+        return (cause, wording::FIX_THE_CASE);
+    }
+
     let imports = files
         .new
         .into_iter()
@@ -138,8 +136,10 @@ fn describe_missing(context: &Context<'_, '_>) -> String {
         .map(|import| &*import.written)
         .unique()
         .collect_vec();
-    match missing[..] {
+    let cause = match missing[..] {
         [] => "an import is missing".to_owned(),
         _ => format!("an import is missing: {}", wording::list(&missing)),
-    }
+    };
+    let help = "check the type names and add any missing import directory with `-I DIR`";
+    (cause, help)
 }

@@ -36,7 +36,9 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let help = context
         .restore_feature(Feature::FieldPresence, old_value)
         .filter(|_| !is_in_oneof)
-        .unwrap_or_else(|| format!("keep `{name}` unchanged and add a new field"));
+        .unwrap_or_else(|| {
+            context.restoring_types(format!("keep `{name}` unchanged and add a new field"))
+        });
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 
     if has_presence.new {

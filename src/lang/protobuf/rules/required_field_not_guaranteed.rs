@@ -89,7 +89,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             .labels(context.without(), "new and required"),
         (_, None) => Description::new(
             format!("required field {subject} was removed"),
-            format!("keep `{name}` as long as any reader requires it"),
+            context.restoring_types(format!("keep `{name}` as long as any reader requires it")),
         )
         .labels("required", context.without() + " now"),
         _ => {

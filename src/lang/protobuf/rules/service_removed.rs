@@ -36,7 +36,9 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         let new_name = names.new;
         Description::new(
             format!("service {subject} was renamed to `{new_name}`"),
-            format!("keep it alongside `{new_name}` until no client calls it"),
+            context.restoring_types(format!(
+                "keep it alongside `{new_name}` until no client calls it"
+            )),
         )
         .label_values(names.map(|name| format!("`{name}`")))
     } else {

@@ -142,16 +142,31 @@ fn describe(
     lacking: &[LackingMember],
 ) -> Description {
     let OldNew { old, new } = context.pools.type_names(types).unwrap_or_default();
-    let names = wording::list(lacking.iter().map(|member| &member.name));
-    let difference = match lacking.len() {
-        0 => "may have a different meaning".to_owned(),
-        MAX_NAMES => format!("is missing at least {names}"),
-        _ => format!("is missing {names}"),
+    let successors = Members::of(context.pools.new, types.new);
+    let (mut missing, mut renamed) = (Vec::new(), Vec::new());
+    for LackingMember { name, number } in lacking {
+        match successors.as_ref().and_then(|new| new.numbered(*number)) {
+            Some(new) => renamed.push(format!("`{}` in place of `{name}`", new.name)),
+            None => missing.push(name),
+        }
+    }
+    let at_least = if lacking.len() == MAX_NAMES {
+        "at least "
+    } else {
+        ""
+    };
+    let (missing, renamed) = (wording::list(missing), wording::join_with_and(&renamed));
+    let difference = match (&*missing, &*renamed) {
+        ("", "") => "may have a different meaning".to_owned(),
+        (_, "") => format!("is missing {at_least}{missing}"),
+        ("", _) => format!("has {at_least}{renamed}"),
+        _ => format!("is missing {at_least}{missing}, and has {renamed}"),
     };
 
+    let help = "keep the old type if other programs rely on it".to_owned();
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
-        "restore the old type if other programs rely on it",
+        context.restoring(vec![types.old], help),
     )
 }

@@ -1,7 +1,7 @@
 //! The context that rules use to describe a violation and name its element.
 
 use super::suggester::Suggester;
-use crate::compiler::schema::{Field, Pool};
+use crate::compiler::schema::{Enum, Field, Pool};
 use crate::lang::protobuf::compare::diff::NodePair;
 use crate::model::{Change, Description, OldNew, Property};
 use crate::wording::simple_name;
@@ -60,6 +60,13 @@ impl<'c> Context<'c, '_> {
             Some(change) => Description::of_change(self.element, change, help),
             None => Description::new(format!("{} changed", self.subject()), help),
         }
+    }
+
+    /// Returns the enum in each version, if both have the declaration and it is an enum or a value.
+    pub fn enums(&self) -> Option<OldNew<&'c Enum>> {
+        let sides = self.pools.zip(self.node.declarations);
+        let enums = sides.map(|(pool, id)| Some(&pool[pool.owner(id?).enumeration()?]));
+        enums.both()
     }
 
     /// Returns the field in each version, if the declaration is a field.

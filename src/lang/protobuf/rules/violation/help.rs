@@ -51,10 +51,11 @@ impl<'c> Context<'c, '_> {
     pub fn restore_removed(&self, duration: &str) -> String {
         let pool = self.pools.old;
         let mut scopes = iter::successors(self.node.declarations.old, |id| pool.enclosing(*id));
+        let restore = self.restore_it();
         if scopes.any(|id| pool.is_deprecated(id)) {
-            return format!("restore it and keep it {duration}, then accept the change");
+            return format!("{restore}, keep it {duration}, then accept the change");
         }
-        format!("restore it, marked as deprecated, and keep it {duration}")
+        format!("{restore}, marked as deprecated, and keep it {duration}")
     }
 
     /// Returns the field or enum value in each version, if both have it.
@@ -136,7 +137,7 @@ impl<'c> Context<'c, '_> {
         };
         let advice = self.move_back(self.name(), member.old.number);
         match self.displaced_zero_value() {
-            Some(zero) => format!("{advice}, with `{zero} = 0` as the first value"),
+            Some(zero) => format!("{advice}, with {zero} as the first value"),
             None => advice,
         }
     }
@@ -166,16 +167,18 @@ impl<'c> Context<'c, '_> {
         Some(format!("move `{holder}` off that number"))
     }
 
-    /// Returns the old zero value of an enum, if this value had or took its number. An open enum
-    /// only compiles if it starts with zero.
-    fn displaced_zero_value(&self) -> Option<&str> {
-        let ElementId::EnumValue(id, _) = self.node.declarations.old? else {
-            return None;
-        };
-        let first = self.pools.old[id].values.first()?;
+    /// Describes the zero value that an enum needs, if this value had or took its number. An open
+    /// enum only compiles if it starts with zero.
+    fn displaced_zero_value(&self) -> Option<String> {
         let OldNew { old, new } = self.values();
-        let name = if old == "0" { self.name() } else { &first.name };
-        (first.number == 0 && (old == "0" || new == "0")).then_some(name)
+        let enums = self.enums().filter(|_| old == "0" || new == "0")?;
+        let mut values = enums.old.values.iter();
+        match values.position(|value| value.number == 0) {
+            None | Some(1..) if enums.new.closed => None,
+            None => Some("a new zero value".to_owned()),
+            Some(_) if old == "0" => Some(format!("`{} = 0`", self.name())),
+            Some(index) => Some(format!("`{} = 0`", enums.old.values[index].name)),
+        }
     }
 
     /// Suggests keeping a retired field's name, if a new field took it. Restoring the name alone
@@ -198,7 +201,7 @@ impl<'c> Context<'c, '_> {
         };
 
         let OldNew { old, new } = fields.map(|field| &*field.name);
-        let keep = self.restoring_type(fields.old.target, format!("keep `{old}`"));
+        let keep = self.restoring_types(format!("keep `{old}`"));
         if old == new {
             let advice = format!("{keep} and add a new field");
             return match self.declare_successor(fields) {
@@ -219,33 +222,6 @@ impl<'c> Context<'c, '_> {
             return format!("give `{new}` a new number{example}");
         }
         format!("{keep} and give `{new}` a new number{example}")
-    }
-
-    /// Puts restoring a type of the old version before the `advice` that needs it, if it was deleted.
-    pub fn restoring_type(&self, old: Target, advice: String) -> String {
-        match self.deleted_type(old) {
-            Some(name) => format!("restore `{name}`, then {advice}"),
-            None => advice,
-        }
-    }
-
-    /// Returns the name of an old type, if it is certain to be gone. A file that is no longer
-    /// imported may not be loaded, and a new package renames all of its types.
-    fn deleted_type(&self, target: Target) -> Option<&'c str> {
-        let OldNew { old, new } = self.pools;
-        let members = Members::of(old, target)?;
-        let former = members.file();
-        let files = self.pools.files(self.node.declarations.both()?);
-        let file = if former.name == files.old.name {
-            files.new
-        } else {
-            &new[new.file_named(&former.name)?]
-        };
-
-        let name = members.owner_name();
-        let is_entry = target.message().is_some_and(|id| old[id].map_entry);
-        let is_missing = self.suggester.find_type(new, name).is_none();
-        (is_missing && !is_entry && file.package == former.package).then_some(name)
     }
 
     /// Formats a field declaration with the new type and an unused name and number: `int64 id_v2 =

@@ -7,6 +7,7 @@
 
 mod suggester;
 mod context;
+mod deleted_types;
 mod features;
 mod help;
 mod node;

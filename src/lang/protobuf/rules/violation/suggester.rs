@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::compiler::schema::{ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target};
+use crate::compiler::schema::{
+    ElementId, FileId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target,
+};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::{Earlier, NodePair};
 use crate::lang::protobuf::compare::matching::Members;
@@ -38,6 +40,8 @@ pub struct Suggester<'h> {
     pub earlier: &'h [Earlier],
     /// The version before the new one, unless that is the old one.
     pub latest: Option<Arc<Pool>>,
+    /// Whether a file of the old version was deleted.
+    pub is_file_deleted: &'h dyn Fn(FileId) -> bool,
     pub levels: &'h LevelPolicy,
     pub suggestions: &'h mut Suggestions,
 }

@@ -1,0 +1,116 @@
+//! Finds the deleted types without which a restored declaration would not compile.
+
+use std::collections::VecDeque;
+use std::iter::successors;
+
+use foldhash::HashSet;
+
+use super::context::Context;
+use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::model::OldNew;
+use crate::wording;
+
+/// The maximum number of types to name.
+const MAX_NAMED: usize = 8;
+
+/// The maximum number of fields to follow in one message. Every finding searches again.
+const MAX_FIELDS: usize = 1_000;
+
+impl Context<'_, '_> {
+    /// Returns `restore it`, followed by the deleted types that the old declaration needs.
+    pub fn restore_it(&self) -> String {
+        match &self.deleted_types(self.needed_types())[..] {
+            [] => "restore it".to_owned(),
+            [only] => format!("restore it and {only}"),
+            several => format!("restore it, {}", wording::join_with_and(several)),
+        }
+    }
+
+    /// Puts restoring the deleted types of the old declaration before the `advice` to keep it.
+    pub fn restoring_types(&self, advice: String) -> String {
+        self.restoring(self.needed_types(), advice)
+    }
+
+    /// Puts restoring those old `types` that were deleted before the `advice` that needs them.
+    pub fn restoring(&self, types: Vec<Target>, advice: String) -> String {
+        match &self.deleted_types(types)[..] {
+            [] => advice,
+            names => format!("restore {}, then {advice}", wording::join_with_and(names)),
+        }
+    }
+
+    fn needed_types(&self) -> Vec<Target> {
+        let declaration = self.node.declarations.old;
+        declaration.map_or_else(Vec::new, |id| types_used_by(self.pools.old, id))
+    }
+
+    /// Quotes the names of the deleted `types`, and of the deleted types that those need in turn.
+    fn deleted_types(&self, types: Vec<Target>) -> Vec<String> {
+        let pool = self.pools.old;
+        // The declaration and its scopes need no mention, even if they were renamed.
+        let scopes = successors(self.node.declarations.old, |id| pool.enclosing(*id));
+        let mut seen: HashSet<String> = scopes.map(|id| pool.full_name(id)).collect();
+
+        let mut names = Vec::new();
+        let mut pending = VecDeque::from(types);
+        while let Some(target) = pending.pop_front() {
+            // A nested type comes back with the outermost message that was deleted.
+            let scopes = successors(ElementId::from_target(target), |id| {
+                pool.parent(*id).map(ElementId::Message)
+            });
+            let Some(deleted) = scopes.take_while(|id| self.is_deleted(*id)).last() else {
+                continue;
+            };
+            let name = pool.full_name(deleted);
+            if !seen.insert(name.clone()) {
+                continue;
+            }
+            if names.len() == MAX_NAMED {
+                names.push("the other deleted types that it needs".to_owned());
+                break;
+            }
+            names.push(format!("`{}`", wording::cut(&name)));
+            pending.extend(types_used_by(pool, deleted));
+        }
+        names
+    }
+
+    /// Whether an old type is certain to be gone. A file that is no longer imported may not be
+    /// loaded, and a new package renames all of its types.
+    fn is_deleted(&self, id: ElementId) -> bool {
+        let OldNew { old, new } = self.pools;
+        let is_unknown = id.message().is_some_and(|id| old.is_incomplete(id));
+        if is_unknown || self.suggester.find_type(new, &old.full_name(id)).is_some() {
+            return false;
+        }
+
+        // The versions of a single file can have different names.
+        let former = old.file(id);
+        let positions = self.node.positions().both();
+        let files = positions.map(|ids| self.pools.zip(ids).map(|(pool, id)| pool.file(id)));
+        let own_file = files.filter(|files| files.old == former);
+        let successor = new.file_named(&old[former].name);
+        match successor.or(own_file.map(|files| files.new)) {
+            Some(file) => new[file].package == old[former].package,
+            None => !old[former].is_from_compiler() && (self.suggester.is_file_deleted)(former),
+        }
+    }
+}
+
+/// Returns the types that a declaration refers to, including those in its nested messages.
+fn types_used_by(pool: &Pool, id: ElementId) -> Vec<Target> {
+    if let Some(field) = pool.field(id) {
+        return vec![pool.used_type(field)];
+    }
+    let ElementId::Message(id) = id else {
+        return pool.payloads(id).map(Target::Message).collect();
+    };
+
+    // Nested messages directly follow their parent.
+    let later = pool.messages.iter().skip(id.index() + 1).map(Box::as_ref);
+    let nested = later.take_while(|message| message.parent >= Some(id));
+    let messages = [&pool[id]].into_iter().chain(nested).take(MAX_FIELDS);
+    let fields = messages.flat_map(|message| &message.fields);
+    let types = fields.map(|field| pool.used_type(field));
+    types.take(MAX_FIELDS).collect()
+}
