@@ -75,25 +75,32 @@ impl Context<'_, '_> {
         names
     }
 
-    /// Whether an old type is certain to be gone. A file that is no longer imported may not be
-    /// loaded, and a new package renames all of its types.
+    /// Whether an old type is certain to be gone. A file that is no longer imported may not be loaded.
     fn is_deleted(&self, id: ElementId) -> bool {
         let OldNew { old, new } = self.pools;
-        let is_unknown = id.message().is_some_and(|id| old.is_incomplete(id));
-        if is_unknown || self.suggester.find_type(new, &old.full_name(id)).is_some() {
+        let name = old.full_name(id);
+        let exists = |name: &str| self.suggester.find_type(new, name).is_some();
+        if exists(&name) || id.message().is_some_and(|id| old.is_incomplete(id)) {
             return false;
         }
 
         // The versions of a single file can have different names.
         let former = old.file(id);
-        let positions = self.node.positions().both();
-        let files = positions.map(|ids| self.pools.zip(ids).map(|(pool, id)| pool.file(id)));
-        let own_file = files.filter(|files| files.old == former);
-        let successor = new.file_named(&old[former].name);
-        match successor.or(own_file.map(|files| files.new)) {
-            Some(file) => new[file].package == old[former].package,
-            None => !old[former].is_from_compiler() && (self.suggester.is_file_deleted)(former),
-        }
+        let own_file = self
+            .node
+            .positions()
+            .both()
+            .filter(|ids| old.file(ids.old) == former);
+        let own_file = own_file.map(|ids| new.file(ids.new));
+        let Some(file) = new.file_named(&old[former].name).or(own_file) else {
+            return !old[former].is_from_compiler() && (self.suggester.is_file_deleted)(former);
+        };
+
+        // Members follow their types into a new package, but a service has to stay in the old one.
+        let local = name.strip_prefix(&format!("{}.", old[former].package));
+        let moved = format!("{}.{}", new[file].package, local.unwrap_or(&name));
+        matches!(self.node.declarations.old, Some(ElementId::Service(_)))
+            || !exists(moved.trim_start_matches('.'))
     }
 }
 
