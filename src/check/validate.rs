@@ -90,6 +90,7 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         Baseline::Versions([_, .., latest])
             if context.subject.strategy.is_none()
                 && !context.subject.is_deployment()
+                && !context.subject.is_changelog
                 && !context.subject.inputs.against.is_empty() =>
         {
             diagnostics.note(format!(

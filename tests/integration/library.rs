@@ -1,8 +1,8 @@
-//! `can_read` against the broker's measured answers.
+//! The public API: `can_read` against the broker's measured answers, and HTML rendering.
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use protoward::pip246::{InvalidSchema, Readability, RootMessage, can_read};
-use protoward::{Direction, Strategy};
+use protoward::{Direction, Source, Strategy, Subject, audit};
 use serde_json::{Value, json};
 
 #[test]
@@ -98,4 +98,19 @@ fn message(data: &Value) -> Result<RootMessage, InvalidSchema> {
         .decode(text("fileDescriptorSet"))
         .expect("base64");
     RootMessage::decode(&set, text("rootMessageTypeName"))
+}
+
+#[test]
+fn an_audit_renders_as_a_page() {
+    let version = |name: &str, id_type: &str| {
+        let text = format!("syntax = 'proto3'; message Order {{ {id_type} id = 1; }}");
+        Source::directory(name, [("order.proto", text)])
+    };
+    let mut subject = Subject::default();
+    subject.inputs.against = vec![version("v1", "int32"), version("v2", "string")];
+
+    let page = audit(&subject).render_html();
+    for text in ["<h1>", "1 breaking change", "Order.id"] {
+        assert!(page.contains(text), "no `{text}` in {page}");
+    }
 }

@@ -50,6 +50,10 @@ impl<'a> AuditAnswer<'a> {
         })
     }
 
+    pub fn has_problem(&self) -> bool {
+        self.latest_problem.is_some()
+    }
+
     /// Describes how far back the history is compatible. If recent breaks are confined to a few
     /// packages, a second sentence names them.
     pub fn sentences(&self) -> Vec<VerdictSentence> {

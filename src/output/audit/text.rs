@@ -79,7 +79,8 @@ pub fn print(out: &mut Printer, report: &AuditReport) {
     }
     print_other_results(out, &excerpt);
 
-    if let Some(answer) = AuditAnswer::new(report) {
+    // Without a problem, the answer would only be a second verdict, next to the summary.
+    if let Some(answer) = AuditAnswer::new(report).filter(AuditAnswer::has_problem) {
         print_answer(out, &answer, room);
     }
     text::print_notes(out, view);

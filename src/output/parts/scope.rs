@@ -13,6 +13,9 @@ pub enum ComparedScope {
     One(String),
     /// Several baselines: `3 versions of pulsar:shop/prod/orders`.
     Several(String),
+    /// The commits that a transitive strategy found. Holds the newest one. Their number would
+    /// mislead, because commits in which the changed types are equal count once.
+    Found(String),
     /// All versions of an audit: `4 versions`.
     History(String),
     /// The schema is new. Holds the baseline commit, if one was selected.
@@ -38,11 +41,10 @@ impl ComparedScope {
         if check.is_new {
             return Self::New(commit);
         }
+        let is_found = check.omits_old_breaks && check.subject.strategy.is_transitive();
         match (Self::from_comparisons(&check.subject), commit) {
-            (Self::One(_), Some(commit)) => Self::One(commit),
-            (Self::Several(versions), Some(commit)) => {
-                Self::Several(format!("{versions} up to {commit}"))
-            }
+            (Self::One(_), Some(commit)) if !is_found => Self::One(commit),
+            (Self::One(_) | Self::Several(_), Some(commit)) => Self::Found(commit),
             (Self::Nothing, _) => check.reused_version.map_or(Self::Nothing, Self::Reused),
             (compared, _) => compared,
         }
@@ -70,6 +72,7 @@ impl ComparedScope {
         match self {
             Self::One(name) => format!(" since {name}"),
             Self::Several(versions) => format!(" against {versions}"),
+            Self::Found(commit) => format!(" against the history up to {commit}"),
             Self::History(versions) => format!(" in {versions}"),
             Self::New(_) | Self::Reused(_) | Self::Nothing => String::new(),
         }

@@ -264,7 +264,10 @@ fn describe_broker(result: ResultView<'_>) -> Option<String> {
 }
 
 fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
-    let since = ComparedScope::new(result).after_changes();
+    let since = match ComparedScope::new(result) {
+        ComparedScope::Found(commit) => format!(" since {commit}"),
+        compared => compared.after_changes(),
+    };
     VerdictSentence {
         verdict: Verdict::Compatible,
         start: describe_summary(Summary::Unchanged).to_owned(),
@@ -277,17 +280,9 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 }
 
 fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
+    let limit = describe_limit(result);
+    let preposition = |plain, limited| if limit.is_some() { limited } else { plain };
     let conflict = describe_distant_conflict(result);
-    let omits_old_breaks = result
-        .as_check()
-        .is_some_and(|check| check.omits_old_breaks);
-    let start = if conflict.is_some() {
-        "each version is compatible"
-    } else if omits_old_breaks {
-        "no new breaks"
-    } else {
-        "compatible"
-    };
     let (baseline, separator) = match ComparedScope::new(result) {
         _ if conflict.is_some() => (conflict.unwrap_or_default(), ':'),
         _ if result
@@ -296,12 +291,16 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
         {
             (": nothing was compared".to_owned(), ',')
         }
-        ComparedScope::One(name) if omits_old_breaks => {
-            (format!(" against 1 version, {name}"), ':')
+        ComparedScope::One(name) | ComparedScope::Several(name) => {
+            (format!(" {} {name}", preposition("with", "against")), ':')
         }
-        ComparedScope::Several(name) if omits_old_breaks => (format!(" against {name}"), ':'),
-        ComparedScope::One(name) | ComparedScope::Several(name) => (format!(" with {name}"), ':'),
-        ComparedScope::History(versions) => (format!(" across {versions}"), ':'),
+        ComparedScope::Found(commit) => {
+            let preposition = preposition("with", "in");
+            (format!(" {preposition} the history up to {commit}"), ':')
+        }
+        ComparedScope::History(versions) => {
+            (format!(" {} {versions}", preposition("across", "in")), ':')
+        }
         ComparedScope::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
         ComparedScope::New(None) => (": the schema is new".to_owned(), ','),
         ComparedScope::Reused(number) => (format!(": already registered as v{number}"), ','),
@@ -311,7 +310,7 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
     let passing = PassingCounts::from_result(result, others);
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: start.to_owned(),
+        start: limit.unwrap_or("compatible").to_owned(),
         rest: match words::list_counts(&[passing.serious(), passing.minor()].concat()) {
             Some(counts) => format!("{baseline}{separator} {counts}"),
             None => baseline,
@@ -319,13 +318,32 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
     }
 }
 
+/// Returns the words that replace "compatible" for a result that passes, but may have breaks.
+fn describe_limit(result: ResultView<'_>) -> Option<&'static str> {
+    if let Some(check) = result.as_check() {
+        return check.omits_old_breaks.then_some("no new breaks");
+    }
+    if has_exceptions(result) {
+        return Some("passes with exceptions");
+    }
+    describe_distant_conflict(result).map(|_| "each version is compatible")
+}
+
+/// Whether an audit that passes has breaks: accepted or allowed ones, or those of a rule that is
+/// turned off, which only the matrix has.
+fn has_exceptions(result: ResultView<'_>) -> bool {
+    let subject = result.subject();
+    let mut levels = subject.findings.iter().map(|finding| finding.level);
+    let worst_pair = result
+        .matrix()
+        .and_then(|matrix| matrix.worst_pair(subject.strategy));
+    worst_pair.is_some() || levels.contains(&Level::Error)
+}
+
 /// Continues the summary of an audit whose strategy holds, although two versions conflict.
 fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
-    let strategy = result.subject().strategy;
-    let matrix = result
-        .matrix()
-        .filter(|matrix| matrix.worst_pair(strategy).is_none())?;
-    let pair = matrix.latest_conflict(strategy)?;
+    let matrix = result.matrix().filter(|_| !has_exceptions(result))?;
+    let pair = matrix.latest_conflict(result.subject().strategy)?;
     let [reader, writer] = [pair.reader, pair.writer].map(|index| matrix.versions[index].name());
     Some(format!(
         " with the previous one, but {reader} cannot read {writer}"
@@ -349,7 +367,9 @@ fn describe_failure(result: ResultView<'_>, others: &[Finding]) -> VerdictSenten
         start: wording::join_with_and(&counts),
         rest: match ComparedScope::new(result) {
             // Avoid "since", because an input error can predate the baseline.
-            ComparedScope::One(name) if verdict == Verdict::Invalid => {
+            ComparedScope::One(name) | ComparedScope::Found(name)
+                if verdict == Verdict::Invalid =>
+            {
                 format!(" while comparing with {name}")
             }
             compared => compared.after_changes(),
@@ -385,14 +405,14 @@ pub fn headline(report: ReportView<'_>) -> String {
     let errors = entry::errors(report).count();
 
     let problems = words::list_counts(&count_problems(findings.clone(), rejections, errors));
-    let conflict = || {
-        Some(format!(
-            "each version is compatible{}",
-            report.results().find_map(describe_distant_conflict)?
-        ))
+    let limit = || {
+        let (result, limit) = report
+            .results()
+            .find_map(|result| Some((result, describe_limit(result)?)))?;
+        Some(limit.to_owned() + &describe_distant_conflict(result).unwrap_or_default())
     };
     let result = problems
-        .or_else(conflict)
+        .or_else(limit)
         .unwrap_or_else(|| "compatible".to_owned());
 
     // Omit compatible changes from the headline.

@@ -94,11 +94,7 @@ fn describe(incompatibility: &AvroMismatch) -> Description {
     match incompatibility.kind {
         AvroMismatchKind::Type | AvroMismatchKind::UnionMember | AvroMismatchKind::Size => {
             let edit = format!("`{element}` changed from {old} to {new}");
-            describe_edit(
-                &edit,
-                "restore the type, and add a new field with a default",
-            )
-            .label_values(values)
+            describe_edit(&edit, "restore the type").label_values(values)
         }
         AvroMismatchKind::Name => describe_edit(
             &format!("`{old}` was replaced by `{new}`"),

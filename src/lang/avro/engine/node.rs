@@ -8,8 +8,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::lang::Language;
-use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, namespace_of};
-use crate::lang::avro::explain::advice::AvroAdvice;
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, AvroType, TypeId, namespace_of};
+use crate::lang::avro::explain::advice::{AvroAdvice, also_restore};
 use crate::lang::avro::explain::example::ExampleSource;
 use crate::lang::avro::explain::fix::{MissingDefault, reorder_union};
 use crate::lang::avro::explain::users::TypeUsers;
@@ -59,20 +59,14 @@ impl TopLevelSchema {
 
     /// Returns the path of the file that declares a type.
     fn file_of(&self, full_name: &str) -> Option<&str> {
-        let mut types = self.schema.types.iter();
-        let declared = types.find(|avro_type| avro_type.full_name() == Some(full_name))?;
+        let declared = self.schema.find_type(full_name)?;
         self.document.as_ref()?.path_at(declared.offset)
     }
 
     fn field_type(&self, full_name: &str) -> Option<String> {
         let (owner, name) = full_name.rsplit_once('.')?;
-        let mut types = self.schema.types.iter();
-        let record = types.find(|avro_type| avro_type.full_name() == Some(owner))?;
-        let field = record
-            .kind
-            .fields()
-            .iter()
-            .find(|field| *field.name == *name)?;
+        let mut fields = self.schema.find_type(owner)?.kind.fields().iter();
+        let field = fields.find(|field| *field.name == *name)?;
         Some(self.schema.describe(field.type_id))
     }
 
@@ -151,9 +145,27 @@ impl SchemaPair {
     }
 
     fn find_type(&self, name: &str) -> Option<&AvroType> {
-        let mut types = self.both().flat_map(|version| version.schema.types.iter());
-        types.find(|avro_type| avro_type.full_name() == Some(name))
+        self.both()
+            .find_map(|version| version.schema.find_type(name))
     }
+
+    /// Returns the names that an old type uses, unless the new version has it, perhaps as an alias.
+    fn uses_if_deleted(&self, name: &str) -> Option<Vec<&str>> {
+        let mut new_types = self.new.schema.types.iter();
+        if self.users.as_ref().is_some_and(|users| users.defines(name))
+            || new_types.any(|new| new.full_name() == Some(name) || new.has_alias(name))
+        {
+            return None;
+        }
+        let schema = &self.old.as_ref()?.schema;
+        let deleted = schema.find_type(name).filter(|old| !old.is_unresolved())?;
+        Some(names_in(schema, deleted.kind.parts()))
+    }
+}
+
+fn names_in(schema: &AvroSchema, types: impl Iterator<Item = TypeId>) -> Vec<&str> {
+    let named = types.flat_map(|id| schema.named_types_in(id));
+    named.map(|id| schema.types[id].label()).collect()
 }
 
 struct EngineNode {
@@ -179,6 +191,49 @@ impl EngineNode {
             latest: self.latest.as_deref(),
             encoding: self.pair.old.as_ref()?.encoding,
         })
+    }
+
+    fn describe_with_advice(&self, violation: &AnyViolation) -> Description {
+        let mut description = self.node.describe(violation);
+        let Some(advice) = self.advice() else {
+            return description;
+        };
+
+        let add_default = || self.missing_default()?.help(advice.latest_field());
+        if let Some(undo) = advice.help().filter(|_| advice.may_be_new_field())
+            && let Some(add_default) = add_default()
+        {
+            return description
+                .with_only_help(format!("if it is a new field, {add_default}"))
+                .or(undo);
+        }
+        if let Some(help) = advice.help().or_else(add_default) {
+            return description.with_only_help(help);
+        }
+
+        let new = &self.pair.new;
+        let reorder = reorder_union(advice.problem, &new.schema, new.document.as_deref());
+        description.alternatives.extend(reorder);
+        description
+    }
+
+    /// Returns the names that the old declaration uses, if the help asks to restore or keep it.
+    fn restored_uses(&self) -> Option<Vec<&str>> {
+        let restores = self
+            .advice()
+            .is_some_and(|advice| advice.restores_old_type());
+        if !restores && !self.node.is_removed_field() {
+            return None;
+        }
+
+        let schema = &self.pair.old.as_ref()?.schema;
+        let offset = self.node.offsets.old?;
+        let mut fields = schema.types.iter().flat_map(|owner| owner.kind.fields());
+        if let Some(field) = fields.find(|field| field.offset == offset) {
+            return Some(names_in(schema, iter::once(field.type_id)));
+        }
+        let declared = schema.types.iter().find(|old| old.offset == offset)?;
+        Some(names_in(schema, declared.kind.parts()))
     }
 
     /// Returns the old version of the type that is or contains the element. If no type has its
@@ -243,27 +298,11 @@ impl Node for EngineNode {
     }
 
     fn describe(&self, violation: &AnyViolation) -> Description {
-        let mut description = self.node.describe(violation);
-        let Some(advice) = self.advice() else {
+        let description = self.describe_with_advice(violation);
+        let Some(uses) = self.restored_uses() else {
             return description;
         };
-
-        let add_default = || self.missing_default()?.help(advice.latest_field());
-        if let Some(undo) = advice.help().filter(|_| advice.may_be_new_field())
-            && let Some(add_default) = add_default()
-        {
-            return description
-                .with_only_help(format!("if it is a new field, {add_default}"))
-                .or(undo);
-        }
-        if let Some(help) = advice.help().or_else(add_default) {
-            return description.with_only_help(help);
-        }
-
-        let new = &self.pair.new;
-        let reorder = reorder_union(advice.problem, &new.schema, new.document.as_deref());
-        description.alternatives.extend(reorder);
-        description
+        also_restore(description, uses, |name| self.pair.uses_if_deleted(name))
     }
 
     fn backward_repair(&self) -> Option<String> {
@@ -359,8 +398,9 @@ impl Node for EngineNode {
         let owner = names
             .into_iter()
             .find(|name| self.pair.find_type(name).is_some())?;
+        let offset = self.pair.new.schema.find_type(owner)?.offset;
         Some(Usage {
-            used_by: users.of(owner)?,
+            used_by: users.of(owner, &self.pair.new.locate(offset)?.file)?,
             methods: UsedBy::none(UserKind::Method),
             responses: UsedBy::none(UserKind::Method),
             is_in_request: false,

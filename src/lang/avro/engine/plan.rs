@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::node::{SchemaPair, TopLevelSchema};
@@ -16,6 +16,7 @@ use crate::lang::avro::compare::changed_types::{
 };
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroSchema, AvroType};
+use crate::lang::avro::explain::advice::also_restore;
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
@@ -292,14 +293,18 @@ impl<'a> AvroPlanner<'a> {
                 self.report(&added::RULE, added, added::describe, Change::added);
             }
         }
+        let deleted = exclusive_names(types).old;
+        let named = types.old.iter().filter_map(|old| Some((old.name?, old)));
+        let definitions: HashMap<_, _> = named.filter(|(name, _)| deleted.contains(name)).collect();
         for removed in changes.removed {
             if !self.proposes_one_schema() && !renamed.contains(&removed.element()) {
-                self.report(
-                    &message_removed::RULE,
-                    removed,
-                    message_removed::describe_removed,
-                    Change::removed,
-                );
+                let describe = |noun: &str, name: &str| {
+                    let description = message_removed::describe_removed(noun, name);
+                    also_restore(description, removed.references(), |used| {
+                        Some(definitions.get(used).filter(|_| used != name)?.references())
+                    })
+                };
+                self.report(&message_removed::RULE, removed, describe, Change::removed);
             }
         }
     }
@@ -457,7 +462,7 @@ impl<'a> AvroPlanner<'a> {
         &mut self,
         rule: &'static Rule,
         avro_type: &VersionedType<'_>,
-        describe: fn(&str, &str) -> Description,
+        describe: impl Fn(&str, &str) -> Description,
         change: fn(Property, String) -> Change,
     ) {
         let name = avro_type.element();

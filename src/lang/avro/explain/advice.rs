@@ -1,15 +1,17 @@
 //! Help that depends on more than the rule: on the aliases of the proposed schema, and on the latest
 //! version if the break is with an earlier one.
 
+use std::collections::BTreeSet;
 use std::iter;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::readability::{AvroEncoding, Problem, ProblemKind};
-use crate::model::{Direction, OldNew, WriterReader};
-use crate::wording::simple_name;
+use crate::model::{Description, Direction, OldNew, WriterReader};
+use crate::wording::{list, simple_name};
 
 /// A read problem, with all that decides how to repair it.
 pub(in crate::lang::avro) struct AvroAdvice<'a> {
@@ -31,20 +33,31 @@ impl<'a> AvroAdvice<'a> {
             return Some(undo_rename(rename));
         }
 
+        let is_backward = self.problem.direction == Direction::Backward;
+        let is_top_level = self.problem.is_top_level();
         match self.problem.kind {
+            ProblemKind::ConfusedMember if is_backward => None,
+            ProblemKind::Type
+            | ProblemKind::UnionMember
+            | ProblemKind::Scale
+            | ProblemKind::ConfusedMember
+                if is_top_level =>
+            {
+                Some("restore the type".to_owned())
+            }
             ProblemKind::RenamedRecord if self.renamed_type().is_none() => {
                 let OldNew { old, new } = self.problem.change.texts();
-                Some(format!(
-                    "keep using `{old}`, and add a new field of type `{new}` with a default"
-                ))
+                let add_field = format!(", and add a new field of type `{new}` with a default");
+                let rest = if is_top_level { "" } else { &add_field };
+                Some(format!("keep using `{old}`{rest}"))
             }
-            ProblemKind::UnknownSymbol if self.problem.direction == Direction::Backward => {
+            ProblemKind::UnknownSymbol if is_backward => {
                 let dropped = self.latest_owner()?.kind.default_symbol()?;
                 let symbols = self.owner()?.kind.symbols();
                 let is_valid = symbols.iter().any(|symbol| **symbol == *dropped);
                 is_valid.then(|| format!("restore the enum's default `{dropped}`"))
             }
-            ProblemKind::MissingDefault if self.problem.direction == Direction::Forward => {
+            ProblemKind::MissingDefault if !is_backward => {
                 let field = self
                     .latest_field()
                     .filter(|field| field.default.is_some())?;
@@ -55,11 +68,35 @@ impl<'a> AvroAdvice<'a> {
             }
             ProblemKind::Type | ProblemKind::UnionMember | ProblemKind::Scale => {
                 let name = simple_name(&self.problem.element);
-                let is_added = self.latest_owner().is_some() && self.latest_field().is_none();
-                is_added.then(|| format!("use a new name instead of `{name}`"))
+                self.is_added()
+                    .then(|| format!("use a new name instead of `{name}`"))
             }
             _ => None,
         }
+    }
+
+    /// Whether the help asks for a field, a union member or a type as the old version has it.
+    pub fn restores_old_type(&self) -> bool {
+        if self.needs_earlier_name() {
+            return false;
+        }
+        if let Some(rename) = self.rename {
+            return rename.old_type.is_some();
+        }
+        match self.problem.kind {
+            ProblemKind::Type | ProblemKind::UnionMember => !self.is_added(),
+            ProblemKind::Root => true,
+            ProblemKind::ConfusedMember => self.problem.direction == Direction::Backward,
+            ProblemKind::MissingDefault | ProblemKind::UnusableDefault => {
+                self.problem.direction == Direction::Forward
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the latest version has the record, but not the field.
+    fn is_added(&self) -> bool {
+        self.latest_owner().is_some() && self.latest_field().is_none()
     }
 
     /// Suggests an alias as an alternative to the help. Only new readers use it.
@@ -94,7 +131,7 @@ impl<'a> AvroAdvice<'a> {
             (Some(rename), _) => self
                 .latest_owner()
                 .is_some_and(|record| find_field(record, &rename.names.old).is_none()),
-            (None, Some(types)) => find_type(latest, types.old.label()).is_none(),
+            (None, Some(types)) => latest.find_type(types.old.label()).is_none(),
             (None, None) => false,
         };
         is_gone && self.problem.direction == Direction::Backward && self.add_alias().is_some()
@@ -123,7 +160,10 @@ impl<'a> AvroAdvice<'a> {
             AvroDeclaration::Field { record, .. } => Some(&schema.types[record]),
             _ => None,
         });
-        let for_record = records.both().and_then(add_type_alias);
+        let records = records
+            .both()
+            .filter(|&records| !self.may_be_split(records))?;
+        let for_record = add_type_alias(records);
         if rename.has_alias() {
             return for_record;
         }
@@ -143,15 +183,37 @@ impl<'a> AvroAdvice<'a> {
         };
 
         let OldNew { old, new } = self.schemas;
-        let only_in = |schema, names: Vec<&str>, other| {
-            let missing = names.iter().filter(|name| find_type(other, name).is_none());
-            find_type(schema, missing.exactly_one().ok()?)
+        let only_in = |schema: &'a AvroSchema, names: Vec<&str>, other: &AvroSchema| {
+            let missing = names.iter().filter(|name| other.find_type(name).is_none());
+            schema.find_type(missing.exactly_one().ok()?)
         };
         let types = OldNew {
             old: only_in(old, names.old, new)?,
             new: only_in(new, names.new, old)?,
         };
-        (types.old.kind.keyword() == types.new.kind.keyword()).then_some(types)
+        let is_same_kind = types.old.kind.keyword() == types.new.kind.keyword();
+        (is_same_kind && !self.may_be_split(types)).then_some(types)
+    }
+
+    /// Whether another new type may have taken over some uses of the old one. Only one of them can
+    /// have its name, or an alias for it.
+    fn may_be_split(&self, types: OldNew<&AvroType>) -> bool {
+        let uses = self.schemas.zip(types).map(|(schema, used)| {
+            let parts = schema.types.iter().flat_map(|user| user.kind.parts());
+            parts
+                .filter(|&id| schema.types[id].label() == used.label())
+                .count()
+        });
+        if uses.old <= uses.new || types.old.label() == types.new.label() {
+            return false;
+        }
+
+        let old_names: HashSet<_> = self.schemas.old.types.iter().map(AvroType::label).collect();
+        self.schemas.new.types.iter().any(|other| {
+            other.kind.keyword() == types.new.kind.keyword()
+                && other.label() != types.new.label()
+                && !old_names.contains(other.label())
+        })
     }
 
     /// Returns the names in the type of the problem's field, or else of the root.
@@ -172,7 +234,9 @@ impl<'a> AvroAdvice<'a> {
 
     /// Returns the record or enum that declares the element in the new version.
     fn owner(&self) -> Option<&'a AvroType> {
-        find_type(self.schemas.new, namespace_of(&self.problem.element))
+        self.schemas
+            .new
+            .find_type(namespace_of(&self.problem.element))
     }
 
     fn latest_owner(&self) -> Option<&'a AvroType> {
@@ -184,6 +248,32 @@ impl<'a> AvroAdvice<'a> {
             .filter(|other| other.name.is_some());
         named.find(|other| other.label() == owner.label() || owner.has_alias(other.label()))
     }
+}
+
+/// Extends help that restores a declaration with the deleted types that it needs, directly or not.
+/// `uses_if_deleted` returns the names that a type uses, or `None` if it still exists.
+pub(in crate::lang::avro) fn also_restore<'n>(
+    mut description: Description,
+    mut pending: Vec<&'n str>,
+    uses_if_deleted: impl Fn(&str) -> Option<Vec<&'n str>>,
+) -> Description {
+    // A chain of deleted types would otherwise take quadratic time.
+    const MAX_TYPES: usize = 100;
+
+    let mut deleted = BTreeSet::new();
+    while let Some(name) = pending.pop()
+        && deleted.len() < MAX_TYPES
+    {
+        if let Some(uses) = uses_if_deleted(name)
+            && deleted.insert(name)
+        {
+            pending.extend(uses);
+        }
+    }
+    if !deleted.is_empty() {
+        description.help = format!("{}; also restore {}", description.help, list(deleted));
+    }
+    description
 }
 
 /// Returns `None` if the new type is already known by the old name.
@@ -213,11 +303,6 @@ fn undo_rename(rename: &AvroFieldRename) -> String {
             )
         }
     }
-}
-
-fn find_type<'s>(schema: &'s AvroSchema, full_name: &str) -> Option<&'s AvroType> {
-    let mut types = schema.types.iter();
-    types.find(|avro_type| avro_type.full_name() == Some(full_name))
 }
 
 fn find_field<'s>(record: &'s AvroType, name: &str) -> Option<&'s AvroField> {

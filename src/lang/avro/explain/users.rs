@@ -1,5 +1,7 @@
 //! Finds the top-level records that use a type, since those records serve as topic schemas.
 
+use std::cell::LazyCell;
+use std::path::Path;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock};
@@ -7,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use foldhash::{HashMap, HashSet};
 
 use crate::lang::avro::load::{AvroFiles, AvroIndex};
-use crate::model::{UsedBy, UserKind};
+use crate::model::{Origin, UsedBy, UserKind};
 
 /// The maximum number of references to follow, across all findings.
 const MAX_STEPS: usize = 10_000_000;
@@ -31,9 +33,13 @@ impl TypeUsers {
         })
     }
 
-    /// Returns the direct and indirect users of a type, outermost records first. Returns `None`
-    /// after [`MAX_STEPS`].
-    pub fn of(&self, name: &str) -> Option<UsedBy> {
+    pub fn defines(&self, name: &str) -> bool {
+        !self.index.defining(name).is_empty()
+    }
+
+    /// Returns the direct and indirect users of the type that `origin` defines, outermost records
+    /// first. Returns `None` after [`MAX_STEPS`].
+    pub fn of(&self, name: &str, origin: &Origin) -> Option<UsedBy> {
         let direct = self.direct.get_or_init(|| direct_users(&self.index));
         let mut seen = HashSet::from_iter([name]);
         let mut pending = vec![name];
@@ -48,8 +54,18 @@ impl TypeUsers {
             }
         }
 
+        // Other files can have their own copy of the type. Only equal copies share a finding.
+        let digest = LazyCell::new(|| {
+            let mut files = self.index.files.iter();
+            let (file, _) = files.find(|(_, entry)| entry.origin == *origin)?;
+            self.digest_in(file, name)
+        });
+        seen.remove(name);
         let mut users = Vec::from_iter(seen);
-        users.retain(|&user| user != name && self.is_top_level(user));
+        users.retain(|&user| {
+            let mut files = self.index.defining(user).iter();
+            files.any(|file| self.is_top_level(file, user) && self.digest_in(file, name) == *digest)
+        });
         users.sort_by_cached_key(|&user| (direct.contains_key(user), user));
         let kind = UserKind::Record;
         Some(UsedBy {
@@ -63,11 +79,16 @@ impl TypeUsers {
         })
     }
 
-    fn is_top_level(&self, name: &str) -> bool {
-        self.index.defining(name).iter().any(|file| {
-            let outline = self.index.outline(file);
-            outline.form.is_collection() || outline.is_union || outline.stands_for(name)
-        })
+    fn is_top_level(&self, file: &Path, name: &str) -> bool {
+        let outline = self.index.outline(file);
+        outline.form.is_collection() || outline.is_union || outline.stands_for(name)
+    }
+
+    /// Returns the digest of the definition that `name` refers to in `file`.
+    fn digest_in(&self, file: &Path, name: &str) -> Option<u64> {
+        let digest = |file: &Path| Some(self.index.outline(file).types.get(name)?.digest);
+        let visible = self.index.with_imports(file).find_map(digest);
+        visible.or_else(|| digest(self.index.nearest(name, file)?))
     }
 }
 

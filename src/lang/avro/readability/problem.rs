@@ -43,6 +43,11 @@ impl Problem {
         }
     }
 
+    /// Whether the problem is outside any record, where no field can be added.
+    pub fn is_top_level(&self) -> bool {
+        self.trigger.is_some_and(|trigger| trigger.field.is_none())
+    }
+
     pub(super) fn triggered_by(self, trigger: Trigger) -> Self {
         Self {
             trigger: Some(trigger),

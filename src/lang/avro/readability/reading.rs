@@ -64,10 +64,10 @@ impl AvroReading {
         // A registry checks both encodings the same way, but real JSON readers ignore aliases.
         // Resolve again without renaming to see how they read the data.
         match encoding {
-            AvroEncoding::Binary => reading.follow_values(&resolution, direction),
+            AvroEncoding::Binary => reading.follow_values(&resolution, writer, direction),
             AvroEncoding::Json => {
                 let json_reader = reader.for_json();
-                reading.follow_values(&read::resolve(writer, &json_reader), direction);
+                reading.follow_values(&read::resolve(writer, &json_reader), writer, direction);
             }
         }
         reading
@@ -84,8 +84,13 @@ impl AvroReading {
 
     /// Collects the unmatched fields in `resolution`, and the problems that Avro's own check
     /// misses.
-    fn follow_values(&mut self, resolution: &Resolution<'_>, direction: Direction) {
-        let silent = silent::problems(resolution, direction);
+    fn follow_values(
+        &mut self,
+        resolution: &Resolution<'_>,
+        writer: &AvroSchema,
+        direction: Direction,
+    ) {
+        let silent = silent::problems(resolution, writer, direction);
         self.problems.extend(silent.problems);
         self.is_incomplete |= resolution.is_incomplete || silent.is_incomplete;
 

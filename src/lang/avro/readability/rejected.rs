@@ -149,10 +149,7 @@ impl<'a> FaultDescriber<'a> {
 
     /// Returns the fault's kind, or `Root` if the root type changed.
     fn kind(&self, fault: &Fault) -> ProblemKind {
-        // A root union is reported like a field named `top-level union`.
-        let has_union = self.schemas.writer.is_union() || self.schemas.reader.is_union();
-        let is_root_type = fault.node.is_top_level() && fault.resized.is_none() && !has_union;
-
+        let is_root_type = fault.node.is_top_level() && fault.resized.is_none();
         match fault.kind {
             ProblemKind::Type if is_root_type => ProblemKind::Root,
             kind => kind,

@@ -17,6 +17,8 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let OldNew { old, new } = problem.change.texts();
 
     let message = match problem.change.describe_union() {
+        Some(members) if problem.is_top_level() => format!("the schema's union {members}"),
+        None if problem.is_top_level() => format!("the schema changed from {old} to {new}"),
         Some(members) => format!("the union `{element}` {members}"),
         None => format!("`{element}` changed from {old} to {new}"),
     };

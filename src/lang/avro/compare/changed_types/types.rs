@@ -81,6 +81,21 @@ impl<'a> VersionedType<'a> {
         }
     }
 
+    /// Returns the names that must be defined elsewhere for this type to compile.
+    pub fn references(&self) -> Vec<&'a str> {
+        let Some(AvroDefinition { index, file, shape }) = self.definition else {
+            return Vec::new();
+        };
+        let outline = index.outline(file);
+        let is_whole_file = self.name.is_none_or(|name| outline.stands_for(name));
+        let names = if is_whole_file {
+            &outline.names.missing
+        } else {
+            &shape.uses
+        };
+        names.iter().map(String::as_str).collect()
+    }
+
     pub fn to_source_file(&self) -> SourceFile {
         SourceFile::new(
             with_slashes(self.checked_path.unwrap_or(self.path)),

@@ -52,6 +52,11 @@ impl AvroSchema {
         self.types[self.root].full_name()
     }
 
+    pub fn find_type(&self, full_name: &str) -> Option<&AvroType> {
+        let mut types = self.types.iter();
+        types.find(|avro_type| avro_type.full_name() == Some(full_name))
+    }
+
     /// Formats a type for display: `int`, `shop.Money`, `null | string` or `array<int>`.
     pub fn describe(&self, id: TypeId) -> String {
         let avro_type = &self.types[id];

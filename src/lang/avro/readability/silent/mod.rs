@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::problem::Problem;
 use super::resolution::{LeafUse, Resolution};
-use crate::lang::avro::compiler::AvroType;
+use crate::lang::avro::compiler::{AvroSchema, AvroType};
 use crate::model::{Direction, WriterReader};
 
 /// The maximum number of problems of each kind. Bounds memory when many small enums replace a large
@@ -38,8 +38,13 @@ impl SilentProblems {
     }
 }
 
-/// Returns the problems that Avro's own check misses, grouped by kind.
-pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> SilentProblems {
+/// Returns the problems that Avro's own check misses, grouped by kind. `writer` is the schema
+/// before the reader's aliases renamed its types.
+pub(super) fn problems(
+    resolution: &Resolution<'_>,
+    writer: &AvroSchema,
+    direction: Direction,
+) -> SilentProblems {
     let mut found = SilentProblems::default();
 
     // Enums, fixed types and primitives can lose or change values.
@@ -56,9 +61,15 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Sil
 
     // A type can be read under a different name. In a union, a record can even be confused with an
     // unrelated record.
+    let declared = WriterReader {
+        writer,
+        ..resolution.schemas
+    };
     let confused = unions::confused_pairs(resolution);
-    found.add(names::misnamed_records(&confused, resolution, direction));
-    let renamed_type = |leaf: &&LeafUse| names::renamed_type(leaf.ids, resolution, direction);
+    found.add(names::misnamed_records(
+        &confused, resolution, declared, direction,
+    ));
+    let renamed_type = |leaf: &&LeafUse| names::renamed_type(leaf.ids, declared, direction);
     found.add(leaves.iter().filter_map(renamed_type));
 
     found.add(defaults::unusable_defaults(

@@ -8,7 +8,7 @@ use std::collections::HashSet;
 use itertools::Itertools;
 
 use super::{name_or_empty, type_offsets, unions};
-use crate::lang::avro::compiler::{TypeId, namespace_of};
+use crate::lang::avro::compiler::{AvroSchema, TypeId, namespace_of};
 use crate::lang::avro::readability::problem::{ChangeKey, Problem, ProblemKind};
 use crate::lang::avro::readability::resolution::{RecordPairId, RecordUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
@@ -20,6 +20,7 @@ use crate::wording::simple_name;
 pub(super) fn misnamed_records(
     confused: &HashSet<RecordPairId>,
     resolution: &Resolution<'_>,
+    declared: WriterReader<&AvroSchema>,
     direction: Direction,
 ) -> impl Iterator<Item = Problem> {
     let mut uses_of_misnamed = resolution
@@ -31,9 +32,9 @@ pub(super) fn misnamed_records(
     resolution.reached_records().filter_map(move |pair| {
         let uses = uses_of_misnamed.remove(&pair)?;
         let mut problem = if confused.contains(&pair) {
-            unions::confused_member(resolution.records(pair), direction)
+            unions::confused_member(declared.types(resolution.pairs[pair].ids), direction)
         } else {
-            renamed_type(resolution.pairs[pair].ids, resolution, direction)?
+            renamed_type(resolution.pairs[pair].ids, declared, direction)?
         };
 
         // When one record replaces another, the diff lists a type change on each field that uses
@@ -71,14 +72,16 @@ fn has_other_name(pair: RecordPairId, resolution: &Resolution<'_>) -> bool {
 /// Readers match types by short name, so a namespace change is less severe.
 pub(super) fn renamed_type(
     ids: WriterReader<TypeId>,
-    resolution: &Resolution<'_>,
+    declared: WriterReader<&AvroSchema>,
     direction: Direction,
 ) -> Option<Problem> {
-    if resolution.schemas.reader.is_json {
+    // If two types have the same alias, Avro for Java only renames the writer's type to the last.
+    // Readers that check names accept it for both.
+    let types = declared.types(ids);
+    if declared.reader.is_json || types.reader.has_alias(types.writer.label()) {
         return None;
     }
 
-    let types = resolution.schemas.types(ids);
     let full_names = types.map(name_or_empty);
     let short_names = full_names.map(simple_name);
     let namespaces = full_names.map(namespace_of);

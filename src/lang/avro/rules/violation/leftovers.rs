@@ -3,6 +3,8 @@
 //! Changes known to be harmless are `EDITED`. Any other attribute could matter to programs that use
 //! the schema, so it is `OPTION_CHANGED`.
 
+use itertools::Itertools;
+
 use super::node::AvroCause;
 use crate::lang::avro::compare::diff::AvroEdit;
 use crate::lang::avro::compiler::{
@@ -24,6 +26,8 @@ const HARMLESS_ATTRIBUTES: [&str; 5] = [
 pub(super) struct AvroLeftovers<'a> {
     schemas: OldNew<&'a AvroSchema>,
     old_defaults: DefaultChecker<'a>,
+    /// Checks old defaults against the new types.
+    restored_defaults: DefaultChecker<'a>,
 }
 
 impl<'a> AvroLeftovers<'a> {
@@ -31,6 +35,7 @@ impl<'a> AvroLeftovers<'a> {
         Self {
             schemas,
             old_defaults: DefaultChecker::new(schemas.old, DefaultCriterion::Strict),
+            restored_defaults: DefaultChecker::new(schemas.new, DefaultCriterion::Portable),
         }
     }
 
@@ -44,13 +49,51 @@ impl<'a> AvroLeftovers<'a> {
             _ if self.is_harmless(edit, change) => AvroCause::Edited,
             (_, declaration) => match (&change.property, declaration) {
                 (Property::FieldOrder, _) => AvroCause::FieldsReordered,
-                (Property::Default, Some(AvroDeclaration::Type(_))) => {
+                // The help for these two is to restore the default, so that must be valid.
+                (Property::Default, Some(AvroDeclaration::Type(id)))
+                    if self.schemas.new.types[id]
+                        .kind
+                        .member_names()
+                        .contains(&change.texts().old) =>
+                {
                     AvroCause::EnumDefaultChanged
                 }
-                (Property::Default, _) => AvroCause::FieldDefaultChanged,
+                (Property::Default, _) if self.allows_old_default(edit) => {
+                    AvroCause::FieldDefaultChanged
+                }
+                (Property::Option(key), _)
+                    if self.field_lost(edit, key) && change.values.new.is_some() =>
+                {
+                    AvroCause::AttributeMovedToType
+                }
                 _ => AvroCause::OptionChanged,
             },
         }
+    }
+
+    fn allows_old_default(&mut self, edit: &AvroEdit) -> bool {
+        self.fields(edit).is_some_and(|OldNew { old, new }| {
+            let is_valid = |default| self.restored_defaults.is_valid(default, new.type_id);
+            old.default.as_ref().is_some_and(is_valid)
+        })
+    }
+
+    /// Whether only the old version has the attribute `key` on the field itself.
+    fn field_lost(&self, edit: &AvroEdit, key: &str) -> bool {
+        let has_key = |field: &AvroField| field.properties.iter().any(|member| *member.key == *key);
+        self.fields(edit)
+            .is_some_and(|OldNew { old, new }| has_key(old) && !has_key(new))
+    }
+
+    fn fields(&self, edit: &AvroEdit) -> Option<OldNew<&'a AvroField>> {
+        let declarations = self.schemas.zip(edit.declarations);
+        let fields = declarations.map(|(schema, declaration)| match declaration? {
+            AvroDeclaration::Field { record, index } => {
+                schema.types[record].kind.fields().get(index)
+            }
+            _ => None,
+        });
+        fields.both()
     }
 
     /// Returns whether a change to an existing declaration is known to be harmless.
@@ -70,9 +113,7 @@ impl<'a> AvroLeftovers<'a> {
     /// Any other change to a default also passes schema resolution. However, it affects the field's
     /// value in data that predates the field, and in records built without setting it.
     fn keeps_meaning_of_default(&mut self, edit: &AvroEdit) -> bool {
-        let declarations = self.schemas.zip(edit.declarations);
-        let fields = declarations.map(|(schema, declaration)| field(schema, declaration?));
-        let Some(fields) = fields.both() else {
+        let Some(fields) = self.fields(edit) else {
             return false;
         };
         if self.old_defaults.has_invalid_default(fields.old) {
@@ -84,13 +125,6 @@ impl<'a> AvroLeftovers<'a> {
             .both()
             .is_some_and(|values| values.old.is_same_number(values.new))
     }
-}
-
-fn field(schema: &AvroSchema, declaration: AvroDeclaration) -> Option<&AvroField> {
-    let AvroDeclaration::Field { record, index } = declaration else {
-        return None;
-    };
-    schema.types[record].kind.fields().get(index)
 }
 
 /// Returns the noun for a declaration, such as `field` or `record`.

@@ -69,6 +69,7 @@ impl AvroNode {
             AvroCause::FieldsReordered => describe_change(describe_field_order),
             AvroCause::FieldDefaultChanged => describe_change(describe_field_default),
             AvroCause::EnumDefaultChanged => describe_change(describe_enum_default),
+            AvroCause::AttributeMovedToType => describe_change(describe_move),
             AvroCause::FieldRemoved => field_removed::describe("field", element),
             AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
             AvroCause::TypeUnused(noun) => {
@@ -93,6 +94,10 @@ impl AvroNode {
 
     pub fn is_added_symbol(&self) -> bool {
         matches!(self.words, AvroWords::OfRule(AvroCause::SymbolAdded))
+    }
+
+    pub fn is_removed_field(&self) -> bool {
+        matches!(self.words, AvroWords::OfRule(AvroCause::FieldRemoved))
     }
 
     fn problem_kind(&self) -> Option<ProblemKind> {
@@ -124,6 +129,7 @@ pub(super) enum AvroCause {
     FieldsReordered,
     FieldDefaultChanged,
     EnumDefaultChanged,
+    AttributeMovedToType,
     FieldRemoved,
     SymbolRemoved,
     /// A named type with this keyword is no longer used. Any breakage is reported on the fields
@@ -163,9 +169,10 @@ impl AvroCause {
             Self::FieldRemoved => &field_removed::RULE,
             Self::SymbolRemoved => &enum_value_removed::RULE,
             Self::TypeUnused(_) | Self::Edited => &edited::RULE,
-            Self::OptionChanged | Self::FieldDefaultChanged | Self::EnumDefaultChanged => {
-                &option_changed::RULE
-            }
+            Self::OptionChanged
+            | Self::FieldDefaultChanged
+            | Self::EnumDefaultChanged
+            | Self::AttributeMovedToType => &option_changed::RULE,
             Self::LimitExceeded => &comparison_limit_exceeded::RULE,
         }
     }
@@ -205,6 +212,12 @@ fn describe_field_order(element: &str, change: &Change) -> Description {
     );
     let help = format!("restore the order: {}", wording::cut(change.texts().old));
     Description::new(message, help)
+}
+
+fn describe_move(element: &str, change: &Change) -> Description {
+    let property = &change.property;
+    let message = format!("`{property}` of `{element}` moved from the field to its type");
+    Description::new(message, option_changed::HELP).label_values(change.texts())
 }
 
 fn describe_field_default(element: &str, change: &Change) -> Description {
