@@ -10,6 +10,8 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use super::processes::spawn;
+
 /// A long-running `git cat-file --batch` process.
 #[derive(Debug)]
 pub(super) struct ObjectReader {
@@ -20,11 +22,7 @@ pub(super) struct ObjectReader {
 impl ObjectReader {
     /// Starts `command`, which must be `git cat-file --batch`.
     pub(super) fn start(mut command: Command) -> io::Result<Self> {
-        let mut child = command
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()?;
+        let mut child = spawn(command.stdin(Stdio::piped()).stderr(Stdio::null()))?;
         let stdout = child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?;
         Ok(Self {
             child,

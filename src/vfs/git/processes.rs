@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 use std::io::{self, Read};
-use std::process::{Command, ExitStatus, Output, Stdio};
+use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
 
@@ -86,13 +86,21 @@ fn run(mut command: Command) -> Result<Arc<Reply>> {
     }))
 }
 
+/// Starts a process whose standard output is a pipe.
+///
+/// Only one starts at a time. macOS cannot create a pipe and mark it close-on-exec in one step, so a
+/// long-running process could inherit the pipe of another, whose reader would then wait forever.
+/// See <https://github.com/rust-lang/rust/issues/95584>.
+pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
+    static SPAWNING: Mutex<()> = Mutex::new(());
+    let _guard = SPAWNING.lock().unwrap_or_else(PoisonError::into_inner);
+    command.stdout(Stdio::piped()).spawn()
+}
+
 /// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe terminates the command.
 fn capture(command: &mut Command) -> io::Result<Output> {
-    let mut child = command
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()?;
+    command.stdin(Stdio::null()).stderr(Stdio::piped());
+    let mut child = spawn(command)?;
 
     // Drain stderr concurrently so that git can't block on a full pipe.
     let stderr_pipe = child.stderr.take();
