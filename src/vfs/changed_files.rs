@@ -126,6 +126,10 @@ impl ChangedFiles {
         self.paths.contains_key(path)
     }
 
+    pub fn is_deleted(&self, path: &Path) -> bool {
+        self.paths.get(path) == Some(&FileChange::Deleted)
+    }
+
     /// Returns the changes at or below `path`, in sorted order.
     pub fn below<'a>(
         &'a self,

@@ -109,11 +109,19 @@ impl FileTypes {
     }
 }
 
-/// Whether a path ends with a suffix, ignoring ASCII case. This runs for every file of a
-/// repository, and is much faster than [`Path::extension`].
+/// Whether a file has the type that `suffix` stands for, ignoring ASCII case. This runs for every file
+/// of a repository, and is much faster than [`Path::extension`].
 pub fn has_suffix(path: &Path, suffix: &str) -> bool {
     let bytes = path.as_os_str().as_encoded_bytes();
     bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
+        && !is_macos_metadata(path)
+}
+
+/// Whether a file is named like `._order.proto`, in which macOS keeps the extended attributes of
+/// `order.proto` if a file system or an archive cannot. Such files get committed by accident.
+pub fn is_macos_metadata(path: &Path) -> bool {
+    path.file_name()
+        .is_some_and(|name| name.as_encoded_bytes().starts_with(b"._"))
 }
 
 /// Whether `path` is inside a `.git` directory, whose config may contain passwords.

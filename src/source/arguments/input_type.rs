@@ -4,6 +4,7 @@ use std::path::Path;
 
 use crate::lang::Language;
 use crate::model::{Choice, parse_by_name};
+use crate::vfs::is_macos_metadata;
 
 /// The format of an input.
 #[derive(
@@ -29,7 +30,7 @@ parse_by_name!(InputType);
 
 /// Whether `path` has the extension of a supported input type.
 pub fn is_input_name(path: &Path) -> bool {
-    InputType::of_name(path).is_some()
+    InputType::of_name(path).is_some() && !is_macos_metadata(path)
 }
 
 impl InputType {

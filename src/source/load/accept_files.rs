@@ -15,7 +15,7 @@ use crate::model::{AcceptFile, InputError, Result};
 use crate::source::arguments::RuleLookup;
 use crate::source::context::LoadContext;
 use crate::source::formats::accept_file;
-use crate::vfs::{Child, FileTree, Snapshot, TreePath, relative_to_here};
+use crate::vfs::{Child, FileTree, Snapshot, TreePath, is_macos_metadata, relative_to_here};
 
 /// The `.protoward/` directory, with a cache of parsed files.
 struct AcceptDirectory<'a> {
@@ -188,7 +188,6 @@ fn list(tree: &FileTree, directory: &Path) -> Result<Vec<Child>> {
 
     let mut files = tree.list(directory)?;
     files.retain(|file| !file.is_dir && file.path.extension().is_some_and(|end| end == "toml"));
-    // macOS stores metadata in `._NAME` on file systems without extended attributes.
-    files.retain(|file| !file.name.starts_with("._"));
+    files.retain(|file| !is_macos_metadata(&file.path));
     Ok(files)
 }

@@ -14,7 +14,7 @@ use crate::model::{
     with_slashes,
 };
 use crate::source::arguments::{Inputs, Source, is_input_name};
-use crate::vfs::{
+use crate::vfs::{is_macos_metadata,
     BaseCommit, CheckedPath, CheckedRevision, FileChange, MaxSize, NamedCommits, Repository,
     Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
 };
@@ -154,6 +154,7 @@ impl Branch {
             // Without an extension, it may be a symlink to a directory of them.
             change != FileChange::Deleted
                 && file.extension().is_none_or(|end| end == "toml")
+                && !is_macos_metadata(file)
                 && file.iter().any(|name| name == AcceptFile::DIRECTORY)
         };
         let edits = self.tracked_edits(is_accept_file)?.into_iter();

@@ -113,6 +113,12 @@ impl Listing {
             .map(|file| Path::new(file.path))
     }
 
+    pub fn tracked(&self) -> impl Iterator<Item = &str> {
+        self.files()
+            .filter(|file| file.status != Some(UNTRACKED))
+            .map(|file| file.path)
+    }
+
     /// Returns the untracked files of a working tree.
     pub fn untracked(&self) -> impl Iterator<Item = &str> {
         self.files()
@@ -163,8 +169,6 @@ impl Repository {
         // Hooks skip untracked files, which won't be committed.
         if !self.environment.is_hook() {
             args.extend(["--others", "--exclude-standard"]);
-            // macOS stores metadata in `._NAME` on file systems without extended attributes.
-            args.push("--exclude=._*");
         }
         args
     }

@@ -126,6 +126,12 @@ impl Repository {
         }
     }
 
+    /// Whether the file system ignores case, as it usually does on macOS and Windows. Users can change
+    /// `core.ignoreCase`, so this looks for `HEAD` under another spelling.
+    pub fn ignores_case(&self) -> Result<bool> {
+        disk::exists(&self.git_dir.join("hEaD"))
+    }
+
     /// Resolves a name such as `main^{tree}` to an object ID, if it exists.
     pub(super) fn object_id(&self, name: &str) -> Result<Option<String>> {
         // With `--quiet`, an unknown name yields no output instead of a fatal error.

@@ -119,13 +119,16 @@ impl FollowedPath {
     /// a path but git does not, so it would pass as new.
     pub fn ensure_exact_case(&self) -> Result<()> {
         let files = self.new.all_files()?;
-        if files.below(&self.new.path).next().is_some() {
+        // Where case matters, `protos` and `Protos` can be two directories.
+        if files.below(&self.new.path).next().is_some() && !self.new.repository.ignores_case()? {
             return Ok(());
         }
 
         let lowercase = with_slashes(&self.new.path).to_lowercase();
-        for file in files.paths() {
-            if Path::new(&file.to_lowercase()).starts_with(&lowercase) {
+        for file in files.tracked() {
+            if Path::new(&file.to_lowercase()).starts_with(&lowercase)
+                && !Path::new(file).starts_with(&self.new.path)
+            {
                 let tracked: PathBuf = file.split('/').take(self.new.path.iter().count()).collect();
                 let tracked = self.new.repository.origin_on_disk(&tracked);
                 let origin = self.new.repository.origin_on_disk(&self.new.path);

@@ -186,7 +186,13 @@ impl TypeFlow {
             // The file is missing, or the job that checks it reports the error.
             Err(_) => Ok(BTreeSet::new()),
         };
-        let (old, new) = (names(&diff.roots.old)?, names(&diff.roots.new)?);
+        let old = names(&diff.roots.old)?;
+        // If only the case of its path changed, a deleted file can still be read on macOS and Windows.
+        let new = if diff.files.is_deleted(file) {
+            BTreeSet::new()
+        } else {
+            names(&diff.roots.new)?
+        };
         Ok(Self {
             gained: &new - &old,
             lost: &old - &new,
