@@ -557,8 +557,8 @@ impl CheckedBranch<'_> {
                 return Ok(BaseCommit::nothing("this is the first commit"));
             }
             let message = "cannot tell which commits are new in this build";
-            let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, \
-                        pass the previous tag";
+            let help = "in builds of the default branch only, pass the previous release to \
+                        `--against`, or use `--against git:HEAD~1` if each push is one commit";
             return Err(repository.revision_error(message).help(help));
         };
 

@@ -7,7 +7,7 @@
 use super::branches::{BranchTip, Branches};
 use super::ci::CiBuild;
 use crate::model::{IncompleteCause, Result};
-use crate::vfs::git::{FetchDepth, Repository, fetch_branch_command, is_commit_id};
+use crate::vfs::git::{ALL_TAGS, FetchDepth, Repository, fetch_branch_command, is_commit_id};
 
 /// The target branch of a build, if the real one may have advanced.
 pub(super) struct OutdatedTarget {
@@ -59,7 +59,7 @@ pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<Incomplete
     {
         return Ok(None);
     }
-    let command = format!("git fetch --tags {}", repository.quoted_remote()?);
+    let command = format!("git fetch {ALL_TAGS} {}", repository.quoted_remote()?);
     Ok(Some(IncompleteCause::ReusedClone(command)))
 }
 

@@ -17,9 +17,9 @@ use crate::vfs::disk;
 use crate::vfs::max_size::MaxSize;
 use crate::wording;
 
-/// `git fetch` options for the full history. Unlike `--unshallow`, they work in any clone. Without
-/// `--tags`, the clone would look complete while missing releases on other branches.
-const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
+/// `git fetch` options for all tags. Without them, a clone would look complete while missing releases
+/// on other branches. Without `--force`, the fetch fails if a tag such as `nightly` has moved.
+pub const ALL_TAGS: &str = "--tags --force";
 
 /// How much history to fetch for a commit missing from a shallow clone.
 #[derive(Clone, Copy)]
@@ -125,7 +125,7 @@ impl Repository {
         if self.is_shallow()? {
             error.help = Some(format!(
                 "this clone is shallow: fetch the history with \
-                 `git fetch --unshallow --tags {remote}`"
+                 `git fetch --unshallow {ALL_TAGS} {remote}`"
             ));
         }
         Ok(error)
@@ -136,7 +136,7 @@ impl Repository {
         if !self.is_shallow()? {
             return Ok(None);
         }
-        let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
+        let command = format!("git fetch --unshallow {ALL_TAGS} {}", self.quoted_remote()?);
         let why = IncompleteCause::ShallowClone(command);
         Ok(Some(Incomplete { what, why }))
     }
@@ -209,7 +209,7 @@ impl Repository {
     }
 
     pub fn missing_tag_help(&self, depth: FetchDepth) -> Result<String> {
-        let command = self.fetch_command("'refs/tags/*:refs/tags/*'", depth)?;
+        let command = self.fetch_command("'+refs/tags/*:refs/tags/*'", depth)?;
         if self.main_remote()?.is_none() {
             return Ok("list the tags with `git tag`".to_owned());
         }
@@ -251,8 +251,9 @@ impl Repository {
 /// Returns a command that fetches `branch` with its history. Pass `*` for all branches.
 pub fn fetch_branch_command(remote: &str, branch: &str) -> String {
     let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
+    // Unlike `--unshallow`, this depth works in any clone.
     format!(
-        "git fetch {WHOLE_HISTORY_OPTIONS} {} {}",
+        "git fetch --depth=2147483647 {ALL_TAGS} {} {}",
         shell_quote(remote),
         shell_quote(&refspec)
     )

@@ -32,7 +32,7 @@ mod log;
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
 pub use discovery::{LocatedPath, Repositories};
-pub use fetch::{FetchDepth, fetch_branch_command};
+pub use fetch::{ALL_TAGS, FetchDepth, fetch_branch_command};
 pub use listing::Listing;
 pub use log::{ChangedFile, LoggedCommit};
 pub use objects::short_id;
