@@ -1,26 +1,28 @@
 //! Runs the stages from a subject to its report.
 //!
-//! A check runs them for the last version of a history, and an audit for each version in turn.
+//! 1. *Plan* which versions to compare, and *load* them as histories.
+//! 2. *Compare* the proposed version with the existing ones, which yields violations.
+//! 3. *Evaluate* what the registry would do, if there is one.
+//! 4. *Merge* the violations of one change, and *describe* them as a finding.
+//!
+//! A check runs stages 2 to 4 for the last version of a history, and an audit for each version in turn.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 use std::{mem, slice};
 
 use super::allowed_paths::AllowedPaths;
-use super::audit::{Audit, ReportedRejections};
+use super::audit::{Audit, ReportedRejections, accept_command, rejected_clients};
 use super::compare::compare;
 use super::context::CheckContext;
 use super::describe::Describer;
-use super::found_versions::AllComparisons;
 use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
 use crate::lang::{ComparisonResult, Mode};
-use crate::model::rules::number_reused;
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
-    ErrorKind, Finding, InputLog, Level, Matrix, Origin, RejectedClients, SubjectResult, Summary,
-    Verdict, Version,
+    ErrorKind, Finding, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict, Version,
 };
 use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
@@ -34,11 +36,8 @@ const MAX_FINDINGS: usize = 20_000;
 ///
 /// Never fails. Unreadable inputs are recorded as errors in the report and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    execute(
-        &plan(slice::from_ref(subject), BranchChanges::default()),
-        0,
-        subject,
-    )
+    let plan = plan(slice::from_ref(subject), BranchChanges::default());
+    execute(&plan, 0, subject)
 }
 
 /// Decides what the checks of `subjects` compare.
@@ -92,11 +91,9 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 /// Each change is reported once, for the version that introduced it. Like [`check`], this never
 /// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
+    let subject_plan = SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options());
     let plan = Plan {
-        subjects: vec![SubjectPlan::for_audit(
-            subject.inputs.clone(),
-            subject.load_options(),
-        )],
+        subjects: vec![subject_plan],
         branch: BranchChanges::default(),
     };
     let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
@@ -135,13 +132,11 @@ fn report_outside_jobs(
     let mut diagnostics =
         validate::enforce_denied_rules(context.history.notes.diagnostics.clone(), context);
     let results = validate::uncompared(context, &request, &mut diagnostics);
-    (
-        findings(context, describer, &request, &results, &mut diagnostics),
-        diagnostics,
-    )
+    let findings = findings(context, describer, &request, &results, &mut diagnostics);
+    (findings, diagnostics)
 }
 
-/// Returns one result for each history and root.
+/// Runs `stages` once for each history and root type.
 fn run<R>(
     subject: &Subject,
     loaded: &Loaded,
@@ -154,57 +149,54 @@ fn run<R>(
         for root in subject.scopes() {
             let history = subject.root_options(root).usable_part(history);
             let context = CheckContext::new(subject, loaded, &history, root, mode);
-            results.push(stages(
-                &context,
-                &mut Describer::new(&context, allowed_paths),
-            ));
+            let mut describer = Describer::new(&context, allowed_paths);
+            results.push(stages(&context, &mut describer));
         }
     }
     results
 }
 
+/// Checks the last version of a history against the earlier ones.
 fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> CheckResult {
     let request = context.request(context.last());
     let mut diagnostics = validate::of_check(context, &request);
 
     let (compared, mut registry) = compare_and_evaluate(context, &request);
-    let SelectedComparisons {
-        mut results,
-        reused,
-    } = compared;
+    let mut results = compared.results;
     results.append(&mut registry.rejections);
     results.append(&mut registry.warnings);
 
-    let AllComparisons {
-        mut results,
-        comparisons,
-        stop,
-        omits_old_breaks,
-    } = found_versions::compare_all(context, &request, results);
-    results.extend(stop.map(|oldest| found_versions::stopped_at(context, &oldest)));
+    // A transitive strategy also compares with earlier commits, if no baseline was named.
+    let all = found_versions::compare_all(context, &request, results);
+    let mut results = all.results;
+
+    // Whatever could not be compared is reported, too.
+    if let Some(oldest) = &all.stop {
+        results.push(found_versions::stopped_at(context, oldest));
+    }
     results.extend(validate::missing_history(context, &results));
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
-    let reused = reused.map(|index| context.version(index));
+    let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
     diagnostics.extend(mem::take(&mut registry.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
     let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
-    let is_new = context.history.is_new() && comparisons.is_empty();
+    let is_new = context.history.is_new() && all.comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
         subject: subject_result(
             context,
-            comparisons,
+            all.comparisons,
             findings,
             diagnostics,
             registry.verdict,
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
-        omits_old_breaks,
+        omits_old_breaks: all.omits_old_breaks,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         forbids_order: results.iter().any(|result| result.rollout.forbids_order()),
@@ -223,10 +215,8 @@ fn compare_and_evaluate(
     // Some rejections need no existing version, but a registry that cannot be read rejects nothing.
     let existing = &context.history.versions[request.existing.clone()];
     if !existing.is_empty() && existing.iter().all(|loaded| loaded.content.is_err()) {
-        return (
-            SelectedComparisons::default(),
-            RegistryVerdict::Unknown.into(),
-        );
+        let evaluation = RegistryVerdict::Unknown.into();
+        return (SelectedComparisons::default(), evaluation);
     }
 
     let compared = compare(context, request);
@@ -250,6 +240,7 @@ fn notes(
         .chain(reuse)
 }
 
+/// Checks each version of a history against its predecessors.
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
     let history = context.history;
     let audit = Audit::new(context);
@@ -279,13 +270,8 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
             results.extend(validate::missing_history(context, &results));
         }
         results.extend(validate::uncompared(context, &request, &mut diagnostics));
-        all_findings.extend(findings(
-            context,
-            describer,
-            &request,
-            &results,
-            &mut diagnostics,
-        ));
+        let introduced = findings(context, describer, &request, &results, &mut diagnostics);
+        all_findings.extend(introduced);
     }
     all_findings.sort_by_key(|finding| Reverse(finding.level));
 
@@ -296,6 +282,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
 
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
     let summary = summary::for_registry(context);
+    let sources = &context.subject.inputs.against;
     AuditResult {
         accept_command: accept_command(context, &all_findings),
         subject: subject_result(
@@ -306,72 +293,11 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
             verdict,
             summary,
         ),
-        sources: context
-            .subject
-            .inputs
-            .against
-            .iter()
-            .map(ToString::to_string)
-            .collect(),
+        sources: sources.iter().map(ToString::to_string).collect(),
         versions: context.options.versions.clone(),
         matrix: audit.matrix.filter(|_| !history.has_no_schema()),
         rejected_clients,
     }
-}
-
-/// Returns the command that accepts the latest break between two files of a history.
-fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<String> {
-    let latest = findings.iter().rfind(|finding| finding.fails())?;
-    let closest = latest
-        .occurrences
-        .iter()
-        .min_by_key(|occurrence| occurrence.age)?;
-
-    let origins = [&closest.proposed, &closest.existing].map(|version| {
-        let version = version.as_ref()?;
-        Some(&version.origin)
-    });
-    let [Some(Origin::Path(new)), Some(Origin::Path(old))] = origins else {
-        return None;
-    };
-
-    // The versions of a saved response share its path.
-    if new == old {
-        return None;
-    }
-
-    // Without the version that left a number free, its reuse would look like a rename.
-    let mut arguments = vec!["accept", new, "--against", old];
-    if *latest.rule == number_reused::RULE {
-        let origins = context
-            .options
-            .versions
-            .iter()
-            .map(|version| &version.origin);
-        let previous = origins.take_while(|origin| origin.path() != new).last()?;
-        arguments.extend(Some(previous.path()).filter(|previous| previous != old));
-    }
-    arguments.extend(["--reason", "TEXT"]);
-    Some(context.subject.inputs.suggest(&arguments))
-}
-
-/// Returns the clients that the broker rejects, when auditing a topic.
-fn rejected_clients(
-    context: &CheckContext<'_>,
-    matrix: Option<&Matrix>,
-    findings: &[Finding],
-) -> Option<RejectedClients> {
-    // A topic without a schema accepts all clients. A missing topic has a violation instead.
-    let history = context.history;
-    if context.levels().profile.mirrors_broker()
-        && history.has_no_schema()
-        && history.notes.violations.is_empty()
-    {
-        return Some(RejectedClients::default());
-    }
-    context
-        .registry
-        .rejected_clients(context.versions(), matrix, findings)
 }
 
 /// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].
@@ -420,6 +346,7 @@ fn subject_result(
 ) -> SubjectResult {
     let history = context.history;
     let registry_strategy = history.live.strategy.unwrap_or(context.options.strategy);
+
     // One version can prove a rejection, but acceptance needs them all.
     let is_partial = history.is_partial()
         || comparisons
@@ -430,13 +357,10 @@ fn subject_result(
     } else {
         verdict
     };
+
+    let title = history.provenance.title.clone();
     SubjectResult {
-        name: context
-            .history
-            .provenance
-            .title
-            .clone()
-            .or_else(|| context.subject.name.clone()),
+        name: title.or_else(|| context.subject.name.clone()),
         proposed: Arc::clone(context.version(context.last())),
         root: context.resolved.root.clone(),
         strategy: context.options.strategy,

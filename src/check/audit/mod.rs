@@ -6,6 +6,7 @@
 //! The number of pairs is quadratic, but most releases change no schema. So the history is split into
 //! *runs* of identical versions, and the pairs from two runs share their comparisons.
 
+mod conclusions;
 mod matrix;
 mod row;
 mod rejections;
@@ -13,6 +14,7 @@ mod rejections;
 use std::cmp::Reverse;
 use std::ops::Range;
 
+pub use conclusions::{accept_command, rejected_clients};
 use matrix::MatrixRow;
 pub use rejections::ReportedRejections;
 use row::{AuditRow, SharedResults};

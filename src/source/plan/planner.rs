@@ -30,7 +30,7 @@ use crate::model::{
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
-use crate::vfs::{Snapshot, TrackedPath, TreeDiff, TreePath, absolute_path};
+use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path};
 use crate::wording;
 
 /// The jobs of one subject.
@@ -84,6 +84,7 @@ impl SubjectPlan {
         })
     }
 
+    /// Runs `fill`. If it fails, the error accounts for all proposed sources.
     fn with(
         mut inputs: Inputs,
         fill: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
@@ -96,13 +97,10 @@ impl SubjectPlan {
         });
         if let Err(error) = result {
             plan.diagnostics.push(error);
-            let places = inputs
-                .proposed
-                .iter()
-                .filter_map(place_of)
-                .filter_map(|place| absolute_path(&place));
-            plan.skipped
-                .extend(places.map(|place| (place, SkipReason::InputError)));
+            for place in inputs.proposed.iter().filter_map(place_of) {
+                let skipped = absolute_path(&place).map(|path| (path, SkipReason::InputError));
+                plan.skipped.extend(skipped);
+            }
         }
         Self { inputs, ..plan }
     }
@@ -115,38 +113,42 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
+    /// Plans the comparison of `source` with each of its baselines.
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
-        let error = match operands.baselines(self.context, source) {
-            Ok(baselines) => {
-                for against in &baselines {
-                    self.add_jobs(source, against)?;
-                }
-                let outer_changes = self.changes_around_link(source, operands)?;
-                self.plan.outer_changes.extend(outer_changes);
-                return Ok(());
-            }
-            Err(error) => error,
+        let baselines = match operands.baselines(self.context, source) {
+            Ok(baselines) => baselines,
+            Err(error) => return self.add_without_baseline(source, error),
         };
+        for against in &baselines {
+            self.add_jobs(source, against)?;
+        }
+        let outer_changes = self.changes_around_link(source, operands)?;
+        self.plan.outer_changes.extend(outer_changes);
+        Ok(())
+    }
 
-        if error.kind == ErrorKind::NoRepository
-            && let Some(place) = self.context.locate(source)?
-            && !place.exists()?
-        {
-            return Err(place.tree.missing(&place.path));
+    /// Handles the `error` that git has no baseline for `source`. History directories can do without
+    /// one, because they contain their earlier versions.
+    fn add_without_baseline(&mut self, source: &Source, error: InputError) -> Result<()> {
+        match error.kind {
+            ErrorKind::NoRepository => match self.context.locate(source)? {
+                // A mistyped path is the real problem.
+                Some(place) if !place.exists()? => return Err(place.tree.missing(&place.path)),
+                _ => {}
+            },
+            // A CI job must fetch the revision, or edits to old versions would go unnoticed.
+            ErrorKind::NoRevision if !self.context.inputs.environment.is_ci() => {}
+            _ => return Err(error),
         }
 
-        // A history directory provides its own baseline.
-        let is_unknown =
-            error.kind == ErrorKind::NoRevision && !self.context.inputs.environment.is_ci();
-        if !((is_unknown || error.kind == ErrorKind::NoRepository)
-            && self.add_all_histories(source)?)
-        {
+        let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+        if histories.jobs.is_empty() {
             return Err(error);
         }
-        if is_unknown {
-            self.plan
-                .diagnostics
-                .note(format!("not compared with git: {}", error.message));
+        self.add_only_histories(source, histories);
+        if error.kind == ErrorKind::NoRevision {
+            let note = format!("not compared with git: {}", error.message);
+            self.plan.diagnostics.note(note);
         }
         Ok(())
     }
@@ -158,7 +160,7 @@ impl Planner<'_> {
         source: &Source,
         operands: &Operands,
     ) -> Result<Vec<ChangeScope>> {
-        let Some(link) = symlink_into_other_repository(self.context, source)? else {
+        let Some(link) = submodule::symlink_into_other_repository(self.context, source)? else {
             return Ok(Vec::new());
         };
         let mut directory = Source::Path(link.top().path);
@@ -177,19 +179,14 @@ impl Planner<'_> {
         Ok(scopes)
     }
 
-    /// Checks the histories in a directory that git has no earlier state of. Returns whether there are any.
-    fn add_all_histories(&mut self, source: &Source) -> Result<bool> {
-        let HistoryJobs { jobs, notes, .. } =
-            HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
-        if jobs.is_empty() {
-            return Ok(false);
-        }
-        self.plan.jobs.extend(jobs);
-        self.add_notes(notes);
+    /// Adds the `histories` in `source`, and skips its other files, which have no earlier version.
+    fn add_only_histories(&mut self, source: &Source, histories: HistoryJobs) {
+        self.plan.jobs.extend(histories.jobs);
+        self.add_notes(histories.notes);
         self.skip(source, SkipReason::NoEarlierVersion);
-        Ok(true)
     }
 
+    /// Plans the comparison with one baseline. Usually, that is one job for the whole of `source`.
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
         if let Some(followed) = &followed
@@ -204,10 +201,15 @@ impl Planner<'_> {
         self.plan.base.clone_from(&whole.provenance.base);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
-        if is_unknown_to_git(&whole, changes.as_ref()) && self.add_all_histories(source)? {
-            return Ok(());
+        if is_unknown_to_git(&whole, changes.as_ref()) {
+            let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+            if !histories.jobs.is_empty() {
+                self.add_only_histories(source, histories);
+                return Ok(());
+            }
         }
 
+        // A new version in a history directory is compared with its predecessor, not with git.
         let histories = match &changes {
             Some(scope) if !source.is_tree() => {
                 HistoryPlanner::new(self.context, self.options, source)?.plan_changes(scope)?
@@ -218,6 +220,7 @@ impl Planner<'_> {
         self.plan.jobs.extend(histories.jobs);
         self.add_notes(histories.notes);
 
+        // If only some files moved here, their former path needs a job of its own.
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         if needs_whole {
             whole.omitted = histories.omitted;
@@ -245,6 +248,7 @@ impl Planner<'_> {
         self.push(part, job, followed.as_ref())
     }
 
+    /// Finds `source` in git. Returns `None` if its baseline is not its own history.
     fn follow(&self, source: &Source, against: &Against<'_>) -> Result<Option<FollowedPath>> {
         match FollowedPath::find(self.context, source, against) {
             // The job attributes these errors to the version that they concern.
@@ -267,12 +271,10 @@ impl Planner<'_> {
         against: &Against<'_>,
         followed: Option<&FollowedPath>,
     ) -> Result<Job> {
-        let Self {
-            context, options, ..
-        } = *self;
+        let (context, extent) = (self.context, self.options.extent);
         let mut job = Job::default();
         if let Some(followed) = followed
-            && options.extent == Extent::Files
+            && extent == Extent::Files
         {
             job.scope = SearchScope::Repository;
             job.move_candidates = followed.move_candidates(context)?;
@@ -285,7 +287,7 @@ impl Planner<'_> {
         .add(against)?;
 
         let proposed = match followed {
-            Some(followed) => followed.proposed(context, source, &job, options.extent)?,
+            Some(followed) => followed.proposed(context, source, &job, extent)?,
             None => PlannedVersion::of_source(context, source),
         };
         let changes = followed.and_then(|followed| followed.changes.clone());
@@ -295,18 +297,17 @@ impl Planner<'_> {
             ..proposed
         });
 
+        // Without git, the changed files come from comparing the two directories.
         if let (None, Some(directories)) = (followed, job.directories()) {
             job.notes.diagnostics.extend(note_on_hidden(directories)?);
         }
         if let Some(directories) = job.directories()
             && job.versions.len() == 2
-            && options.extent == Extent::Files
+            && extent == Extent::Files
             && job.changes().is_none()
         {
-            job.directory_diff = Some(TreeDiff::of_directories(
-                directories,
-                context.inputs.max_size,
-            )?);
+            let diff = TreeDiff::of_directories(directories, context.inputs.max_size)?;
+            job.directory_diff = Some(diff);
         }
         Ok(job)
     }
@@ -338,9 +339,8 @@ impl Planner<'_> {
             }
         }
 
-        if job
-            .proposed()
-            .is_some_and(|proposed| matches!(proposed.source, VersionSource::Unavailable(_)))
+        if let Some(proposed) = job.proposed()
+            && matches!(proposed.source, VersionSource::Unavailable(_))
         {
             self.skip(source, SkipReason::InputError);
         }
@@ -384,47 +384,19 @@ impl Planner<'_> {
         self.plan.diagnostics.extend(notes);
     }
 
+    /// Records why the changed files in `source` need no job.
     fn skip(&mut self, source: &Source, reason: SkipReason) {
+        let workspace = self.context.workspace();
         let place = match source {
             Source::Git {
                 path: Some(path), ..
-            } => self
-                .context
-                .workspace()
-                .track(path)
-                .ok()
-                .map(|tracked| tracked.place()),
-            _ => source
-                .path()
-                .map(|path| self.context.workspace().disk().at(path)),
+            } => workspace.track(path).ok().map(|tracked| tracked.place()),
+            _ => source.path().map(|path| workspace.disk().at(path)),
         };
-        let locations = place.iter().flat_map(TreePath::locations);
-        self.plan
-            .skipped
-            .extend(locations.map(|location| (location, reason)));
-    }
-}
-
-/// Finds a tracked symlink in the path of `source` that leads out of its repository.
-fn symlink_into_other_repository(
-    context: &LoadContext<'_>,
-    source: &Source,
-) -> Result<Option<TrackedPath>> {
-    let disk = context.workspace().disk();
-    let Some(path) = place_of(source) else {
-        return Ok(None);
-    };
-    for link in disk.absolute(&path).ancestors() {
-        if disk.is_symlink(link)?
-            && let (Some(parent), Some(name)) = (link.parent(), link.file_name())
-            && let (Some(mut outer), Some(inner)) = (disk.track(parent)?, disk.track(link)?)
-            && !Arc::ptr_eq(&outer.repository, &inner.repository)
-        {
-            outer.path.push(name);
-            return Ok(outer.repository.is_tracked(&outer.path)?.then_some(outer));
+        for location in place.iter().flat_map(TreePath::locations) {
+            self.plan.skipped.push((location, reason));
         }
     }
-    Ok(None)
 }
 
 /// Whether git has neither an earlier state of a job's path nor any new files there, as if it is ignored.

@@ -14,9 +14,9 @@ use crate::model::{
     with_slashes,
 };
 use crate::source::arguments::{Inputs, Source, is_input_name};
-use crate::vfs::{is_macos_metadata,
+use crate::vfs::{
     BaseCommit, CheckedPath, CheckedRevision, FileChange, MaxSize, NamedCommits, Repository,
-    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
+    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata, repository_top,
 };
 use crate::wording;
 

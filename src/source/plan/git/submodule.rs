@@ -3,13 +3,17 @@
 //! That repository only records the submodule's commit, so no schemas are compared. The job passes if the
 //! submodule's schemas are unchanged, and loading reports it as undecided otherwise.
 
+use std::sync::Arc;
+
 use super::followed::FollowedPath;
 use crate::history::Provenance;
 use crate::model::Result;
-use crate::source::arguments::{Extent, LoadOptions};
+use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::defaults::Against;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+use crate::source::project::place_of;
+use crate::vfs::TrackedPath;
 
 /// Returns `None` if the path is in no submodule on either side, or if the latest commit alone cannot answer the check.
 pub fn job(
@@ -64,4 +68,26 @@ pub fn job(
         },
         ..Job::default()
     }))
+}
+
+/// Finds a tracked symlink in the path of `source` that leads out of its repository.
+pub fn symlink_into_other_repository(
+    context: &LoadContext<'_>,
+    source: &Source,
+) -> Result<Option<TrackedPath>> {
+    let disk = context.workspace().disk();
+    let Some(path) = place_of(source) else {
+        return Ok(None);
+    };
+    for link in disk.absolute(&path).ancestors() {
+        if disk.is_symlink(link)?
+            && let (Some(parent), Some(name)) = (link.parent(), link.file_name())
+            && let (Some(mut outer), Some(inner)) = (disk.track(parent)?, disk.track(link)?)
+            && !Arc::ptr_eq(&outer.repository, &inner.repository)
+        {
+            outer.path.push(name);
+            return Ok(outer.repository.is_tracked(&outer.path)?.then_some(outer));
+        }
+    }
+    Ok(None)
 }

@@ -123,28 +123,21 @@ impl VersionEntry {
                 || exclusions.has_path(&with_slashes(&from_top().unwrap_or_else(|| path.clone()))))
     }
 
-    /// Whether one of the versioned `packages` of this entry takes the place of a package of `previous`,
-    /// rather than being a dependency.
+    /// Guesses whether one of this entry's versioned `packages` replaces a package of `previous`.
+    ///
+    /// In `v2/`, the package `shop.v2` replaces `shop.v1` if that is gone, because both are in the same
+    /// [`family`]. A new `google.api.v2` is only a dependency. If the two entries share no type,
+    /// `store.v2` also replaces `shop.v1`, because each has the version of its entry.
     pub(super) fn succeeds(&self, previous: &Self, packages: &[String]) -> bool {
-        let family = |package: &str| {
-            package
-                .split('.')
-                .filter(|part| VersionName::parse(part).is_none_or(|name| !name.prefix.is_empty()))
-                .join(".")
-                .replace(|c: char| c.is_ascii_digit(), "")
-        };
         let families: HashSet<_> = packages.iter().map(|package| family(package)).collect();
-        let is_unrelated = !packages.is_empty() && !self.types.overlaps(&previous.types);
+        let is_rewritten = !packages.is_empty() && !self.types.overlaps(&previous.types);
+
         let kept: HashSet<_> = self.types.namespaces().collect();
-        previous
-            .types
-            .namespaces()
-            .dedup()
-            .filter(|package| !kept.contains(package))
-            .any(|package| {
-                families.contains(&family(package))
-                    || (is_unrelated && previous.is_version_of(package))
-            })
+        let earlier = previous.types.namespaces().dedup();
+        let mut gone = earlier.filter(|package| !kept.contains(package));
+        gone.any(|package| {
+            families.contains(&family(package)) || (is_rewritten && previous.is_version_of(package))
+        })
     }
 
     /// Returns the extension of an input file, and an empty string for other entries.
@@ -163,6 +156,13 @@ impl VersionEntry {
             numbered.is_some_and(|numbered| numbered.version.first() == self.name.version.first())
         })
     }
+}
+
+/// Returns a package without its version: `shop` for `shop.v2beta1`, and `tfplugin` for `tfplugin5`.
+fn family(package: &str) -> String {
+    let is_version = |part| VersionName::parse(part).is_some_and(|name| name.prefix.is_empty());
+    let mut words = package.split('.').filter(|part| !is_version(part));
+    words.join(".").replace(|c: char| c.is_ascii_digit(), "")
 }
 
 /// Whether an entry is hidden, a backup or documentation.

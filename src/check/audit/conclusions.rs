@@ -1,0 +1,60 @@
+//! What an audit concludes from its findings, apart from the verdict.
+
+use crate::check::context::CheckContext;
+use crate::model::rules::number_reused;
+use crate::model::{Finding, Matrix, Origin, RejectedClients};
+
+/// Returns the command that accepts the latest break between two files of a history.
+pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<String> {
+    let latest = findings.iter().rfind(|finding| finding.fails())?;
+    let closest = latest
+        .occurrences
+        .iter()
+        .min_by_key(|occurrence| occurrence.age)?;
+
+    let origins = [&closest.proposed, &closest.existing].map(|version| {
+        let version = version.as_ref()?;
+        Some(&version.origin)
+    });
+    let [Some(Origin::Path(new)), Some(Origin::Path(old))] = origins else {
+        return None;
+    };
+
+    // The versions of a saved response share its path.
+    if new == old {
+        return None;
+    }
+
+    // Without the version that left a number free, its reuse would look like a rename.
+    let mut arguments = vec!["accept", new, "--against", old];
+    if *latest.rule == number_reused::RULE {
+        let origins = context
+            .options
+            .versions
+            .iter()
+            .map(|version| &version.origin);
+        let previous = origins.take_while(|origin| origin.path() != new).last()?;
+        arguments.extend(Some(previous.path()).filter(|previous| previous != old));
+    }
+    arguments.extend(["--reason", "TEXT"]);
+    Some(context.subject.inputs.suggest(&arguments))
+}
+
+/// Returns the clients that the broker rejects, when auditing a topic.
+pub fn rejected_clients(
+    context: &CheckContext<'_>,
+    matrix: Option<&Matrix>,
+    findings: &[Finding],
+) -> Option<RejectedClients> {
+    // A topic without a schema accepts all clients. A missing topic has a violation instead.
+    let history = context.history;
+    if context.levels().profile.mirrors_broker()
+        && history.has_no_schema()
+        && history.notes.violations.is_empty()
+    {
+        return Some(RejectedClients::default());
+    }
+    context
+        .registry
+        .rejected_clients(context.versions(), matrix, findings)
+}
