@@ -452,6 +452,9 @@ impl Sandbox {
 
     /// Runs a script with `bash -e`.
     fn shell(&self, script: &str) -> Result {
+        if script.contains("sed -i ") {
+            fail!("`sed -i` needs a suffix on macOS: write `sed -i.bak`");
+        }
         let output = self.command("bash").args(["-ec", script]).output()?;
         if !output.status.success() {
             fail!("this script failed:\n{script}\n{}", printed_text(&output));

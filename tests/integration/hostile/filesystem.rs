@@ -10,7 +10,6 @@ use std::process::{Command, Stdio};
 
 use super::SMALL;
 use crate::support::scratch::Scratch;
-use crate::support::skipped;
 
 fn pipe(scratch: &Scratch, name: &str) {
     let path = scratch.path.join(name);
@@ -214,7 +213,11 @@ fn missing_permissions() {
         scratch.inspect("tree:tree").rejects("Permission denied");
         scratch.inspect("tree/a.proto").rejects("Permission denied");
     } else {
-        skipped("missing permissions: this user can read all files");
+        // Unlike `eprintln!`, this is not captured, so the message is always visible.
+        let _ = writeln!(
+            std::io::stderr(),
+            "SKIPPED: missing permissions: this user can read all files"
+        );
     }
     fs::set_permissions(
         scratch.path.join("tree/sub"),
