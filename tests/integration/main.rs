@@ -25,7 +25,6 @@ mod properties;
 mod registries;
 mod report;
 mod rule_pages;
-mod settings_schema;
 #[path = "../support/mod.rs"]
 mod support;
 mod text;

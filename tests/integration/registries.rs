@@ -14,9 +14,9 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::{RootCertStore, ServerConfig};
 use serde_json::{Value, json};
 
+use crate::support::protoward;
 use crate::support::scratch::{Output, Scratch};
 use crate::support::server::{Request, Server, answer};
-use crate::support::{json_schema, protoward};
 
 /// The token for both kinds of registry. It must never appear in output.
 const TOKEN: &str = "s3cr3t-t0ken";
@@ -358,8 +358,7 @@ fn a_busy_server_is_asked_again() {
     );
 }
 
-/// Audits a `shop/old` namespace containing `topics`. Returns the JSON report, validated against
-/// its published schema, and the requests received.
+/// Audits a `shop/old` namespace containing `topics`. Returns the JSON report and the requests received.
 ///
 /// `handler` serves per-topic requests and receives the topic's index.
 fn audit(
@@ -386,11 +385,6 @@ fn audit(
         .output()
         .expect("it runs");
     let report = serde_json::from_slice(&output.stdout).expect("a report");
-
-    let schema = include_str!("../../src/output/json.schema.json");
-    let schema = serde_json::from_str(schema).expect("a schema");
-    assert_eq!(json_schema::errors(&report, &schema), [""; 0]);
-
     (report, server.requests())
 }
 

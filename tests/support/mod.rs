@@ -1,6 +1,5 @@
 //! Shared test utilities.
 
-pub(crate) mod json_schema;
 pub(crate) mod page;
 mod process;
 #[path = "../../src/tests/random/numbers.rs"]
@@ -10,8 +9,6 @@ pub(crate) mod server;
 #[path = "../../src/tests/snapshot.rs"]
 pub(crate) mod snapshot;
 
-#[cfg(unix)]
-use std::io::Write as _;
 use std::process::Command;
 
 pub(crate) use process::command;
@@ -19,13 +16,6 @@ pub(crate) use process::command;
 /// A command that runs the program.
 pub(crate) fn protoward() -> Command {
     command(process::PROGRAM)
-}
-
-/// Reports that part of a test cannot run on this machine. Bypasses output capture, so that the
-/// message is always visible.
-#[cfg(unix)]
-pub(crate) fn skipped(what: &str) {
-    let _ = writeln!(std::io::stderr(), "SKIPPED: {what}");
 }
 
 /// Returns the only subject of a JSON report, with the findings under `findings`.

@@ -4,7 +4,6 @@
 //! one format, or compare several.
 
 mod github;
-mod json;
 mod junit;
 mod random;
 mod same;

@@ -1,26 +1,14 @@
-//! SARIF output conforms to the OASIS schema, and its fingerprints are stable.
-//!
-//! `sarif-2.1.0.schema.json` is published by Microsoft. Its license is in the same directory.
+//! SARIF output is consistent, and its fingerprints are stable. `tests/e2e/schemas/` validates it.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::{Reports, cases, example, example_directory, list};
+use super::{Reports, example, example_directory, list};
 use crate::rule_pages;
-use crate::support::json_schema::errors;
 
 fn run(reports: &Reports) -> Value {
     reports.json("sarif")["runs"][0].take()
-}
-
-#[test]
-fn it_fits_the_schema_of_the_standard() {
-    let schema = serde_json::from_str(include_str!("../../data/sarif/sarif-2.1.0.schema.json"))
-        .expect("JSON");
-    for reports in cases() {
-        assert_eq!(errors(&reports.json("sarif"), &schema), [""; 0]);
-    }
 }
 
 #[test]
