@@ -130,6 +130,19 @@ impl ChangedFiles {
         self.paths.get(path) == Some(&FileChange::Deleted)
     }
 
+    /// Returns the old paths of the files that were renamed only in case.
+    pub fn renamed_in_case(&self) -> BTreeSet<&Path> {
+        let lowercase = |file: &Path| file.to_string_lossy().to_lowercase();
+        let with = |wanted| {
+            let files = self.all().filter(move |(_, change)| *change == wanted);
+            files.map(|(file, _)| file)
+        };
+        let added: BTreeSet<_> = with(FileChange::Added).map(lowercase).collect();
+        with(FileChange::Deleted)
+            .filter(|file| added.contains(&lowercase(file)))
+            .collect()
+    }
+
     /// Returns the changes at or below `path`, in sorted order.
     pub fn below<'a>(
         &'a self,

@@ -133,6 +133,12 @@ impl<'a> JobLoader<'a> {
             side.scope = job.scope;
             side.move_candidates.clone_from(&job.move_candidates);
         }
+        if let Some(changes) = job.changes() {
+            // On macOS and Windows, the old path would load the renamed file a second time.
+            let renamed = changes.diff.files.renamed_in_case();
+            let candidates = &mut selection.new.move_candidates;
+            candidates.retain(|file| !renamed.contains(file.as_path()));
+        }
         selection.old.omitted.clone_from(&omitted.old);
         selection.new.omitted.clone_from(&omitted.new);
         selection.new.shared_types.clone_from(&job.shared_types);

@@ -319,8 +319,13 @@ impl Planner<'_> {
         mut job: Job,
         followed: Option<&FollowedPath>,
     ) -> Result<()> {
-        if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
+        if let Some(followed) = followed
+            && (job.versions.len() == 1 || followed.was_missing()?)
+        {
             followed.ensure_exact_case()?;
+        }
+
+        if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
             let inputs = self.context.inputs;
             let diff = only.changes.as_ref().map(|changes| &changes.diff);
             match only.absence(self.context).map(|error| error.kind) {

@@ -103,7 +103,7 @@ impl FollowedPath {
     }
 
     /// Whether the path is missing from any baseline commit.
-    fn was_missing(&self) -> Result<bool> {
+    pub fn was_missing(&self) -> Result<bool> {
         for old in &self.snapshots {
             if !old.contains(&self.new.path)? {
                 return Ok(true);
