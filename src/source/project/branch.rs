@@ -16,7 +16,7 @@ use crate::model::{
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::vfs::{
     BaseCommit, CheckedPath, CheckedRevision, FileChange, MaxSize, NamedCommits, Repository,
-    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, repository_top,
+    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata, repository_top,
 };
 use crate::wording;
 
@@ -154,6 +154,7 @@ impl Branch {
             // Without an extension, it may be a symlink to a directory of them.
             change != FileChange::Deleted
                 && file.extension().is_none_or(|end| end == "toml")
+                && !is_macos_metadata(file)
                 && file.iter().any(|name| name == AcceptFile::DIRECTORY)
         };
         let edits = self.tracked_edits(is_accept_file)?.into_iter();
