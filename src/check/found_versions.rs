@@ -44,7 +44,7 @@ pub fn compare_all(
     let mut violation_count = 0;
     for existing in (0..context.options.found.len()).rev() {
         if violation_count > MAX_VIOLATIONS {
-            compared.stop = Some(context.version(existing + 1).name().to_string());
+            compared.stop = Some(context.version(existing + 1).name());
             break;
         }
         if !context.is_readable(existing) {

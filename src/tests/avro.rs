@@ -263,6 +263,7 @@ fn long_chains_of_records() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn large_unions_of_renamed_records() {
     let union = |count, namespace: &str| {
         let records = records(0..count, |_| r#"{"name": "a", "type": "int"}"#.to_owned());
@@ -277,6 +278,7 @@ fn large_unions_of_renamed_records() {
 
 /// Each branch of the writer's union is looked up in the reader's union.
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn large_unions_that_gain_a_member() {
     let union = |count: usize| {
         let members: Vec<String> = (0..count)
@@ -333,6 +335,7 @@ fn long_inherited_names_are_an_error() {
 
 /// JSON readers ignore aliases, so only they have to try every pair of union branches.
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn limit_that_only_readers_of_json_reach() {
     let members = records(0..1_000, |_| r#"{"name": "a", "type": "int"}"#.to_owned());
     let old = parse(&format!("[{members}]"));

@@ -61,9 +61,11 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("BUILDKITE", ReusesClone),
     ("BUILDKITE_PULL_REQUEST_BASE_BRANCH", TargetBranch),
     ("BUILDKITE_PIPELINE_DEFAULT_BRANCH", DefaultBranch),
+    ("BUILDKITE_BRANCH", PushedBranch),
     ("BUILDKITE_TAG", Tag),
     // CircleCI, TeamCity and AWS CodeBuild
     ("CIRCLECI", IsCi),
+    ("CIRCLE_BRANCH", PushedBranch),
     ("CIRCLE_TAG", Tag),
     ("TEAMCITY_VERSION", IsCi),
     ("CODEBUILD_BUILD_ID", IsCi),

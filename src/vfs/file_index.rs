@@ -25,6 +25,8 @@ pub struct FileIndex {
 
     /// Cached results of [`Self::nearest_files`], keyed by import.
     nearest: Cache<String, NearestFiles>,
+    /// Cached results of [`Self::find_in_other_case`], keyed by import.
+    in_other_case: Cache<String, Option<usize>>,
     /// The hidden directories whose files are not indexed.
     pub(super) hidden: Vec<String>,
 }
@@ -74,6 +76,7 @@ impl FileIndex {
             directory_symlinks: Vec::new(),
             by_ending: OnceLock::new(),
             nearest: Cache::default(),
+            in_other_case: Cache::default(),
             hidden: Vec::new(),
         }
     }
@@ -203,9 +206,12 @@ impl FileIndex {
 
     /// Returns a file that `import` would match if case were ignored, as it usually is on macOS.
     pub fn find_in_other_case(&self, import: &str) -> Option<&str> {
-        let indices = self.files_ending_with(import).into_iter();
-        let mut names = indices.map(|index| self.entry(index).name);
-        names.find(|name| !name.ends_with(import))
+        let mut known = lock(&self.in_other_case);
+        let index = known.entry(import.to_owned()).or_insert_with(|| {
+            let mut indices = self.files_ending_with(import).into_iter();
+            indices.find(|&index| !self.entry(index).name.ends_with(import))
+        });
+        Some(self.entry((*index)?).name)
     }
 
     /// Returns the indices of the files whose trailing path components match `import` in any case.

@@ -8,13 +8,13 @@ use prost_reflect::prost::Message as _;
 use prost_reflect::prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
 use regex_lite::Regex;
 
-use crate::support::random::{Random, repeat};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 use crate::support::scratch::Scratch;
 
 #[test]
 fn random_removals_are_reserved() {
     let mut fixed = 0;
-    repeat(40, |random| {
+    repeat(sample(200), |random| {
         let [old, new] = Generator::files(random);
         let directory = Scratch::new();
         directory.write("old/a.proto", &old);
@@ -57,7 +57,10 @@ fn random_removals_are_reserved() {
         assert_eq!(before, after, "{new}\n{edited}");
         assert_only_reserved_differs(&new, &edited);
     });
-    assert!(fixed > 30, "only {fixed} files were fixed");
+    assert!(
+        is_small_sample() || fixed > sample(150),
+        "only {fixed} files were fixed"
+    );
 }
 
 /// Asserts that the only edits are `reserved` statements, on new lines or before a closing brace.

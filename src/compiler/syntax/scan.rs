@@ -130,8 +130,11 @@ impl TopLevelStatement {
             // Before the keyword, there can be `export` or `local`, or a statement that lacks its `;`.
             ([.., b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
             ([.., b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),
-            ([b"syntax" | b"edition", ..], None)
-            | ([b"option", b"features" | b"java_string_check_utf8", ..], None) => {
+            (
+                [b"syntax" | b"edition", ..]
+                | [b"option", b"features" | b"java_string_check_utf8", ..],
+                None,
+            ) => {
                 self.is_setting = true;
             }
             ([b"extend", name @ ..], _) => self.extended.push(join(name)),

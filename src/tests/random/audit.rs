@@ -74,7 +74,7 @@ fn rejected_consumers(history: &Subject) -> Vec<(String, String)> {
 #[test]
 fn an_audit_finds_what_the_checks_of_its_versions_find() {
     let mut verdicts = BTreeSet::new();
-    repeat(600, |random| {
+    repeat(sample(3_000), |random| {
         let history = Subject {
             denies_warnings: random.below(4) == 0,
             ..random_history(random)

@@ -47,7 +47,7 @@ pub(crate) fn sample(full: usize) -> usize {
     (full * *PERCENT).div_ceil(100)
 }
 
-/// Whether the sample is too small to tell what a generator can produce.
+/// Whether only the few cases of a plain `cargo test` run. They cannot tell what a generator can produce.
 pub(crate) fn is_small_sample() -> bool {
     *PERCENT < 20
 }

@@ -17,7 +17,7 @@ PROTOWARD = Path(os.environ.get("PROTOWARD", "target/debug/protoward")).resolve(
 SCHEMA = "orders/src/main/proto/order.proto"
 
 # The repository has a second package in `fuzz/`, so Cargo needs the name.
-CARGO = '#!/bin/sh\n[ "$*" = "install --locked --git https://github.com/OWNER/NAME protoward" ]\n'
+CARGO = '#!/bin/sh\ncase "$*" in "install --locked"*" protoward") ;; *) exit 2 ;; esac\n'
 
 POM = """<project>
   <modelVersion>4.0.0</modelVersion>
@@ -46,7 +46,7 @@ class Recipes(unittest.TestCase):
         self.shell("origin", "git switch -q main")
         self.commit("retyped", "string id = 1;")
         # Only a check of the whole branch sees its break.
-        self.shell("origin", "git commit -qm later --allow-empty && git switch -q main && git tag nightly")
+        self.shell("origin", "git commit -qm later --allow-empty && git switch -q main && git tag nightly && git branch fresh")
         self.shell(".", "git clone -q origin clone")
 
     def write(self, name, text):
@@ -85,21 +85,21 @@ class Recipes(unittest.TestCase):
         [step] = yaml.safe_load(recipe("ci", "Buildkite"))["steps"]
         self.shell("origin", "git tag -f nightly develop")
         variables = {"BUILDKITE": "true", "BUILDKITE_PIPELINE_DEFAULT_BRANCH": "main"}
-        for branch, target, status in [("safe", "develop", 0), ("broken", "develop", 1), ("retyped", "", 1)]:
-            self.run_job(branch, step["commands"], status, BUILDKITE_PULL_REQUEST_BASE_BRANCH=target, **variables)
+        for branch, target, status in [("safe", "develop", 0), ("broken", "develop", 1), ("retyped", "", 1), ("fresh", "", 0)]:
+            self.run_job(branch, step["commands"], status, BUILDKITE_BRANCH=branch, BUILDKITE_PULL_REQUEST_BASE_BRANCH=target, **variables)
 
     def test_circleci(self):
         steps = yaml.safe_load(recipe("ci", "CircleCI"))["jobs"]["protoward"]["steps"]
         commands = [step["run"] for step in steps if "run" in step]
-        for branch, status in [("safe", 0), ("retyped", 1)]:
-            self.run_job(branch, commands, status, CIRCLECI="true")
+        for branch, status in [("safe", 0), ("retyped", 1), ("fresh", 0)]:
+            self.run_job(branch, commands, status, CIRCLECI="true", CIRCLE_BRANCH=branch)
 
     def test_default_branch(self):
         self.shell("origin", "git tag v1.0 && git merge -q retyped~1")
         self.shell("clone", "git fetch -q --tags")
-        self.shell("clone", "git merge -q origin/main && protoward check", 2, CIRCLECI="true")
+        self.shell("clone", "git merge -q origin/main && protoward check", 2, CIRCLECI="true", CIRCLE_BRANCH="main")
         for command in recipe("ci", "Builds of the default branch").splitlines():
-            self.run_job("main", [command], 1, CIRCLECI="true")
+            self.run_job("main", [command], 1, CIRCLECI="true", CIRCLE_BRANCH="main")
 
     def test_branch_of_develop(self):
         self.shell("clone", "git checkout -q broken && git reset -q --soft HEAD~1")

@@ -4,6 +4,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::{env, fs};
 
 use super::record_source;
+use crate::support::random::is_small_sample;
 use crate::support::scratch::{Output, Scratch};
 
 /// Logs each command, and runs `$FAULT` instead of `$VICTIM`.
@@ -88,7 +89,8 @@ fn a_failing_command_never_hides_a_break() {
         for args in [&[][..], &["api"], &["git:topic", "--against", "v*"]] {
             let (output, commands) = check(scratch, args, "", "");
             output.exits_with(1, &[]);
-            for (victim, fault) in itertools::iproduct!(&commands, FAULTS) {
+            let step = if is_small_sample() { 7 } else { 1 };
+            for (victim, fault) in itertools::iproduct!(&commands, FAULTS).step_by(step) {
                 let (output, _) = check(scratch, args, victim, fault);
                 assert!(
                     matches!(output.exit, Some(1..=3)),

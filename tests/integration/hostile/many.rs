@@ -83,6 +83,7 @@ fn response(subject: &str, version: u32, other: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn subjects_that_refer_to_each_other() {
     let scratch = Scratch::new();
     let name = |at: usize| format!("s{}", at % 4_000);
@@ -184,6 +185,7 @@ fn many_versions_with_a_missing_import_in_a_large_repository() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn many_renamed_aliases() {
     let scratch = Scratch::new();
     for name in ["a", "b"] {
@@ -239,6 +241,7 @@ fn a_change_among_many_moved_copies_is_a_conflict() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn too_many_differing_copies_are_undecided() {
     let scratch = Scratch::new();
     for at in 1..=1000 {
@@ -296,6 +299,7 @@ fn many_versions_that_share_a_large_reference() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn many_allowed_paths_with_many_findings() {
     let scratch = Scratch::new();
     for (directory, field_type) in [("old", "int32"), ("new", "string")] {

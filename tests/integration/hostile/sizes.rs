@@ -81,6 +81,7 @@ fn max_input_size_includes_imports() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn declarations_are_counted_before_they_are_stored() {
     let scratch = Scratch::new();
     for tag in [0x1a, 0x22, 0x2a, 0x32, 0x3a] {

@@ -7,7 +7,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::support::random::{Random, repeat, sample};
+use crate::support::random::{Random, is_small_sample, repeat, sample};
 use crate::support::scratch::Scratch;
 
 /// The size of each of the three groups of interdependent files.
@@ -278,7 +278,7 @@ fn reading_fewer_files_keeps_the_findings() {
         }
     });
     assert!(
-        3 * telling > 2 * total,
+        is_small_sample() || 3 * telling > 2 * total,
         "only {telling} of {total} cases have a finding and leave files unread"
     );
 }

@@ -168,7 +168,9 @@ impl<'a> AvroAdvice<'a> {
             return for_record;
         }
 
-        let for_field = format!("add `\"{}\"` to the field's `aliases`", rename.names.old);
+        let OldNew { old, new } = &rename.names;
+        let for_field =
+            format!("if `{new}` means the same, add `\"{old}\"` to the field's `aliases`");
         Some(iter::once(for_field).chain(for_record).join(", and "))
     }
 
@@ -257,16 +259,18 @@ pub(in crate::lang::avro) fn also_restore<'n>(
     mut pending: Vec<&'n str>,
     uses_if_deleted: impl Fn(&str) -> Option<Vec<&'n str>>,
 ) -> Description {
-    // A chain of deleted types would otherwise take quadratic time.
-    const MAX_TYPES: usize = 100;
+    // Each name costs a search, in every finding.
+    const MAX_NAMES: usize = 100;
 
+    let mut seen = HashSet::default();
     let mut deleted = BTreeSet::new();
     while let Some(name) = pending.pop()
-        && deleted.len() < MAX_TYPES
+        && seen.len() < MAX_NAMES
     {
-        if let Some(uses) = uses_if_deleted(name)
-            && deleted.insert(name)
+        if seen.insert(name)
+            && let Some(uses) = uses_if_deleted(name)
         {
+            deleted.insert(name);
             pending.extend(uses);
         }
     }

@@ -128,7 +128,7 @@ impl<'a> FaultDescriber<'a> {
         };
 
         Problem {
-            kind: self.kind(fault),
+            kind: Self::kind(fault),
             element: shorten(declaration.name),
             change: Change::optional(property, values.map(|value| value.map(shorten_value))),
             offsets: declaration.offsets.versions(self.direction),
@@ -148,7 +148,7 @@ impl<'a> FaultDescriber<'a> {
     }
 
     /// Returns the fault's kind, or `Root` if the root type changed.
-    fn kind(&self, fault: &Fault) -> ProblemKind {
+    fn kind(fault: &Fault) -> ProblemKind {
         let is_root_type = fault.node.is_top_level() && fault.resized.is_none();
         match fault.kind {
             ProblemKind::Type if is_root_type => ProblemKind::Root,

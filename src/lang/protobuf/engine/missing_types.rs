@@ -84,7 +84,13 @@ fn report(
     old_file: &str,
 ) -> FileViolation {
     let element = pool.full_name(user);
-    let (cause, help) = match pool[pool.file(user)].describe_wrong_case() {
+    // Another import does not explain a type that was deleted from its file.
+    let file = &pool[pool.file(user)];
+    let imports_old_file = file
+        .imports
+        .iter()
+        .any(|import| *import.path == *old_file && !import.is_missing);
+    let (cause, help) = match file.describe_wrong_case().filter(|_| !imports_old_file) {
         Some(cause) => (format!("but {cause}"), wording::FIX_THE_CASE.to_owned()),
         None => (
             format!("which is only declared in {}", existing.name()),

@@ -140,9 +140,15 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         return with_json_names(Description::new(message, help), context);
     }
 
+    let keep = match context.siblings() {
+        Some(values) if values.new.reserved.has_name(old) => "remove the reservation, keep",
+        _ => "keep",
+    };
     let description = Description::new(
         format!("value `{old}` was renamed to {}", context.subject()),
-        format!("keep `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"),
+        format!(
+            "{keep} `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"
+        ),
     );
     with_json_names(description, context)
 }

@@ -7,6 +7,7 @@ use itertools::Itertools;
 use super::edited;
 use super::prelude::*;
 use crate::compiler::descriptor::WireType;
+use crate::compiler::schema::File;
 use crate::lang::protobuf::annotations::options::OptionMeaning;
 pub use crate::model::rules::not_compared::RULE;
 use crate::wording;
@@ -122,7 +123,7 @@ fn explain_missing(context: &Context<'_, '_>) -> (String, &'static str) {
         .pools
         .zip(context.node.positions())
         .map(|(pool, id)| Some(&pool[pool.file(id?)]));
-    if let Some(cause) = files.new.and_then(|file| file.describe_wrong_case()) {
+    if let Some(cause) = files.new.and_then(File::describe_wrong_case) {
         return (cause, wording::FIX_THE_CASE);
     }
 

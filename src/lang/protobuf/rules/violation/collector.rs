@@ -24,11 +24,14 @@ pub struct RuleOptions<'r> {
     pub earlier: FindEarlierVersions<'r>,
     /// Whether a member of the new type took its number after a version between the two had left it
     /// free. To the diff, that looks like a rename.
-    pub reuses_number: &'r dyn Fn(OldNew<Target>, Member<'_>) -> bool,
+    pub reuses_number: ReusesNumber<'r>,
 }
 
 /// See [`RuleOptions::earlier`].
 type FindEarlierVersions<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
+
+/// See [`RuleOptions::reuses_number`].
+type ReusesNumber<'r> = &'r dyn Fn(OldNew<Target>, Member<'_>) -> bool;
 
 impl RuleOptions<'_> {
     /// Returns both directions, with the requested directions first.

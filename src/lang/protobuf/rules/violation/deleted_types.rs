@@ -4,10 +4,11 @@ use std::collections::VecDeque;
 use std::iter::successors;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::context::Context;
 use crate::compiler::schema::{ElementId, Pool, Target};
-use crate::model::OldNew;
+use crate::model::{OldNew, file_name};
 use crate::wording;
 
 /// The maximum number of types to name.
@@ -44,12 +45,17 @@ impl Context<'_, '_> {
         declaration.map_or_else(Vec::new, |id| types_used_by(self.pools.old, id))
     }
 
-    /// Quotes the names of the deleted `types`, and of the deleted types that those need in turn.
+    /// Names the deleted `types`, the deleted types that those need in turn, and their deleted imports.
     fn deleted_types(&self, types: Vec<Target>) -> Vec<String> {
         let pool = self.pools.old;
         // The declaration and its scopes need no mention, even if they were renamed.
         let scopes = successors(self.node.declarations.old, |id| pool.enclosing(*id));
         let mut seen: HashSet<String> = scopes.map(|id| pool.full_name(id)).collect();
+
+        let imports = types
+            .iter()
+            .filter_map(|&target| self.deleted_import(target));
+        let imports = imports.unique().collect_vec();
 
         let mut names = Vec::new();
         let mut pending = VecDeque::from(types);
@@ -72,7 +78,35 @@ impl Context<'_, '_> {
             names.push(format!("`{}`", wording::cut(&name)));
             pending.extend(types_used_by(pool, deleted));
         }
+        if !imports.is_empty() {
+            let noun = if imports.len() == 1 {
+                "import"
+            } else {
+                "imports"
+            };
+            names.push(format!("the {noun} of {}", wording::list(imports)));
+        }
         names
+    }
+
+    /// Returns the import that provided an old type, if the file of the declaration no longer has it.
+    fn deleted_import(&self, target: Target) -> Option<&str> {
+        let files = self.pools.files(self.node.positions().both()?);
+        let pool = self.pools.old;
+        let home = &pool[pool.file(ElementId::from_target(target)?)].name;
+        let import = files
+            .old
+            .imports
+            .iter()
+            .find(|import| import.path == *home)?;
+
+        // After a move, the same file has another path.
+        let mut kept = files
+            .new
+            .imports
+            .iter()
+            .map(|kept| file_name(&kept.written));
+        (!kept.contains(&file_name(&import.written))).then_some(&import.written)
     }
 
     /// Whether an old type is certain to be gone. A file that is no longer imported may not be loaded.

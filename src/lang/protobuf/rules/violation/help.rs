@@ -8,6 +8,7 @@ use std::iter;
 use super::context::Context;
 use super::features::Feature;
 use crate::compiler::descriptor::Kind;
+use crate::compiler::descriptor::default_json_name;
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::{OldNew, Rule};
@@ -65,7 +66,7 @@ impl<'c> Context<'c, '_> {
     }
 
     /// Returns the members of the enclosing message or enum in each version.
-    fn siblings(&self) -> Option<OldNew<Members<'c>>> {
+    pub fn siblings(&self) -> Option<OldNew<Members<'c>>> {
         let ids = self.node.declarations.both()?;
         let owners = self.pools.zip(ids).map(|(pool, id)| pool.owner(id));
         Members::of_both(self.pools, owners)
@@ -202,7 +203,8 @@ impl<'c> Context<'c, '_> {
 
         let OldNew { old, new } = fields.map(|field| &*field.name);
         let keep = self.restoring_types(format!("keep `{old}`"));
-        if old == new {
+        // `userId` and `user_id` cannot both exist, because they have the same name in JSON.
+        if default_json_name(old).eq(default_json_name(new)) {
             let advice = format!("{keep} and add a new field");
             return match self.declare_successor(fields) {
                 Some(declaration) => format!("{advice}, for example `{declaration}`"),
