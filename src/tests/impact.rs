@@ -65,6 +65,7 @@ fn schema(declaration: &str) -> Arc<Pool> {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn no_message_shows_more_than_the_impact() {
     let all: Vec<_> = declarations()
         .into_iter()

@@ -26,6 +26,7 @@ fn root() -> &'static Path {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn the_environment_does_not_matter() {
     let environments: [&[(&str, &str)]; 4] = [
         &[
@@ -91,6 +92,7 @@ fn write_history(scratch: &Scratch, numbers: impl Iterator<Item = usize>) {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn neither_threads_nor_the_order_of_files_matter() {
     let (one, other) = (Scratch::new(), Scratch::new());
     write_history(&one, 1..=30);

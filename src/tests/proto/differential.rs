@@ -424,6 +424,7 @@ fn write_construct(directory: &Path, case: &str) {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn single_constructs() {
     let directory = generate::scratch("constructs");
     for name in ["dep.proto", "opt.proto"] {

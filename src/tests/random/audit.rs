@@ -6,7 +6,7 @@ use strum::VariantArray as _;
 
 use super::edits::edited;
 use super::file::{ROOT, random_file, schema_of};
-use super::{Random, repeat, sample};
+use super::{Random, is_small_sample, repeat, sample};
 use crate::model::Matrix;
 use crate::tests::encode::encode_set;
 use crate::{
@@ -120,7 +120,7 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             assert_same_findings(&history, &audited, index, report);
         }
     });
-    assert!(verdicts.len() >= 3, "{verdicts:?}");
+    assert!(is_small_sample() || verdicts.len() >= 3, "{verdicts:?}");
 }
 
 /// Asserts that the audit agrees with the check of version `index`.

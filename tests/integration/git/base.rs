@@ -19,6 +19,7 @@ use std::fs;
 use rayon::prelude::*;
 
 use super::{Scratch, record_source};
+use crate::support::random::is_small_sample;
 
 const ITEM: &str = "syntax = \"proto3\";\npackage ci;\nmessage Item {}\n";
 
@@ -244,7 +245,8 @@ struct Check {
 
 #[test]
 fn the_right_commit_is_compared() {
-    let checks = checks();
+    let step = if is_small_sample() { 11 } else { 1 };
+    let checks: Vec<Check> = checks().into_iter().step_by(step).collect();
     let repositories: BTreeSet<Repository> = checks.iter().map(|check| check.repository).collect();
     let repositories: Vec<Repository> = repositories.into_iter().collect();
 

@@ -133,6 +133,7 @@ fn long_names_of_packages_and_outer_messages() {
 }
 
 #[test]
+#[ignore = "slow: run `.ci/run large`"]
 fn the_program_works_without_threads() {
     let scratch = Scratch::new();
     let fields = fields(3_000, |at| format!("int32 field_{at} = {at};"));
