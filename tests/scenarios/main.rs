@@ -312,7 +312,8 @@ impl Sandbox {
         }
 
         // Documentation, which SARIF includes, has examples, not suggestions.
-        if !matches!(subcommand(&args), Some("explain" | "man" | "completions"))
+        if is_thorough()
+            && !matches!(subcommand(&args), Some("explain" | "man" | "completions"))
             && !run.args.contains("--help")
             && !run.args.contains("sarif")
         {
@@ -463,7 +464,11 @@ impl Sandbox {
     }
 
     fn git(&self, args: &[&str]) -> Result {
-        let output = self.command("git").args(args).output()?;
+        // Otherwise, each commit starts a second process.
+        let mut git = self.command("git");
+        git.args(["-c", "maintenance.auto=false"]);
+
+        let output = git.args(args).output()?;
         if !output.status.success() {
             fail!("git {args:?} failed:\n{}", printed_text(&output));
         }
@@ -503,6 +508,12 @@ impl Sandbox {
         }
         Ok(())
     }
+}
+
+/// Whether to also run the commands that the program suggests. They take a third of the time, so a
+/// plain `cargo test` leaves them to `.ci/run`.
+fn is_thorough() -> bool {
+    std::env::var_os("PROTOWARD_TEST_PERCENT").is_some()
 }
 
 fn subcommand(args: &[String]) -> Option<&str> {

@@ -1,9 +1,8 @@
 //! Scratch directories, in which tests create repositories and run the program.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
-use std::sync::atomic::{AtomicU32, Ordering};
 
 /// A directory that is deleted at the end of a test.
 pub(crate) struct Scratch {
@@ -12,15 +11,11 @@ pub(crate) struct Scratch {
 
 impl Scratch {
     pub(crate) fn new() -> Self {
-        static COUNT: AtomicU32 = AtomicU32::new(0);
-        let process = std::process::id();
-        let number = COUNT.fetch_add(1, Ordering::Relaxed);
-        let name = format!("scratch-{process}-{number}");
-        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+        // This must not be in `target/`, where the program would find this repository.
+        let directory = tempfile::TempDir::with_prefix("protoward-test-").expect("a directory");
 
-        // An earlier process with the same id may have been killed before it cleaned up.
-        let _ = fs::remove_dir_all(&path);
-        fs::create_dir_all(&path).expect("a directory");
+        // On macOS, the temporary directory is behind a symlink, which git resolves.
+        let path = dunce::canonicalize(directory.keep()).expect("a path");
         Self { path }
     }
 
