@@ -257,11 +257,14 @@ impl AvroIndex {
             else {
                 continue;
             };
-            // The text may not even be JSON, so look for `"name": "…"`. Fields start in lowercase.
+            // The text may not even be JSON, so look for `"name": "…"`. The first is usually the
+            // name of the top-level type. After it, fields are the ones that start in lowercase.
             let text = document.main().as_str().unwrap_or_default();
-            for (key, _, value) in text.split('"').tuple_windows() {
-                if key == "name" && simple_name(value).starts_with(char::is_uppercase) {
-                    errors.insert(simple_name(value).to_owned(), Arc::clone(&error));
+            let entries = text.split('"').tuple_windows();
+            let names = entries.filter(|&(key, _, _)| key == "name");
+            for (position, (_, _, name)) in names.enumerate() {
+                if position == 0 || simple_name(name).starts_with(char::is_uppercase) {
+                    errors.insert(simple_name(name).to_owned(), Arc::clone(&error));
                 }
             }
         }

@@ -128,7 +128,8 @@ impl AvroDocument {
             .map_err(|error| self.input_error(&error, version))
     }
 
-    /// Returns an error for each file that refers to an unresolved type that is not external.
+    /// Returns an error for each file that refers to a type that is not external, and that not even
+    /// an invalid file defines.
     pub fn files_with_undefined_types(
         &self,
         version: &Version,
@@ -140,7 +141,7 @@ impl AvroDocument {
         };
         let undefined: HashSet<_> = schema
             .unresolved_names()
-            .filter(|name| !is_external(name))
+            .filter(|name| !is_external(name) && !self.invalid_types.contains_key(*name))
             .collect();
 
         // Linking leaves the placeholder of every reference in the schema.
