@@ -168,7 +168,10 @@ fn failing_elements(
 
     let findings = subject["findings"].as_array().into_iter().flatten();
     let errors = findings.filter(|finding| finding["level"] == "error");
+    // The generator never reuses a number. Switching a field to a message of the same name in another
+    // package can look like it, as `docs/reference/inputs.md` says.
     errors
+        .filter(|finding| finding["rule"] != "NUMBER_REUSED")
         .filter_map(|finding| Some(finding["element"].as_str()?.to_owned()))
         .collect()
 }
