@@ -4,7 +4,8 @@ use std::fmt::Display;
 
 use super::version::LoadedVersion;
 use crate::model::{
-    Diagnostics, ErrorKind, FileViolation, GitBaseline, Incomplete, InputError, Origin, Strategy,
+    Diagnostics, ErrorKind, FileViolation, GitBaseline, Incomplete, IncompleteCause, InputError,
+    Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -101,6 +102,14 @@ pub enum HistoryGap {
     NotFetched(Incomplete),
     /// A transitive strategy needs them, but they exceed a limit.
     TooLong,
+}
+
+impl HistoryGap {
+    /// Returns `None` if the versions may be `missing` for another reason.
+    pub fn of_shallow_clone(missing: &Incomplete) -> Option<Self> {
+        let is_shallow = matches!(missing.why, IncompleteCause::ShallowClone(_));
+        is_shallow.then(|| Self::NotFetched(missing.clone()))
+    }
 }
 
 /// What planning and loading have to report, before anything is compared.

@@ -13,7 +13,8 @@ use crate::model::{
 #[derive(Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Rollout {
-    /// Whether a declaration was removed. Old programs may rely on it, so no order is safe.
+    /// Whether a declaration was removed, or lost its number to another one in an earlier version. Old
+    /// programs may rely on it, so no order is safe.
     pub has_removals: bool,
     /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
     /// fail on the type that they lack.

@@ -7,7 +7,7 @@ use crate::model::{FileViolation, OldNew, RuleClass};
 
 pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");
 
-/// Describes a removed message or Avro schema.
+/// Describes a removed Avro schema or type.
 pub fn describe_removed(noun: &str, name: &str) -> Description {
     Description::new(
         format!("{noun} `{name}` was removed"),

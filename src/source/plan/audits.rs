@@ -16,7 +16,7 @@ use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::history::{HistoryKind, Provenance};
+use crate::history::{HistoryGap, HistoryKind, Provenance};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::source::arguments::{LoadOptions, Source};
@@ -213,7 +213,7 @@ fn is_first_version(
             return Ok(false);
         }
     }
-    Ok(true)
+    Ok(!only.latest().is_package(context))
 }
 
 /// Plans the commits that changed a source file, followed by its uncommitted state.
@@ -235,6 +235,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     };
 
     let mut job = Job::default();
+    job.provenance.gap = incomplete.as_ref().and_then(HistoryGap::of_shallow_clone);
     job.notes.diagnostics.extend(incomplete);
     let source = Source::Git {
         revision: Revision::Commit("HEAD".to_owned()),

@@ -9,7 +9,7 @@ use super::directories::layout::in_version_order;
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Job, PlannedVersion};
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
-use crate::model::{Diagnostic, GitBaseline, IncompleteCause, Result};
+use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
@@ -144,10 +144,8 @@ impl BaselinePlanner<'_> {
             .notes
             .diagnostics
             .extend(note.map(Diagnostic::Note));
-        if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete)
-            && matches!(missing.why, IncompleteCause::ShallowClone(_))
-        {
-            self.job.provenance.gap = Some(HistoryGap::NotFetched(missing.clone()));
+        if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete) {
+            self.job.provenance.gap = HistoryGap::of_shallow_clone(missing);
         }
         self.job.notes.diagnostics.extend(incomplete);
 

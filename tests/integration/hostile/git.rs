@@ -33,7 +33,6 @@ fn store(scratch: &Scratch, args: &[&str], bytes: &[u8]) -> String {
 }
 
 #[test]
-#[ignore = "slow: run `.ci/run large`"]
 fn refs_that_look_like_options() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);

@@ -104,16 +104,13 @@ impl<'a> AvroAdvice<'a> {
         self.add_alias().filter(|_| !self.needs_earlier_name())
     }
 
-    /// Whether a guessed rename would also pass as a removal and an addition with a default.
-    pub fn may_be_new_field(&self) -> bool {
-        let Some(rename) = self.rename.filter(|rename| !rename.has_alias()) else {
-            return false;
-        };
+    /// Returns the removed field, if the new one is only guessed to be its successor.
+    pub fn guessed_predecessor(&self) -> Option<&'a AvroField> {
+        let rename = self.rename.filter(|rename| !rename.has_alias())?;
         let AvroDeclaration::Field { record, index } = rename.fields.old else {
-            return false;
+            return None;
         };
-        let removed = &self.schemas.old.types[record].kind.fields()[index];
-        removed.default.is_some()
+        self.schemas.old.types[record].kind.fields().get(index)
     }
 
     /// Returns the field as the latest version has it.

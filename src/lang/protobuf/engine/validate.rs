@@ -9,10 +9,12 @@ use itertools::Itertools;
 
 use super::{ProtobufEngine, missing_types};
 use crate::compiler::FileHeader;
+use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
 use crate::model::{OldNew, is_test_or_third_party};
+use crate::wording::FIX_THE_CASE;
 
 pub(super) fn validate(
     engine: &ProtobufEngine,
@@ -28,6 +30,15 @@ pub(super) fn validate(
     let Some(new) = engine.files(proposed) else {
         return validation;
     };
+
+    // Even if no comparison needs it, such an import does not compile on Linux.
+    let mut files = new.pool().files.iter();
+    if validation.results.is_empty()
+        && let Some(cause) = files.find_map(File::describe_wrong_case)
+    {
+        let note = format!("{cause}: {FIX_THE_CASE}");
+        validation.diagnostics.note(note);
+    }
 
     let test_only = test_only_broken_files(new);
     let mut unchanged = HashSet::default();

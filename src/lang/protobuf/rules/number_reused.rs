@@ -40,8 +40,11 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
 pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for types in diff.types_and_substitutes() {
         for (edit, member) in diff.added_members(types) {
-            if let Some(former) = types.members.old.numbered(member.number)
-                && former.name != member.name
+            // The aliases of an enum value count as one member, which has all of their names.
+            let (OldNew { old, new }, number) = (&types.members, member.number);
+            if let Some(former) = old.numbered(number)
+                && new.numbered(number).map(|first| first.id) == Some(member.id)
+                && new.named(former.name).map(|kept| kept.number) != Some(number)
                 && (violations.options().reuses_number)(types.ids, member)
             {
                 violations.add(misread(diff, edit, [former, member].into()));

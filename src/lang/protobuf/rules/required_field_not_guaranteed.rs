@@ -87,11 +87,15 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let description = match (fields.old, fields.new) {
         (None, _) => Description::new(format!("{subject} is new and required"), make_optional)
             .labels(context.without(), "new and required"),
-        (_, None) => Description::new(
-            format!("required field {subject} was removed"),
-            context.restoring_types(format!("keep `{name}` as long as any reader requires it")),
-        )
-        .labels("required", context.without() + " now"),
+        (_, None) => {
+            let mut help = format!("keep `{name}` as long as any reader requires it");
+            if context.is_reserved_now() {
+                help += ", and remove its reservation";
+            }
+            let message = format!("required field {subject} was removed");
+            Description::new(message, context.restoring_types(help))
+                .labels("required", context.without() + " now")
+        }
         _ => {
             let OldNew { old, new } = context.values();
             let keep_writing = format!(

@@ -37,7 +37,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         Description::new(
             format!("service {subject} was renamed to `{new_name}`"),
             context.restoring_types(format!(
-                "keep it alongside `{new_name}` until no client calls it"
+                "keep {subject} alongside `{new_name}` until no client calls it"
             )),
         )
         .label_values(names.map(|name| format!("`{name}`")))

@@ -216,7 +216,9 @@ fn describe_field_order(element: &str, change: &Change) -> Description {
 
 fn describe_move(element: &str, change: &Change) -> Description {
     let property = &change.property;
-    let message = format!("`{property}` of `{element}` moved from the field to its type");
+    let new = change.texts().new;
+    let message =
+        format!("`{property}` of `{element}` moved from the field to its type, and is now {new}");
     Description::new(message, option_changed::HELP).label_values(change.texts())
 }
 

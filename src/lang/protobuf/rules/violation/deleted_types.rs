@@ -1,6 +1,6 @@
 //! Finds the deleted types without which a restored declaration would not compile.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::iter::successors;
 
 use foldhash::HashSet;
@@ -52,14 +52,12 @@ impl Context<'_, '_> {
         let scopes = successors(self.node.declarations.old, |id| pool.enclosing(*id));
         let mut seen: HashSet<String> = scopes.map(|id| pool.full_name(id)).collect();
 
-        let imports = types
-            .iter()
-            .filter_map(|&target| self.deleted_import(target));
-        let imports = imports.unique().collect_vec();
-
+        let mut imports = BTreeSet::new();
         let mut names = Vec::new();
         let mut pending = VecDeque::from(types);
         while let Some(target) = pending.pop_front() {
+            imports.extend(self.deleted_import(target));
+
             // A nested type comes back with the outermost message that was deleted.
             let scopes = successors(ElementId::from_target(target), |id| {
                 pool.parent(*id).map(ElementId::Message)

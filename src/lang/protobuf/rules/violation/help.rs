@@ -7,8 +7,7 @@ use std::iter;
 
 use super::context::Context;
 use super::features::Feature;
-use crate::compiler::descriptor::Kind;
-use crate::compiler::descriptor::default_json_name;
+use crate::compiler::descriptor::{Kind, default_json_name};
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::{OldNew, Rule};
@@ -56,7 +55,7 @@ impl<'c> Context<'c, '_> {
         if scopes.any(|id| pool.is_deprecated(id)) {
             return format!("{restore}, keep it {duration}, then accept the change");
         }
-        format!("{restore}, marked as deprecated, and keep it {duration}")
+        format!("{restore}, mark it as deprecated, and keep it {duration}")
     }
 
     /// Returns the field or enum value in each version, if both have it.

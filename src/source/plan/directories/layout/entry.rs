@@ -96,7 +96,7 @@ impl VersionEntry {
     }
 
     /// Whether this is a directory whose first schema has a package that contains the directory's name.
-    pub(super) fn is_package(&self, context: &LoadContext<'_>) -> bool {
+    pub fn is_package(&self, context: &LoadContext<'_>) -> bool {
         let TreePath { tree, path } = &self.place;
         // After an error, the entry is scanned in full, which reports it.
         let package = || {

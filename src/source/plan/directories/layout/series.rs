@@ -479,7 +479,8 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
         .all_unique();
     // A schema without a name may be a version, unless the others are unrelated too.
     let with_types = entries.iter().filter(|entry| !entry.types.names.is_empty());
-    let may_share_name = intent != Intent::Discovered
+    let are_bare = entries.iter().all(|entry| entry.name.is_bare());
+    let may_share_name = (intent != Intent::Discovered || are_bare)
         && with_types.count() < 2
         && entries.iter().any(|entry| entry.types.is_unnamed);
 

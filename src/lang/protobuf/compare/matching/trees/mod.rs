@@ -452,15 +452,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
         let sides = self.pools.zip(in_matched_services).zip(self.unmatched());
         sides.map(|((pool, ids), unmatched)| {
-            let mut methods = ids.iter().filter_map(|&id| pool.method(id)).collect_vec();
-            for service in service_ids(&unmatched) {
-                methods.extend(&pool[service].methods);
-            }
-            methods
-                .iter()
-                .flat_map(|method| [method.request, method.response])
-                .map(|message| &*pool[message].name)
-                .collect()
+            let declarations = unmatched.iter().map(|candidate| candidate.id).chain(ids);
+            let payloads = declarations.flat_map(|id| pool.payloads(id));
+            payloads.map(|message| &*pool[message].name).collect()
         })
     }
 
