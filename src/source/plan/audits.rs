@@ -213,6 +213,7 @@ fn is_first_version(
             return Ok(false);
         }
     }
+    // The `v1/` of the package `shop.v1` is edited in place, so its history is in git.
     Ok(!only.latest().is_package(context))
 }
 

@@ -200,19 +200,12 @@ impl EngineNode {
         };
 
         let add_default = || self.missing_default()?.help(advice.latest_field());
-        if let Some(undo) = advice.help()
-            && let Some(removed) = advice.guessed_predecessor()
+        if let Some(undo) = advice.help().filter(|_| advice.may_be_new_field())
             && let Some(add_default) = add_default()
         {
-            let add_field = format!("if it is a new field, {add_default}");
-            if removed.default.is_some() {
-                return description.with_only_help(add_field).or(undo);
-            }
-            // Bringing back a field of an earlier version could break the latest one.
-            if advice.latest.is_none() {
-                let keep_both = format!("{add_field}, and keep `{}`", removed.name);
-                return description.with_only_help(undo).or(keep_both);
-            }
+            return description
+                .with_only_help(format!("if it is a new field, {add_default}"))
+                .or(undo);
         }
         if let Some(help) = advice.help().or_else(add_default) {
             return description.with_only_help(help);

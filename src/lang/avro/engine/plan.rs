@@ -23,7 +23,6 @@ use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
 use crate::lang::copies::{Ambiguity, Definition};
 use crate::lang::engine::{EngineOptions, InvalidFile, Mode};
 use crate::lang::found::{FollowedType, FoundTypes};
-use crate::lang::is_schema;
 use crate::lang::loader::SearchScope;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::rules::{added, message_removed, not_compared, schema_reconstruction_failed};
@@ -368,7 +367,7 @@ impl<'a> AvroPlanner<'a> {
         types: VersionedTypePair<'_>,
     ) -> Option<TopLevelSchema> {
         // A registered schema takes its other types from references.
-        if self.is_old_registered() {
+        if self.options.has_verdict && matches!(self.versions.old.set, Some(AvroSet::Schema(_))) {
             return Some(old);
         }
 
@@ -408,16 +407,6 @@ impl<'a> AvroPlanner<'a> {
             path.is_some_and(|path| skipped.contains_key(path))
         }));
         Some(old)
-    }
-
-    /// Whether the old version is a schema from a registry, or a file that stands for one.
-    fn is_old_registered(&self) -> bool {
-        let old = self.versions.old;
-        let is_file = is_schema(self.options.versions[old.index].origin.path().as_ref());
-        let profile = self.options.levels.profile;
-        self.options.has_verdict
-            && matches!(old.set, Some(AvroSet::Schema(_)))
-            && (!is_file || matches!(profile, Profile::Pulsar | Profile::Confluent))
     }
 
     /// Whether the old version was found in git, and the baseline had already dropped its undefined type.

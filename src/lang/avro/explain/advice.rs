@@ -104,13 +104,16 @@ impl<'a> AvroAdvice<'a> {
         self.add_alias().filter(|_| !self.needs_earlier_name())
     }
 
-    /// Returns the removed field, if the new one is only guessed to be its successor.
-    pub fn guessed_predecessor(&self) -> Option<&'a AvroField> {
-        let rename = self.rename.filter(|rename| !rename.has_alias())?;
-        let AvroDeclaration::Field { record, index } = rename.fields.old else {
-            return None;
+    /// Whether a guessed rename would also pass as a removal and an addition with a default.
+    pub fn may_be_new_field(&self) -> bool {
+        let Some(rename) = self.rename.filter(|rename| !rename.has_alias()) else {
+            return false;
         };
-        self.schemas.old.types[record].kind.fields().get(index)
+        let AvroDeclaration::Field { record, index } = rename.fields.old else {
+            return false;
+        };
+        let removed = &self.schemas.old.types[record].kind.fields()[index];
+        removed.default.is_some()
     }
 
     /// Returns the field as the latest version has it.

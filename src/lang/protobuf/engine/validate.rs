@@ -13,7 +13,7 @@ use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
-use crate::model::{OldNew, is_test_or_third_party};
+use crate::model::{Diagnostic, OldNew, is_test_or_third_party};
 use crate::wording::FIX_THE_CASE;
 
 pub(super) fn validate(
@@ -31,13 +31,9 @@ pub(super) fn validate(
         return validation;
     };
 
-    // Even if no comparison needs it, such an import does not compile on Linux.
-    let mut files = new.pool().files.iter();
-    if validation.results.is_empty()
-        && let Some(cause) = files.find_map(File::describe_wrong_case)
-    {
-        let note = format!("{cause}: {FIX_THE_CASE}");
-        validation.diagnostics.note(note);
+    // The violation for an unresolved type already names its import.
+    if validation.results.is_empty() {
+        validation.diagnostics.extend(note_on_wrong_case(new));
     }
 
     let test_only = test_only_broken_files(new);
@@ -87,6 +83,14 @@ pub(super) fn validate(
         });
     }
     validation
+}
+
+/// Names the first import that differs from a file only in case. Even if no comparison needs it, it
+/// does not compile on Linux.
+fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
+    let mut files = files.pool().files.iter();
+    let cause = files.find_map(File::describe_wrong_case)?;
+    Some(Diagnostic::Note(format!("{cause}: {FIX_THE_CASE}")))
 }
 
 fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {

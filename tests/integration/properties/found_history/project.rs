@@ -251,48 +251,13 @@ impl Project {
         self.type_name(FieldType::Named(ROOT))
     }
 
-    pub fn has_several_packages(&self) -> bool {
-        self.layers[0].package != self.layers[1].package
-    }
-
     /// Returns the full names of the types in `api/`, and of all that they use.
     pub fn used_by_api(&self) -> Vec<String> {
-        self.reached_from((FIRST_IN_API..TYPE_COUNT).map(FieldType::Named).collect())
-    }
-
-    /// Returns the full names of the types behind the fields that were added or retyped since `baseline`.
-    pub fn newly_used(&self, baseline: &Self) -> Vec<String> {
-        let (_, new) = self.kept_and_new_uses(baseline);
-        self.reached_from(new)
-    }
-
-    /// Returns the full names of the types that have a copy in `baseline`, but no field that shows which
-    /// of the two they continue.
-    pub fn unused_copies(&self, baseline: &Self) -> Vec<String> {
-        let (kept, _) = self.kept_and_new_uses(baseline);
-        let copied = types_in(0).map(FieldType::Named);
-        let unused = copied.filter(|copied| baseline.copied.is_some() && !kept.contains(copied));
-        unused.map(|unused| self.type_name(unused)).collect()
-    }
-
-    fn kept_and_new_uses(&self, baseline: &Self) -> (Vec<FieldType>, Vec<FieldType>) {
-        let (mut kept, mut new) = (Vec::new(), Vec::new());
-        for (index, owner) in self.present() {
-            let before = &baseline.types[index];
-            for (number, used) in &owner.fields {
-                if before.is_present && before.fields.get(number) == Some(used) {
-                    kept.push(*used);
-                } else {
-                    new.push(*used);
-                }
-            }
-        }
-        (kept, new)
-    }
-
-    fn reached_from(&self, mut used: Vec<FieldType>) -> Vec<String> {
+        let mut used = Vec::new();
         for index in (0..TYPE_COUNT).rev() {
-            if self.types[index].is_present && used.contains(&FieldType::Named(index)) {
+            let itself = FieldType::Named(index);
+            if self.types[index].is_present && (index >= FIRST_IN_API || used.contains(&itself)) {
+                used.push(itself);
                 used.extend(self.types[index].fields.values());
             }
         }
