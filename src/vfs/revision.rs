@@ -1,7 +1,10 @@
 //! The revision and path parts of `git:REF:PATH`.
 
+use std::ffi::OsStr;
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
+
+use itertools::Itertools;
 
 use crate::model::{Origin, with_slashes};
 
@@ -83,7 +86,9 @@ impl GitPath {
         if is_anchored(path) {
             Self::OnDisk(path.into())
         } else {
-            Self::FromTop(path.components().collect())
+            // Collecting the components would take the `c:` in `a/c:d` for a drive on Windows.
+            let parts = path.iter().map(OsStr::to_string_lossy);
+            Self::FromTop(parts.format("/").to_string().into())
         }
     }
 }

@@ -13,7 +13,7 @@ fn run(directory: &Path, line: &str, env: &[(&str, &str)]) -> Output {
     let mut command = support::protoward();
     command.env("COLUMNS", "80").envs(env.iter().copied());
     let ended = command
-        .args(line.split(' '))
+        .args(shlex::split(line).expect("balanced quotes"))
         .current_dir(directory)
         .output()
         .expect("the program ends");
@@ -117,13 +117,14 @@ fn neither_threads_nor_the_order_of_files_matter() {
 fn the_working_directory_changes_only_the_names_of_files() {
     let orders = root().join("examples/pulsar");
     let whole = format!("{}/", orders.display());
+    let quoted = shlex::try_quote(&whole).expect("a path without NUL");
     for line in [
         "check @order.proto --against @history --root shop.Order --strategy full-transitive",
         "check @order.proto --against @history --format json",
         "inspect @order.proto @safe.proto --root shop.Order",
     ] {
         let here = run(&orders, &line.replace('@', ""), &[]);
-        let there = run(Path::new("/"), &line.replace('@', &whole), &[]);
+        let there = run(Path::new("/"), &line.replace('@', &quoted), &[]);
         assert_eq!(
             (
                 there.0,

@@ -13,9 +13,9 @@ use itertools::Itertools;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use ureq::Agent;
 use ureq::http::{HeaderValue, Request, Response, Uri};
 use ureq::tls::TlsConfig;
+use ureq::{Agent, Proxy};
 
 use super::address::Address;
 use super::failure::{DENIED_STATUSES, RequestFailure};
@@ -84,7 +84,14 @@ struct OutgoingRequest<'a> {
 impl Server {
     /// Creates a client without connecting.
     pub(super) fn new(address: Address, tls: TlsConfig, timeout: Duration) -> Self {
+        // Unit tests cannot remove a proxy from their own environment, and only use local servers.
+        let proxy = if cfg!(test) {
+            None
+        } else {
+            Proxy::try_from_env()
+        };
         let config = Agent::config_builder()
+            .proxy(proxy)
             .tls_config(tls)
             .timeout_global(Some(timeout))
             // Treat error statuses as ordinary responses, so that we can read the server's message

@@ -360,7 +360,9 @@ impl Repository {
 
         let reason = failure_reason(&reply);
         let error = self.error(format!("`git {subcommand}` failed: {reason}"));
-        if needed_unfetched_object(&reply) {
+        // For a missing tree, git 2.46 and later only say "not a tree object". `is_partial` runs
+        // `git config`, so a failure of that must not ask again.
+        if subcommand != "config" && self.is_partial()? {
             return Err(self.with_fetch_help(error));
         }
         Err(error)
