@@ -21,10 +21,11 @@ impl Stream {
     /// Returns the style for this stream. Only terminals get line wrapping and, by default, colors.
     pub fn style(self, choice: ColorChoice, verbosity: Verbosity) -> Style {
         let is_terminal = self.is_terminal();
+        let shows_colors = is_terminal && enable_escape_codes();
         let color = match choice {
             ColorChoice::Always => true,
             ColorChoice::Never => false,
-            ColorChoice::Auto => is_terminal && !environment_disables_colors(),
+            ColorChoice::Auto => shows_colors && !environment_disables_colors(),
         };
         let width = if is_terminal { terminal_width() } else { None };
 
@@ -42,6 +43,13 @@ impl Stream {
             Self::File => false,
         }
     }
+}
+
+/// Turns on escape codes in the classic Windows console, which otherwise prints them as text. Returns
+/// whether they work. Git Bash is not such a console, but understands them, and sets `TERM`.
+fn enable_escape_codes() -> bool {
+    anstyle_query::windows::enable_ansi_colors().unwrap_or(true)
+        || anstyle_query::term_supports_ansi_color()
 }
 
 fn environment_disables_colors() -> bool {
