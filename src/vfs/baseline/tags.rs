@@ -61,10 +61,11 @@ pub(super) fn releases(
         let error = repository.revision_error(format!("unknown revision `{first}`"));
         return Err(error.help(repository.missing_tag_help(PATTERN_DEPTH)?));
     }
-    if let (Some(checked), Some(previous)) = (&search.checked_tag, tags.last())
-        && may_be_left_over(repository, previous.name, checked.revision)?
+    if let (Some(checked), Some(previous)) = (checked_commit, tags.last())
+        && may_be_left_over(repository, previous.name, checked)?
     {
-        let message = format!("cannot find the release before `{}`", checked.name);
+        let name = search.checked_tag.as_ref().map_or(checked, |tag| &tag.name);
+        let message = format!("cannot find the release before `{name}`");
         let help = repository.missing_tag_help(PATTERN_DEPTH)?;
         return Err(repository.revision_error(message).help(help));
     }
