@@ -25,7 +25,7 @@ use super::explain::fix::Fixer;
 use super::explain::users::Users;
 use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
-use crate::compiler::schema::{ElementId, FileId, Pool, Schema};
+use crate::compiler::schema::{ElementId, Field, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
 use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
@@ -219,9 +219,16 @@ impl ProtobufEngine {
     /// Returns a declaration's file. For a test or third-party file, also returns the files that
     /// use the declaration.
     fn affected_files(&self, index: usize, declaration: ElementId) -> Option<Vec<SourceFile>> {
-        let pool = self.files(index)?.pool();
+        let set = self.files(index)?;
+        let pool = set.pool();
+        let file = &pool[pool.file(declaration)];
         let mut files = vec![pool.file(declaration)];
-        if pool[files[0]].is_test_or_third_party() {
+
+        // An extension is only visible to the files that import it, whatever message it extends.
+        let is_extension = pool.field(declaration).is_some_and(Field::is_extension);
+        if file.is_test_or_third_party()
+            && (!is_extension || set.imported_by_production().contains(&*file.name))
+        {
             files.extend(self.with_users(index, |users| users.files_using(declaration))?);
         }
         Some(

@@ -194,7 +194,11 @@ impl Node for EngineNode {
     }
 
     fn affected_files(&self) -> Vec<SourceFile> {
-        let OldNew { old, new } = self.declarations();
+        let OldNew { old, mut new } = self.declarations();
+        if self.node.kind == Some(ElementKind::Extension) {
+            // A removed extension is reported at the extended message, but does not belong to it.
+            new = self.node.location.declarations.new;
+        }
         let mut files = Vec::new();
 
         // A declaration that is being moved into a test directory is still treated as production
