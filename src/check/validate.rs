@@ -169,7 +169,11 @@ pub fn uncompared(
         {
             if version != proposed {
                 // Failing on an invalid baseline would prevent the fix from being merged.
-                let skipped = file_skipped::had_errors(&name, &errors[0]);
+                let skipped = if version + 1 == proposed {
+                    file_skipped::baseline_had_errors(&name, &errors)
+                } else {
+                    file_skipped::had_errors(&name, &errors[0])
+                };
                 results.push(ComparisonResult::file_level(
                     Some(version),
                     proposed,

@@ -64,6 +64,9 @@ pub struct InputError {
     pub input: Origin,
     /// The location of the error, if known.
     pub location: Option<Location>,
+    /// Whether the schema may have been valid with another version of a file that is not part of the
+    /// input, such as a library in an `-I` directory.
+    pub(crate) may_be_from_dependency: bool,
 }
 
 impl InputError {
@@ -75,6 +78,7 @@ impl InputError {
             help: None,
             input: input.clone(),
             location: None,
+            may_be_from_dependency: false,
         }
     }
 

@@ -3,6 +3,7 @@
 //! Parsers record only byte offsets. This module converts the few offsets that end up in a finding
 //! or error to lines and columns.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use memchr::{memchr_iter, memchr2, memrchr};
@@ -18,6 +19,25 @@ const MAX_QUOTED_LINE: usize = 4096;
 
 /// The byte order mark, in UTF-8.
 pub const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+
+/// Replaces each CRLF with LF, to compare texts.
+///
+/// With `core.autocrlf`, the default on Windows, every file on disk differs from its blob in git.
+pub fn with_lf<'t>(text: impl Into<Cow<'t, [u8]>>) -> Cow<'t, [u8]> {
+    let text = text.into();
+    if !text.contains(&b'\r') {
+        return text;
+    }
+
+    let mut converted = Vec::with_capacity(text.len());
+    for &byte in text.iter() {
+        if byte == b'\n' {
+            converted.pop_if(|previous| *previous == b'\r');
+        }
+        converted.push(byte);
+    }
+    Cow::Owned(converted)
+}
 
 /// A range in a file. Lines and columns start at 1; columns count characters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]

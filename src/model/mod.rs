@@ -35,7 +35,7 @@ pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
 pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};
 pub use level_policy::LevelPolicy;
-pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
+pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32, with_lf};
 pub use old_new::OldNew;
 pub use options::broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,

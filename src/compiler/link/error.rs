@@ -16,6 +16,7 @@ pub(super) struct ElementError {
     /// The message without its subject, such as "is repeated and cannot have …".
     problem: String,
     help: Option<String>,
+    is_undeclared_type: bool,
 }
 
 impl ElementError {
@@ -24,6 +25,15 @@ impl ElementError {
             part,
             problem: problem.into(),
             help: None,
+            is_undeclared_type: false,
+        }
+    }
+
+    pub(super) fn undeclared_type(part: u32, name: &str) -> Self {
+        let problem = format!("uses `{name}`, which is not declared here or in any imported file");
+        Self {
+            is_undeclared_type: true,
+            ..Self::new(part, problem)
         }
     }
 
@@ -38,6 +48,7 @@ impl ElementError {
         let message = format!("{subject} {}", self.problem);
         LinkError {
             help: self.help,
+            is_undeclared_type: self.is_undeclared_type,
             ..LinkError::new(file, &path, message)
         }
     }

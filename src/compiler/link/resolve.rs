@@ -335,10 +335,8 @@ impl<'a> TypeResolver<'a> {
         } else if let Some(stand_in) = self.unknown_types.stand_in(file_id, name) {
             Target::Message(stand_in)
         } else {
-            let problem =
-                format!("uses `{name}`, which is not declared here or in any imported file");
             let help = self.help_for_undeclared(file_id, reference);
-            return Err(ElementError::new(part, problem).with_help(help));
+            return Err(ElementError::undeclared_type(part, name).with_help(help));
         };
 
         if let Some(&owner) = self.local_types.get(&target)

@@ -1,5 +1,6 @@
 //! The rule for changed files that were not compared.
 
+use super::not_compared;
 use crate::model::{Description, FileViolation, InputError, Origin, Rule, rule};
 
 pub static RULE: Rule = rule!(
@@ -16,6 +17,22 @@ pub fn had_errors(name: &str, error: &InputError) -> FileViolation {
     );
     let description = Description::new(message, "review its changes by hand");
     FileViolation::file_level(&RULE, name, description).located(error.location.clone())
+}
+
+/// Like [`had_errors`], for the latest existing version. Skipping is only safe if that was never valid.
+///
+/// If today's `-I` directory no longer has `lib.Money`, the baseline's `lib.Money total` does not link,
+/// although it was deployed. A branch that changes `total` must not pass because of that.
+pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
+    let Some(error) = errors.iter().find(|error| error.may_be_from_dependency) else {
+        return had_errors(name, &errors[0]);
+    };
+    let message = format!(
+        "`{name}` was not compared because its old version may need older dependencies: {}",
+        error.message
+    );
+    let help = "review its changes by hand, and accept this";
+    not_compared::change(name, message, help).located(error.location.clone())
 }
 
 /// Reports a test or third-party file that was skipped because its new contents are invalid.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{found, json_files, links};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
-use crate::lang::{LoadSelection, SearchScope};
+use crate::lang::{Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::parallel::lock;
@@ -134,10 +134,11 @@ impl<'a> JobLoader<'a> {
             side.move_candidates.clone_from(&job.move_candidates);
         }
         if let Some(changes) = job.changes() {
-            // On macOS and Windows, the old path would load the renamed file a second time.
+            // On macOS and Windows, the old path would load the renamed file a second time. Only
+            // Protobuf opens its candidates by path. Avro takes its files from git's listing.
             let renamed = changes.diff.files.renamed_in_case();
             let candidates = &mut selection.new.move_candidates;
-            candidates.retain(|file| !renamed.contains(file.as_path()));
+            candidates.retain(|file| Language::Avro.owns(file) || !renamed.contains(&**file));
         }
         selection.old.omitted.clone_from(&omitted.old);
         selection.new.omitted.clone_from(&omitted.new);
@@ -411,12 +412,12 @@ fn append(history: &mut History, read: History, role: VersionRole) {
             .location
             .as_ref()
             .map_or(&only.version.origin, |location| &location.file);
-        let mut violation = file_skipped::had_errors(file.path(), error);
-        if role == VersionRole::LatestCommit {
+        let violation = if role == VersionRole::LatestCommit {
             history.provenance.why_new = Some(NewSchema::Skipped);
+            file_skipped::baseline_had_errors(file.path(), only.errors())
         } else {
-            violation = violation.against(Some(Arc::clone(&only.version)));
-        }
+            file_skipped::had_errors(file.path(), error).against(Some(Arc::clone(&only.version)))
+        };
         history.notes.violations.push(violation);
         return;
     }

@@ -8,7 +8,9 @@ use crate::history::LoadedVersion;
 use crate::lang::Schemas;
 use crate::lang::avro::{AvroForm, AvroOutline, is_avro};
 use crate::model::rules::file_skipped;
-use crate::model::{FileViolation, OldNew, Origin, Profile, Result, SourceFile, with_slashes};
+use crate::model::{
+    FileViolation, OldNew, Origin, Profile, Result, SourceFile, with_lf, with_slashes,
+};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_json_schema;
 use crate::source::plan::ChangeScope;
@@ -47,7 +49,7 @@ pub(super) fn skipped(
         let files = directories.as_ref().map(|directory| directory.join(&name));
         let texts = files
             .as_ref()
-            .map(|file| file.read(context.inputs.max_size).ok());
+            .map(|file| file.read(context.inputs.max_size).ok().map(with_lf));
         let Some(text) = texts.new.as_ref().filter(|_| texts.old != texts.new) else {
             continue;
         };

@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Result, with_lf};
 use crate::vfs::baseline::{BaseCommit, CheckedRevision};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
@@ -79,12 +79,12 @@ impl TreeDiff {
         Ok(None)
     }
 
-    /// Whether the contents of a file differ. A missing or unreadable file does.
+    /// Whether the contents of a file differ, apart from line endings. A missing or unreadable file does.
     pub fn differs(&self, file: &Path) -> bool {
         let texts = self
             .roots
             .as_ref()
-            .map(|root| root.join(file).read(MaxSize::default()).ok());
+            .map(|root| root.join(file).read(MaxSize::default()).ok().map(with_lf));
         texts.both().is_none_or(|texts| texts.old != texts.new)
     }
 
@@ -116,7 +116,8 @@ impl TreeDiff {
         let mut by_contents: HashMap<_, OldNew<Vec<_>>> = HashMap::default();
         for (file, change) in self.files.all().filter(|(file, _)| filter(file)) {
             let digest = |root: &TreePath| {
-                Some(hasher.hash_one(root.join(file).read(MaxSize::default()).ok()?))
+                let text = root.join(file).read(MaxSize::default()).ok()?;
+                Some(hasher.hash_one(with_lf(text)))
             };
             match change {
                 FileChange::Deleted => by_contents

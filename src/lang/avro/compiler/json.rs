@@ -150,18 +150,15 @@ pub fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
         .ok()
 }
 
-/// Parses `text` as a single JSON value.
+/// Parses `text` as a single JSON value, skipping any byte order mark.
 ///
 /// All offsets, including error offsets, are shifted by `start`.
 pub fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
     let mut parser = JsonParser {
-        rest: text,
+        rest: text.strip_prefix('\u{feff}').unwrap_or(text),
         end: start + text.len(),
         value_count: 0,
     };
-    if text.starts_with('\u{feff}') {
-        return Err(parser.error("unexpected byte order mark (BOM); save the file as plain UTF-8"));
-    }
     let node = parser.parse_node(0)?;
 
     parser.skip_space()?;

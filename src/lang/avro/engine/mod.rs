@@ -23,7 +23,8 @@ use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
 use crate::model::{
-    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, SourceFile, Violation,
+    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, SourceFile, Version,
+    Violation,
 };
 use crate::parallel::lock;
 
@@ -213,8 +214,12 @@ impl Engine for AvroEngine {
     }
 
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation {
-        if !matches!(&self.versions, Versions::Files(versions) if versions[proposed].is_some()) {
-            return Validation::default();
+        match &self.versions {
+            Versions::Files(versions) if versions[proposed].is_some() => {}
+            Versions::Files(_) => return Validation::default(),
+            Versions::Stored(stored) => {
+                return validate_stored(stored(proposed), &self.options.versions[proposed]);
+            }
         }
 
         let latest = self.plan(existing.clone().next_back(), proposed);
@@ -387,6 +392,17 @@ impl CopyComparer for Comparer<'_> {
             location,
         }
     }
+}
+
+/// Rejects a source file for a topic if it has a byte order mark. Loading has found any other error.
+fn validate_stored(schema: Option<TopLevelSchema>, version: &Version) -> Validation {
+    let mut validation = Validation::default();
+    if let Some(document) = schema.and_then(|schema| schema.document)
+        && let Err(error) = document.reject_byte_order_mark(version)
+    {
+        validation.diagnostics.push(error);
+    }
+    validation
 }
 
 fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {

@@ -60,7 +60,8 @@ impl TopLevelSchema {
     /// Returns the path of the file that declares a type.
     fn file_of(&self, full_name: &str) -> Option<&str> {
         let declared = self.schema.find_type(full_name)?;
-        self.document.as_ref()?.path_at(declared.offset)
+        let (file, _) = self.document.as_ref()?.file_at(declared.offset)?;
+        Some(file.origin.path())
     }
 
     fn field_type(&self, full_name: &str) -> Option<String> {

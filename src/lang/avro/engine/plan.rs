@@ -79,7 +79,6 @@ impl AvroPlan {
             versions,
             previous,
             externals: OnceCell::new(),
-            new_names: HashSet::default(),
             reported: HashSet::default(),
             users: versions
                 .new
@@ -116,8 +115,6 @@ struct AvroPlanner<'a> {
     previous: Option<&'a AvroSet>,
     /// The previous version's external types and imports.
     externals: OnceCell<Externals<'a>>,
-    /// The types that the files of the new version define or refer to.
-    new_names: HashSet<&'a str>,
     /// Deduplicates errors, since one error can affect many types.
     reported: HashSet<ErrorKey>,
     users: Option<Arc<TypeUsers>>,
@@ -130,7 +127,7 @@ fn excluded_names(types: &[VersionedType<'_>]) -> Arc<HashSet<String>> {
     Arc::new(excluded.map(VersionedType::element).collect())
 }
 
-impl<'a> AvroPlanner<'a> {
+impl AvroPlanner<'_> {
     fn run(&mut self) -> Result<()> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);
@@ -144,6 +141,9 @@ impl<'a> AvroPlanner<'a> {
         }
 
         let files = self.scan_files(file_sets);
+        if matches!(options.levels.profile, Profile::Pulsar | Profile::Confluent) {
+            self.reject_byte_order_marks(&files)?;
+        }
         let unions = self.union_files(&files);
         let types = list_types(sets, &files, unions, &options.exclusions);
         self.excluded = excluded_names(&types.new);
@@ -168,6 +168,32 @@ impl<'a> AvroPlanner<'a> {
             self.plan
                 .violations
                 .extend(collections.deleted_copies.into_iter().map(deleted_protocol));
+        }
+        Ok(())
+    }
+
+    /// Reports the new and edited files that a registry rejects for their byte order mark. Adding one changes
+    /// no type, so parsing the changed types would not find it.
+    fn reject_byte_order_marks(&mut self, files: &OldNew<Vec<PairedFile<'_>>>) -> Result<()> {
+        let IndexedSet { index, set } = self.versions.new;
+        let version = &self.options.versions[index];
+        if let Some(document) = set.and_then(AvroSet::document) {
+            return document.reject_byte_order_mark(version);
+        }
+
+        let old_texts: HashMap<_, _> = files.old.iter().map(|old| (old.path, old.text)).collect();
+        for new in &files.new {
+            let is_unchanged = old_texts
+                .get(new.path)
+                .is_some_and(|old| old.is_same(new.text));
+            if !is_unchanged
+                && new.is_checked(&self.options.exclusions)
+                && let Ok(file) = new.index.open(new.file)
+                && let Err(error) =
+                    AvroDocument::new(file, Vec::new()).reject_byte_order_mark(version)
+            {
+                self.add_invalid(index, with_slashes(new.file), &new.to_source_file(), error);
+            }
         }
         Ok(())
     }
@@ -201,20 +227,15 @@ impl<'a> AvroPlanner<'a> {
     }
 
     /// Lists and scans the files whose types are paired.
-    fn scan_files(
+    fn scan_files<'f>(
         &mut self,
-        file_sets: OldNew<Option<&'a AvroFiles>>,
-    ) -> OldNew<Vec<PairedFile<'a>>> {
+        file_sets: OldNew<Option<&'f AvroFiles>>,
+    ) -> OldNew<Vec<PairedFile<'f>>> {
         let files = file_sets.map(|set| {
             set.map(|set| paired_files(set, &self.options.exclusions))
                 .unwrap_or_default()
         });
         self.scan(&files);
-
-        for outline in files.new.iter().map(PairedFile::outline) {
-            let names = outline.types.keys().chain(&outline.names.missing);
-            self.new_names.extend(names.map(String::as_str));
-        }
         files
     }
 
@@ -344,7 +365,6 @@ impl<'a> AvroPlanner<'a> {
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
-            let old = old.and_then(|old| self.skip_undefined(old, types));
             if old.as_ref().is_some_and(|old| {
                 loses_definition(OldNew {
                     old: &old.schema,
@@ -357,67 +377,6 @@ impl<'a> AvroPlanner<'a> {
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
         }
-    }
-
-    /// Skips the old files that refer to an undefined type which the new version no longer mentions.
-    /// Returns `None` if that includes the file of `old`. The types of the others are compared by name.
-    fn skip_undefined(
-        &mut self,
-        mut old: TopLevelSchema,
-        types: VersionedTypePair<'_>,
-    ) -> Option<TopLevelSchema> {
-        // A registered schema takes its other types from references.
-        if self.options.has_verdict && matches!(self.versions.old.set, Some(AvroSet::Schema(_))) {
-            return Some(old);
-        }
-
-        let sides = self.versions.zip(types);
-        let documents = sides
-            .map(|(version, avro_type)| avro_type.whole_file(version.set?))
-            .both()?;
-        // Any name may come from an import that is still missing.
-        if documents.old.unresolved_names().next().is_none()
-            || !documents.new.missing_imports().is_empty()
-        {
-            return Some(old);
-        }
-
-        let new_types = documents.new.schema().ok()?.types.iter();
-        let kept: HashSet<_> = new_types.filter_map(AvroType::full_name).collect();
-        let index = self.versions.old.index;
-        let skipped = documents
-            .old
-            .files_with_undefined_types(&self.options.versions[index], |name| {
-                kept.contains(name) || self.new_names.contains(name) || self.is_old_repair(name)
-            });
-        for (path, error) in &skipped {
-            self.add_invalid(
-                index,
-                path.clone(),
-                &types.old.to_source_file(),
-                error.clone(),
-            );
-        }
-        if skipped.contains_key(documents.old.main().origin.path()) {
-            return None;
-        }
-
-        old.schema = Arc::new(old.schema.without_definitions(|avro_type| {
-            let path = documents.old.path_at(avro_type.offset);
-            path.is_some_and(|path| skipped.contains_key(path))
-        }));
-        Some(old)
-    }
-
-    /// Whether the old version was found in git, and the baseline had already dropped its undefined type.
-    /// That is then an old break, and skipping the file would silently hide new ones.
-    fn is_old_repair(&self, name: &str) -> bool {
-        self.options.is_found(self.versions.old.index) && !self.externals().has_type(name)
-    }
-
-    fn externals(&self) -> &Externals<'a> {
-        self.externals
-            .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default())
     }
 
     /// Compares a type in place, on behalf of its user.
@@ -528,8 +487,10 @@ impl<'a> AvroPlanner<'a> {
             return Ok(());
         }
 
-        self.externals()
-            .check(document, file, set, &self.options.versions[version.index])
+        let externals = self
+            .externals
+            .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default());
+        externals.check(document, file, set, &self.options.versions[version.index])
     }
 
     /// Parses a version that consists of a single schema. An invalid schema in a registry cannot be

@@ -1,8 +1,7 @@
 //! Distinguishes external types and imports from typos and deleted files.
 //!
 //! A type may come from a library or a registry reference. If it was also unresolved in the
-//! previous version, it is compared by name. Any other unresolved name is an error. An old file
-//! with one that the next version no longer mentions is skipped.
+//! previous version, it is compared by name. Any other unresolved name is an error.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -59,10 +58,6 @@ impl<'a> Externals<'a> {
             }
         }
         externals
-    }
-
-    pub fn has_type(&self, name: &str) -> bool {
-        self.types.contains(name)
     }
 
     /// Returns `None` if this version has no valid file at that path.

@@ -13,7 +13,9 @@ use itertools::Itertools;
 
 use super::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::avro::compiler::{AvroForm, AvroImport, AvroOutline};
-use crate::model::{Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests};
+use crate::model::{
+    Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests, with_lf,
+};
 use crate::parallel;
 use crate::wording::simple_name;
 
@@ -112,9 +114,13 @@ impl ScannedText {
         })
     }
 
-    /// Whether both files are known to have the same contents.
+    /// Whether both files are known to have the same contents, apart from line endings.
     pub fn is_same(&self, other: &Self) -> bool {
-        self.bytes.is_ok() && self.form == other.form && self.bytes == other.bytes
+        let (Ok(bytes), Ok(other_bytes)) = (&self.bytes, &other.bytes) else {
+            return false;
+        };
+        self.form == other.form
+            && (bytes == other_bytes || with_lf(&**bytes) == with_lf(&**other_bytes))
     }
 
     /// Scans files in parallel. A file that is identical in both versions is scanned only once.

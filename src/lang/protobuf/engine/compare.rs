@@ -270,5 +270,5 @@ fn has_changed_broken_file(OldNew { old, new }: OldNew<&FileSet>) -> bool {
     old.broken()
         .iter()
         .chain(new.broken())
-        .any(|file| old.text(&file.name) != new.text(&file.name))
+        .any(|file| !old.has_same_text(new, &file.name))
 }

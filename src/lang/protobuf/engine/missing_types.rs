@@ -48,10 +48,7 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
         }
         // If the declaring file is unchanged, it might simply not have been loaded. In that case,
         // report the type only if the referencing file could resolve it before.
-        let is_same = files
-            .old
-            .text(old_file)
-            .is_some_and(|text| Some(text) == files.new.text(old_file));
+        let is_same = files.old.has_sources() && files.old.has_same_text(files.new, old_file);
         if is_same && !old_uses.contains(&(file, *old_file)) {
             continue;
         }

@@ -13,7 +13,7 @@ use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
-use crate::model::{Diagnostic, OldNew, is_test_or_third_party};
+use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
 use crate::wording::FIX_THE_CASE;
 
 pub(super) fn validate(
@@ -50,13 +50,14 @@ pub(super) fn validate(
             .texts
             .keys()
             .filter(|name| !old.texts.contains_key(*name));
-        let added_by_text = LazyCell::new(|| added.into_group_map_by(|name| new.text(name)));
+        let added_by_text =
+            LazyCell::new(|| added.into_group_map_by(|name| new.text(name).map(with_lf)));
         let was_test_only = LazyCell::new(|| test_only_broken_files(old));
         for file in old.broken() {
-            if old.text(&file.name) == new.text(&file.name) {
+            if old.has_same_text(new, &file.name) {
                 unchanged.insert(&file.name);
             } else if !new.texts.contains_key(&file.name)
-                && let Some(moved) = added_by_text.get(&old.text(&file.name))
+                && let Some(moved) = added_by_text.get(&old.text(&file.name).map(with_lf))
             {
                 // The errors of a test file start to matter when it moves into production.
                 let was_production = !was_test_only.contains(&*file.name);

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
-use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -101,14 +100,6 @@ impl<'a> VersionedType<'a> {
             with_slashes(self.checked_path.unwrap_or(self.path)),
             self.namespace(),
         )
-    }
-
-    /// Parses the file that defines the type in `set`. Returns `None` if it is invalid.
-    pub fn whole_file(&self, set: &AvroSet) -> Option<Arc<AvroDocument>> {
-        match self.definition {
-            Some(definition) => set.files()?.parse(definition.file, None).ok(),
-            None => set.document().cloned(),
-        }
     }
 
     /// Whether the type is defined inside another schema.

@@ -73,7 +73,7 @@ impl AvroSchema {
     }
 
     /// Creates the error for an undefined type, with a suggestion if possible.
-    pub fn undefined_type_error(&self, name: &str, offset: usize) -> ParseError {
+    fn undefined_type_error(&self, name: &str, offset: usize) -> ParseError {
         // A keyword used as a name means that a field is missing a level of nesting, as in
         // `{"name": "tags", "type": "array", "items": "string"}`.
         let short_name = simple_name(name);

@@ -31,18 +31,23 @@ pub use outline::{AvroOutline, AvroShape, FieldKey, scan_file};
 use super::error::ParseError;
 use super::json::{self, JsonNode};
 use super::schema::{AvroSchema, DefaultChecker, DefaultCriterion};
+use crate::model::BYTE_ORDER_MARK;
 use crate::wording;
 
 impl AvroSchema {
-    /// Parses the schema in the first source, which can use types defined in the others.
+    /// Parses the schema in the first source, which can use types defined in the others, as a registry does.
     ///
     /// Offsets are assigned as if all sources were joined by newlines.
     pub fn parse_all(texts: &[&[u8]]) -> Result<Self, ParseError> {
         let texts = texts.iter().map(|text| AvroText::of_schema(text));
-        Self::parse_texts(&texts.collect_vec(), Linking::Complete)
+        let texts = texts.collect_vec();
+        if let Some(main) = texts.first() {
+            main.reject_byte_order_mark()?;
+        }
+        Self::parse_texts(&texts, Linking::Complete)
     }
 
-    /// Like [`Self::parse_all`], but accepts sources in any form.
+    /// Like [`Self::parse_all`], but accepts sources in any form, as Avro's compiler does.
     pub fn parse_texts(texts: &[AvroText<'_>], linking: Linking) -> Result<Self, ParseError> {
         let schema = parser::parse_unlinked(texts)?.link(linking)?;
         schema.check_unions()?;
@@ -116,6 +121,20 @@ impl AvroSchema {
                     return Err(ParseError::new(default.offset, message));
                 }
             }
+        }
+        Ok(())
+    }
+}
+
+impl AvroText<'_> {
+    /// Fails if a JSON schema starts with a byte order mark.
+    ///
+    /// Avro for Java skips the mark in a file, but not in a string, and a registry parses a string.
+    pub fn reject_byte_order_mark(self) -> Result<(), ParseError> {
+        if self.form == AvroForm::Schema && self.bytes.starts_with(BYTE_ORDER_MARK) {
+            let message =
+                "a registry rejects the byte order mark (BOM); save the file as plain UTF-8";
+            return Err(ParseError::new(0, message));
         }
         Ok(())
     }

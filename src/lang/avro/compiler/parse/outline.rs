@@ -20,7 +20,7 @@ use crate::lang::avro::compiler::json::JsonMember;
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
 };
-use crate::model::{FullName, ScannedFile, ScannedType, TypeUse};
+use crate::model::{FullName, ScannedFile, ScannedType, TypeUse, with_lf};
 use crate::wording::simple_name;
 
 /// The hash key for all digests. It is random to prevent crafted collisions.
@@ -100,7 +100,7 @@ impl AvroOutline {
     /// Outlines a file. An invalid file gets no names and a digest of its raw bytes.
     pub fn new(form: AvroForm, bytes: &[u8]) -> Self {
         let Ok(unlinked) = parser::parse_unlinked(&[AvroText { form, bytes }]) else {
-            return Self::without_names(form, DIGEST_KEY.hash_one(bytes));
+            return Self::without_names(form, DIGEST_KEY.hash_one(with_lf(bytes)));
         };
         let names = AvroNames::of(&unlinked);
         let schema = &unlinked.schema;

@@ -41,19 +41,15 @@ impl AvroSchema {
         if names.is_empty() {
             return None;
         }
-        Some(self.without_definitions(|avro_type| names.contains(avro_type.label())))
-    }
 
-    /// Returns a copy in which the named types that match are unresolved.
-    pub fn without_definitions(&self, matches: impl Fn(&AvroType) -> bool) -> Self {
         let mut schema = self.clone();
         for avro_type in &mut schema.types {
             if let Some(name) = avro_type.full_name()
-                && matches(avro_type)
+                && names.contains(name)
             {
                 *avro_type = AvroType::unresolved(name, avro_type.offset);
             }
         }
-        schema
+        Some(schema)
     }
 }

@@ -8,15 +8,14 @@
 mod file;
 mod root;
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use itertools::Itertools;
 
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
-use crate::lang::avro::compiler::{AvroForm, AvroKind, AvroSchema, Linking, ParseError};
+use crate::lang::avro::compiler::{AvroForm, AvroSchema, Linking, ParseError};
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
@@ -110,6 +109,12 @@ impl AvroDocument {
         }
     }
 
+    /// Fails if the main file starts with a byte order mark, which a registry rejects.
+    pub fn reject_byte_order_mark(&self, version: &Version) -> Result<(), InputError> {
+        let checked = self.main().as_text().reject_byte_order_mark();
+        checked.map_err(|error| self.input_error(&error, version))
+    }
+
     /// Fails at the first unresolved type that is not external.
     pub fn reject_unresolved(
         &self,
@@ -126,39 +131,6 @@ impl AvroDocument {
         schema
             .reject_unresolved(&is_external)
             .map_err(|error| self.input_error(&error, version))
-    }
-
-    /// Returns an error for each file that refers to a type that is not external, and that not even
-    /// an invalid file defines.
-    pub fn files_with_undefined_types(
-        &self,
-        version: &Version,
-        is_external: impl Fn(&str) -> bool,
-    ) -> BTreeMap<String, InputError> {
-        let mut errors = BTreeMap::new();
-        let Ok(schema) = self.schema() else {
-            return errors;
-        };
-        let undefined: HashSet<_> = schema
-            .unresolved_names()
-            .filter(|name| !is_external(name) && !self.invalid_types.contains_key(*name))
-            .collect();
-
-        // Linking leaves the placeholder of every reference in the schema.
-        for avro_type in &schema.types {
-            if let AvroKind::Reference(name) = &avro_type.kind
-                && undefined.contains(&**name)
-                && let Some(path) = self.path_at(avro_type.offset)
-            {
-                errors.entry(path.to_owned()).or_insert_with(|| {
-                    self.input_error(
-                        &schema.undefined_type_error(name, avro_type.offset),
-                        version,
-                    )
-                });
-            }
-        }
-        errors
     }
 
     /// Parses the schema and caches the result. Field defaults are not validated.
@@ -215,12 +187,6 @@ impl AvroDocument {
             offset -= file.text.len() + 1;
         }
         None
-    }
-
-    /// Returns the path of the file that contains an offset in the parsed schema.
-    pub fn path_at(&self, offset: usize) -> Option<&str> {
-        let (file, _) = self.file_at(offset)?;
-        Some(file.origin.path())
     }
 
     /// Formats a parse error with its position inline, for messages that have no location.

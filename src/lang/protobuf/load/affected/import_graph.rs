@@ -13,7 +13,7 @@ use crate::lang::loader::Loader;
 use crate::lang::protobuf::SourceText;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
-use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party};
+use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party, with_lf};
 use crate::parallel;
 use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
 
@@ -415,7 +415,9 @@ impl FileTexts {
                 FileScan::unchanged(bytes.as_deref())
             }
             Self::Separate(texts) => {
-                let bytes = texts.as_ref().map(|text| text.as_ref()?.read().ok());
+                let bytes = texts
+                    .as_ref()
+                    .map(|text| text.as_ref()?.read().ok().map(with_lf));
                 match bytes.as_ref().map(Option::as_deref) {
                     OldNew { old, new } if old.is_some() && old == new => FileScan::unchanged(new),
                     // Read errors are reported later, when the file is loaded.

@@ -16,13 +16,14 @@ use itertools::Itertools;
 
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
+use crate::compiler::OPTION_FILES;
 use crate::compiler::schema::{
     DescriptorPath, ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
 use crate::lang::loader::SharedTypes;
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
-    is_test_or_third_party, with_slashes,
+    is_test_or_third_party, with_lf, with_slashes,
 };
 use crate::vfs::without_dots;
 use crate::wording;
@@ -110,7 +111,7 @@ impl FileSet {
 
     /// Whether both sets have the same declarations in the same files. Comments and formatting can differ.
     pub fn is_same(&self, other: &Self) -> bool {
-        let is_same_text = |file: &BrokenFile| self.text(&file.name) == other.text(&file.name);
+        let is_same_text = |file: &BrokenFile| self.has_same_text(other, &file.name);
         self.pool == other.pool
             && self.own_files == other.own_files
             && self.is_tree == other.is_tree
@@ -325,6 +326,7 @@ impl FileSet {
             path,
             mut message,
             help,
+            is_undeclared_type,
         } = error;
 
         let location = self.locate_path(&DescriptorPath {
@@ -339,8 +341,27 @@ impl FileSet {
         InputError {
             help,
             location,
+            may_be_from_dependency: is_undeclared_type && self.takes_types_from_dependency(&file),
             ..InputError::new(ErrorKind::InvalidSchema, input, message)
         }
+    }
+
+    /// Whether a production file imports types from a file on disk that is not part of the input.
+    ///
+    /// Such a file is in today's state, even if the input is an old commit.
+    fn takes_types_from_dependency(&self, name: &str) -> bool {
+        let Some(file) = self.pool.file_named(name).map(|id| &self.pool[id]) else {
+            return false;
+        };
+        let is_dependency = |import: &Import| {
+            let text = self.texts.get(&import.path);
+            text.is_some_and(|text| !text.origin.is_in_git())
+                && !self.has_own_file(&import.path)
+                && !OPTION_FILES
+                    .iter()
+                    .any(|known| *known.path == *import.written)
+        };
+        !file.is_test_or_third_party() && file.imports.iter().any(is_dependency)
     }
 
     /// Returns the files that cannot be compared, sorted by name.
@@ -382,6 +403,11 @@ impl FileSet {
     /// Returns a file's text, or `None` for bundled files and descriptor sets.
     pub fn text(&self, name: &str) -> Option<Cow<'_, [u8]>> {
         self.texts.get(name).map(SourceText::read_again)
+    }
+
+    /// Whether the [`Self::text`] of a file is the same in both sets, apart from line endings.
+    pub fn has_same_text(&self, other: &Self, name: &str) -> bool {
+        self.text(name).map(with_lf) == other.text(name).map(with_lf)
     }
 
     /// Returns the location of a declaration, if known.

@@ -17,7 +17,7 @@ pub(super) fn without_margin(comment: &str) -> String {
 /// prefix.
 fn without_stars(text: &str, stars: &str) -> Option<String> {
     let mut lines = Vec::new();
-    for line in text.split('\n') {
+    for line in text.lines() {
         let rest = line.trim_start_matches(BLANKS).strip_prefix(stars)?;
         lines.push(rest.strip_prefix(BLANKS).unwrap_or(rest));
     }
@@ -27,10 +27,10 @@ fn without_stars(text: &str, stars: &str) -> Option<String> {
 /// Strips the indentation common to all lines after the first.
 fn without_indentation(text: &str) -> String {
     let indentation = |line: &str| line.len() - line.trim_start_matches(BLANKS).len();
-    let later_lines = text.split('\n').skip(1);
+    let later_lines = text.lines().skip(1);
     let shared = later_lines.map(indentation).min().unwrap_or_default();
 
-    text.split('\n')
+    text.lines()
         .map(|line| &line[shared.min(indentation(line))..])
         .join("\n")
 }
