@@ -26,3 +26,16 @@ where
     let value = make()?;
     Ok(lock(cache).entry(key.to_owned()).or_insert(value).clone())
 }
+
+/// Like [`cached`], for a value whose computation cannot fail.
+pub fn memoized<K: Eq + Hash, V: Clone>(
+    cache: &Cache<K, V>,
+    key: K,
+    make: impl FnOnce() -> V,
+) -> V {
+    if let Some(known) = lock(cache).get(&key) {
+        return known.clone();
+    }
+    let value = make();
+    lock(cache).entry(key).or_insert(value).clone()
+}

@@ -28,7 +28,7 @@ mod tree;
 pub use baseline::{
     BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
 };
-pub use cache::{Cache, cached};
+pub use cache::{Cache, cached, memoized};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;

@@ -3,17 +3,17 @@
 //! Each version is matched against its predecessor, so types are tracked across moves and renames.
 //! Matches are cached because an audit visits the same versions many times.
 
-use std::cell::LazyCell;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use foldhash::HashMap;
 
 use super::ProtobufEngine;
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
-use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion};
+use crate::lang::protobuf::compare::matching::Members;
+use crate::lang::protobuf::{Earlier, Matching, Occasion};
 use crate::model::OldNew;
-use crate::parallel::lock;
+use crate::vfs::{Cache, memoized};
 
 /// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
@@ -21,18 +21,27 @@ type Predecessors = HashMap<Target, Target>;
 /// The indices of two consecutive readable versions, or of a found version and the proposed one.
 type Step = OldNew<usize>;
 
-/// Caches the mapping from types to their predecessors for each pair of consecutive versions.
+/// What is known about the steps of a history. Without it, tracing a type would take as long as
+/// comparing all versions.
 #[derive(Default)]
-pub(super) struct Lineage(Mutex<HashMap<Step, Arc<Predecessors>>>);
+pub(super) struct Lineage {
+    predecessors: Cache<Step, Arc<Predecessors>>,
+    /// The types of each version, by [`ProtobufEngine::lookup_key`].
+    types: Cache<usize, Arc<HashMap<TypeAddress, Target>>>,
+}
 
-/// A type being traced back through the history.
-struct Ancestor {
-    /// The type's address in the starting version.
-    start: TypeAddress,
-    /// The type's address in the oldest version it has been found in so far.
-    last_seen: TypeAddress,
-    /// The type in the version currently being searched, if present.
-    current: Option<Target>,
+/// A message or enum in an earlier version.
+pub(super) struct Ancestor {
+    pub(super) version: usize,
+    pub(super) pool: Arc<Pool>,
+    /// `None` if that version lacks the type.
+    pub(super) target: Option<Target>,
+}
+
+impl Ancestor {
+    pub(super) fn members(&self) -> Option<Members<'_>> {
+        Members::of(&self.pool, self.target?)
+    }
 }
 
 impl ProtobufEngine {
@@ -41,70 +50,80 @@ impl ProtobufEngine {
         let Some(start) = self.pool(index) else {
             return Vec::new();
         };
-        let mut ancestors: Vec<Ancestor> = types
-            .iter()
-            .filter_map(|target| Ancestor::new(&start, *target))
-            .collect();
-
         let mut earlier = Vec::new();
-        let mut new = index;
-        for old in self.options.full_versions_before(index).rev() {
-            let Some(pool) = self.pool(old) else {
-                continue;
-            };
-            let indices = OldNew { old, new };
-            let types = self.step_back(&mut ancestors, indices, &pool);
-            let when = format!("in {}", self.options.versions[old].name());
+        for (version, pool) in self.readable_before(index) {
+            let when = format!("in {}", self.options.versions[version].name());
             earlier.push(Earlier {
                 pool,
-                types,
+                types: Vec::new(),
                 occasion: Occasion::Past(when.into()),
             });
-            new = old;
+        }
+
+        for &target in types {
+            let address = TypeAddress::of(&start, target);
+            for (version, ancestor) in earlier.iter_mut().zip(self.ancestors(index, target)) {
+                version.types.extend(address.clone().zip(ancestor.target));
+            }
         }
         earlier
     }
 
-    /// Advances all ancestors to `step.old`, whose declarations are in `pool`. Returns the types
-    /// found there, each with its starting address.
-    fn step_back(
-        &self,
-        ancestors: &mut [Ancestor],
-        step: OldNew<usize>,
-        pool: &Pool,
-    ) -> Vec<(TypeAddress, Target)> {
-        let predecessors = self.predecessors(step);
-        let types = LazyCell::new(|| TypeIndex::new(pool, self.files(step.old)));
+    /// Follows a type of version `index` through the readable versions before it, newest first. Leaves
+    /// out the found versions.
+    pub(super) fn ancestors(&self, index: usize, target: Target) -> impl Iterator<Item = Ancestor> {
+        let mut last_seen = self
+            .pool(index)
+            .and_then(|pool| TypeAddress::of(&pool, target));
+        let (mut new, mut current) = (index, Some(target));
 
-        let mut found = Vec::new();
-        for ancestor in ancestors {
-            let matched = ancestor.current.and_then(|later| predecessors.get(&later));
-            ancestor.current = match matched {
-                Some(target) => Some(*target),
-                // A type that was removed and later restored can only be found by name.
-                None => types.find(&ancestor.last_seen),
-            };
-
-            if let Some(target) = ancestor.current
-                && let Some(address) = TypeAddress::of(pool, target)
-            {
-                ancestor.last_seen = address;
-                found.push((ancestor.start.clone(), target));
+        self.readable_before(index).map(move |(old, pool)| {
+            let predecessors = |later| self.predecessors(OldNew { old, new }).get(&later).copied();
+            // A type that was removed and later restored can only be found by name.
+            current = current
+                .and_then(predecessors)
+                .or_else(|| self.find_type(old, last_seen.clone()?));
+            if let Some(target) = current {
+                last_seen = TypeAddress::of(&pool, target);
             }
-        }
-        found
+            new = old;
+            Ancestor {
+                version: old,
+                pool,
+                target: current,
+            }
+        })
     }
 
-    pub(super) fn predecessors(&self, step: OldNew<usize>) -> Arc<Predecessors> {
-        if let Some(known) = lock(&self.lineage.0).get(&step) {
-            return Arc::clone(known);
-        }
+    fn readable_before(&self, index: usize) -> impl Iterator<Item = (usize, Arc<Pool>)> {
+        let versions = self.options.full_versions_before(index).rev();
+        versions.filter_map(|version| Some((version, self.pool(version)?)))
+    }
 
-        // Match the two versions without holding the cache lock, so that other threads can work on
-        // other versions.
-        let matched = Arc::new(self.match_types(step).unwrap_or_default());
-        lock(&self.lineage.0).insert(step, Arc::clone(&matched));
-        matched
+    fn find_type(&self, version: usize, address: TypeAddress) -> Option<Target> {
+        let pool = self.pool(version)?;
+        let types = memoized(&self.lineage.types, version, || {
+            let entry = |target| {
+                let address = TypeAddress::of(&pool, target)?;
+                Some((self.lookup_key(version, address), target))
+            };
+            Arc::new(pool.types().filter_map(entry).collect())
+        });
+        types.get(&self.lookup_key(version, address)).copied()
+    }
+
+    /// In a directory, the file tells copies of a type apart. A single file can have any name.
+    fn lookup_key(&self, version: usize, mut address: TypeAddress) -> TypeAddress {
+        if !self.files(version).is_some_and(|files| files.is_tree) {
+            address.file = Arc::default();
+        }
+        address
+    }
+
+    pub(super) fn predecessors(&self, step: Step) -> Arc<Predecessors> {
+        memoized(&self.lineage.predecessors, step, || {
+            Arc::new(self.match_types(step).unwrap_or_default())
+        })
     }
 
     /// Matches two versions the same way a comparison does. Returns `None` if either is not
@@ -119,46 +138,7 @@ impl ProtobufEngine {
     }
 }
 
-impl Ancestor {
-    fn new(pool: &Pool, target: Target) -> Option<Self> {
-        let start = TypeAddress::of(pool, target)?;
-        Some(Self {
-            last_seen: start.clone(),
-            start,
-            current: Some(target),
-        })
-    }
-}
-
 fn predecessors_in(matching: &Matching<'_>) -> Predecessors {
     let pairs = matching.compared_types();
     pairs.map(|types| (types.new, types.old)).collect()
-}
-
-/// An index of the types in one version.
-enum TypeIndex<'a> {
-    /// In a directory, a type is identified by its file and full name.
-    ByAddress(HashMap<TypeAddress, Target>),
-    /// In a single-file input, the file name is irrelevant.
-    ByName(HashMap<&'a str, Target>),
-}
-
-impl<'a> TypeIndex<'a> {
-    /// Indexes `pool`. `files` is set when whole files are compared.
-    fn new(pool: &'a Pool, files: Option<&FileSet>) -> Self {
-        if files.is_some_and(|files| files.is_tree) {
-            return Self::ByAddress(pool.types_by_address());
-        }
-        let named = pool
-            .types()
-            .filter_map(|target| Some((pool.target_name(target)?, target)));
-        Self::ByName(named.collect())
-    }
-
-    fn find(&self, address: &TypeAddress) -> Option<Target> {
-        match self {
-            Self::ByAddress(types) => types.get(address).copied(),
-            Self::ByName(types) => types.get(&*address.name).copied(),
-        }
-    }
 }

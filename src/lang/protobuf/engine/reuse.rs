@@ -6,13 +6,14 @@
 use std::sync::Arc;
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{ElementId, Pool, Target};
+use super::lineage::Ancestor;
+use crate::compiler::schema::{ElementId, Target};
 use crate::lang::engine::Mode;
 use crate::lang::found::FoundTypes;
-use crate::lang::protobuf::compare::matching::{Member, Members};
+use crate::lang::protobuf::compare::matching::Member;
 use crate::lang::request::ComparisonRequest;
 use crate::model::OldNew;
-use crate::parallel::lock;
+use crate::vfs::memoized;
 use crate::wording::simple_name;
 
 /// How a member came to have the number of another one.
@@ -21,18 +22,6 @@ pub(super) enum Reuse {
     Break,
     /// A version before the checked one took the number, and no later version can undo that.
     Inherited,
-}
-
-/// A message or enum in an earlier version.
-struct Counterpart {
-    pool: Arc<Pool>,
-    target: Target,
-}
-
-impl Counterpart {
-    fn members(&self) -> Option<Members<'_>> {
-        Members::of(&self.pool, self.target)
-    }
 }
 
 impl ProtobufEngine {
@@ -52,10 +41,9 @@ impl ProtobufEngine {
             return None;
         }
 
-        let known = lock(&self.takers).get(&(new, member.id)).copied();
-        let taken_in = known.unwrap_or_else(|| self.number_taken_in(new, types.new, member));
-        lock(&self.takers).insert((new, member.id), taken_in);
-
+        let taken_in = memoized(&self.takers, (new, member.id), || {
+            self.number_taken_in(new, types.new, member)
+        });
         let taken_in = taken_in.filter(|&taken_in| old < taken_in)?;
         if !self.is_certainly_same_type(request.indices, types) {
             return None;
@@ -70,34 +58,37 @@ impl ProtobufEngine {
     /// Returns the version since which the number of a `member` of version `new` has been in use, under any
     /// name. Returns `None` if that version only restored a member.
     fn number_taken_in(&self, new: usize, owner: Target, member: Member<'_>) -> Option<usize> {
-        let ancestors = self.ancestors(new, owner);
+        let ancestors = Vec::from_iter(self.ancestors(new, owner));
         let (mut taken_in, mut taker) = (new, member);
-        for (index, ancestor) in &ancestors {
-            let members = ancestor.as_ref().and_then(Counterpart::members);
+        for ancestor in &ancestors {
+            let members = ancestor.members();
             let Some(former) = members.and_then(|members| members.numbered(member.number)) else {
                 break;
             };
-            (taken_in, taker) = (*index, former);
+            (taken_in, taker) = (ancestor.version, former);
         }
         // In a found history, that would be an old break.
         if taken_in < new && !self.options.found.is_empty() {
             return None;
         }
 
-        let has_taker = |earlier: &Counterpart| {
+        let has_taker = |earlier: &Ancestor| {
             let namesake = earlier
                 .members()
                 .and_then(|members| members.named(taker.name));
             namesake.is_some_and(|namesake| namesake.number == taker.number)
         };
-        let before = ancestors.iter().filter(|(index, _)| *index < taken_in);
+        let mut before = ancestors
+            .iter()
+            .filter(|ancestor| ancestor.version < taken_in);
         let mut found = (0..self.options.found.len()).filter_map(|old| {
-            let target = *self.predecessors(OldNew { old, new }).get(&owner)?;
-            let pool = self.pool(old)?;
-            Some(Counterpart { pool, target })
+            Some(Ancestor {
+                version: old,
+                pool: self.pool(old)?,
+                target: self.predecessors(OldNew { old, new }).get(&owner).copied(),
+            })
         });
-        let is_restored = before.flat_map(|(_, ancestor)| ancestor).any(has_taker)
-            || found.any(|earlier| has_taker(&earlier));
+        let is_restored = before.any(has_taker) || found.any(|earlier| has_taker(&earlier));
         (!is_restored).then_some(taken_in)
     }
 
@@ -128,24 +119,8 @@ impl ProtobufEngine {
                 .filter_map(|followed| followed.name_in_found(names.new));
             return former_names.any(|name| name == names.old);
         }
-        let mut ancestors = self.ancestors(indices.new, types.new).into_iter();
-        let ancestor = ancestors.find(|(index, _)| *index == indices.old);
-        ancestor
-            .and_then(|(_, ancestor)| ancestor)
-            .is_some_and(|ancestor| ancestor.target == types.old)
-    }
-
-    /// Returns the index of each readable version before `new`, newest first, with the counterpart that it
-    /// has for a type. Leaves out the found versions.
-    fn ancestors(&self, new: usize, target: Target) -> Vec<(usize, Option<Counterpart>)> {
-        let indices = self.options.full_versions_before(new).rev();
-        let versions = self.earlier_versions_of(&[target], new).into_iter();
-        let counterparts = versions.map(|version| {
-            let (_, target) = *version.types.first()?;
-            let pool = version.pool;
-            Some(Counterpart { pool, target })
-        });
-        let readable = indices.filter(|&index| self.pool(index).is_some());
-        readable.zip(counterparts).collect()
+        let mut ancestors = self.ancestors(indices.new, types.new);
+        let ancestor = ancestors.find(|ancestor| ancestor.version == indices.old);
+        ancestor.is_some_and(|ancestor| ancestor.target == Some(types.old))
     }
 }
