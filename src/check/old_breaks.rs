@@ -5,13 +5,13 @@
 use std::cell::OnceCell;
 use std::mem;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::compare::compare_with_rejections;
 use super::context::CheckContext;
 use crate::history::HistoryBeforeBranch;
 use crate::lang::{AnyViolation, ComparisonResult, Language, Rollout};
-use crate::model::{Component, Direction, Level};
+use crate::model::{Component, Direction, Level, RuleClass};
 use crate::registry::CheckRequest;
 
 /// Repeats comparisons with the history as it was before the branch.
@@ -31,6 +31,30 @@ struct BreakKey {
     direction: Option<Direction>,
     rule: &'static str,
     element: String,
+}
+
+/// What a request found before the branch.
+#[derive(Default)]
+struct KnownBreaks {
+    /// The highest level of each break.
+    levels: HashMap<BreakKey, Level>,
+    /// The old names of the [field replacements](crate::lang::Node::field_replacement) that had a break.
+    broken_replacements: HashSet<String>,
+}
+
+impl KnownBreaks {
+    /// Whether a violation comes from a field that had already lost its number to an unrelated one.
+    ///
+    /// The old field's data is misread anyway, and the help would say to renumber a field that is in use.
+    /// A field that was only renamed could still read that data, so it keeps its history.
+    fn has_replacement_of(&self, violation: &AnyViolation) -> bool {
+        violation
+            .node
+            .field_replacement()
+            .is_some_and(|replacement| {
+                replacement.is_reuse || self.broken_replacements.contains(&replacement.old_name)
+            })
+    }
 }
 
 impl<'a> OldBreaks<'a> {
@@ -65,10 +89,12 @@ impl<'a> OldBreaks<'a> {
             let mut lists = [&mut result.violations, &mut result.opposite].map(mem::take);
             for violations in &mut lists {
                 violations.retain(|violation| {
-                    let known = known.get_or_init(|| self.levels_before(before, request));
-                    let levels_before = keys(result, violation).filter_map(|key| known.get(&key));
-                    levels_before.max() < Some(&result.level(levels, violation))
-                        || levels.blocks_deployment(violation, result.directions())
+                    let known = known.get_or_init(|| self.breaks_before(before, request));
+                    let levels_before =
+                        keys(result, violation).filter_map(|key| known.levels.get(&key));
+                    let is_old = levels_before.max() >= Some(&result.level(levels, violation))
+                        || known.has_replacement_of(violation);
+                    !is_old || levels.blocks_deployment(violation, result.directions())
                 });
             }
             [result.violations, result.opposite] = lists;
@@ -77,27 +103,33 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
-    /// Returns the highest level of each break that `request` found before the branch.
-    fn levels_before(
+    fn breaks_before(
         &self,
         before: &'a HistoryBeforeBranch,
         request: &CheckRequest,
-    ) -> HashMap<BreakKey, Level> {
+    ) -> KnownBreaks {
         let context = self
             .context_before
             .get_or_init(|| self.context.before_branch(before));
 
-        let mut levels = HashMap::default();
+        let mut known = KnownBreaks::default();
         for result in compare_with_rejections(context, request) {
             for violation in result.violations.iter().chain(&result.opposite) {
                 let level = result.level(context.levels(), violation);
                 for key in keys(&result, violation) {
-                    let highest = levels.entry(key).or_insert(level);
+                    let highest = known.levels.entry(key).or_insert(level);
                     *highest = level.max(*highest);
+                }
+                if level == Level::Error
+                    && violation.class == RuleClass::Break
+                    && violation.counts_for_any(result.directions())
+                    && let Some(replacement) = violation.node.field_replacement()
+                {
+                    known.broken_replacements.insert(replacement.old_name);
                 }
             }
         }
-        levels
+        known
     }
 }
 

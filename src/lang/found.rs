@@ -29,6 +29,9 @@ pub struct FollowedType {
     pub name: Arc<str>,
     pub in_baseline: Option<TypeAddress>,
     pub in_found: TypeAddress,
+    /// The [members](crate::model::TypeUse::member) of the baseline that a commit since the found version
+    /// lacked. In Protobuf, their numbers were free there.
+    pub interrupted: Vec<u64>,
 }
 
 impl FollowedType {

@@ -34,6 +34,12 @@ pub trait Node: Any + Send + Sync {
         vec![violation.element.clone()]
     }
 
+    /// Returns the replacement of a field that leads to the violation, if the existing version was found
+    /// in git.
+    fn field_replacement(&self) -> Option<FieldReplacement> {
+        None
+    }
+
     /// Returns the kind and type of the declaration, if there is one.
     fn signature(&self) -> Option<Signature> {
         None
@@ -93,6 +99,14 @@ pub trait Node: Any + Send + Sync {
     fn fixable(&self) -> Option<&dyn Fixable> {
         None
     }
+}
+
+/// A field whose number now belongs to a field with another name. That may be a rename.
+pub struct FieldReplacement {
+    /// The full name of the old field or, for a violation inside its type, of that type.
+    pub old_name: String,
+    /// Whether the number was free in a commit before the baseline, which rules out a rename.
+    pub is_reuse: bool,
 }
 
 /// A violation that can be fixed by editing the proposed file.

@@ -129,7 +129,7 @@ impl TopLevelStatement {
             ([.., b"message" | b"enum" | b"service", b"="], None) => {}
             // Before the keyword, there can be `export` or `local`, or a statement that lacks its `;`.
             ([.., b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
-            ([.., b"message", name], Some(scope)) => return DIGEST_KEY.hash_one((scope, name)),
+            ([.., b"message", name], Some(scope)) => return nested_scope(scope, name),
             (
                 [b"syntax" | b"edition", ..]
                 | [b"option", b"features" | b"java_string_check_utf8", ..],
@@ -173,11 +173,26 @@ impl TopLevelStatement {
         };
         if !matches!(type_name, [keyword] if kind_of_keyword(keyword).is_some()) {
             self.uses.push(TypeUse {
-                member: DIGEST_KEY.hash_one((scope, integer_value(number))),
+                member: field_in_scope(scope, integer_value(number)),
                 name: join(type_name),
             });
         }
     }
+}
+
+/// Returns the [`TypeUse::member`] of a field. `nested` lists the messages between the top-level one and
+/// the field, outermost first.
+pub fn field_key<'n>(nested: impl Iterator<Item = &'n str>, number: i32) -> u64 {
+    let scope = nested.map(str::as_bytes).fold(0, nested_scope);
+    field_in_scope(scope, u64::try_from(number).ok())
+}
+
+fn nested_scope(outer: u64, message: &[u8]) -> u64 {
+    DIGEST_KEY.hash_one((outer, message))
+}
+
+fn field_in_scope(scope: u64, number: Option<u64>) -> u64 {
+    DIGEST_KEY.hash_one((scope, number))
 }
 
 fn join(words: &[&[u8]]) -> EcoString {

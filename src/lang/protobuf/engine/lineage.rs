@@ -8,9 +8,10 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{Pool, Target};
+use crate::compiler::schema::{ElementId, Pool, Target};
 use crate::lang::found::TypeAddress;
-use crate::lang::protobuf::compare::matching::Members;
+use crate::lang::protobuf::compare::diff::{Diff, Substitute};
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::{Earlier, Matching, Occasion};
 use crate::model::OldNew;
 use crate::vfs::{Cache, memoized};
@@ -26,6 +27,8 @@ type Step = OldNew<usize>;
 #[derive(Default)]
 pub(super) struct Lineage {
     predecessors: Cache<Step, Arc<Predecessors>>,
+    /// For each new type of a step, the old types that it replaced in a field or a method.
+    substitutes: Cache<Step, Arc<HashMap<Target, Vec<Target>>>>,
     /// The types of each version, by [`ProtobufEngine::lookup_key`].
     types: Cache<usize, Arc<HashMap<TypeAddress, Target>>>,
 }
@@ -41,6 +44,10 @@ pub(super) struct Ancestor {
 impl Ancestor {
     pub(super) fn members(&self) -> Option<Members<'_>> {
         Members::of(&self.pool, self.target?)
+    }
+
+    pub(super) fn numbered(&self, number: i32) -> Option<Member<'_>> {
+        self.members()?.numbered(number)
     }
 }
 
@@ -70,29 +77,74 @@ impl ProtobufEngine {
     }
 
     /// Follows a type of version `index` through the readable versions before it, newest first. Leaves
-    /// out the found versions.
+    /// out the found versions, and stops at one in which the name belonged to another type.
     pub(super) fn ancestors(&self, index: usize, target: Target) -> impl Iterator<Item = Ancestor> {
         let mut last_seen = self
             .pool(index)
             .and_then(|pool| TypeAddress::of(&pool, target));
         let (mut new, mut current) = (index, Some(target));
 
-        self.readable_before(index).map(move |(old, pool)| {
-            let predecessors = |later| self.predecessors(OldNew { old, new }).get(&later).copied();
-            // A type that was removed and later restored can only be found by name.
-            current = current
-                .and_then(predecessors)
-                .or_else(|| self.find_type(old, last_seen.clone()?));
+        self.readable_before(index).map_while(move |(old, pool)| {
+            let step = OldNew { old, new };
+            current = current.and_then(|later| self.predecessors(step).get(&later).copied());
+            if current.is_none() {
+                // A type that was removed and later restored can only be found by name.
+                current = self.find_type(old, last_seen.clone()?);
+                if current.is_some_and(|namesake| self.lives_on(step, namesake)) {
+                    return None;
+                }
+            }
             if let Some(target) = current {
                 last_seen = TypeAddress::of(&pool, target);
             }
             new = old;
-            Ancestor {
+            Some(Ancestor {
                 version: old,
                 pool,
                 target: current,
-            }
+            })
         })
+    }
+
+    /// Whether a step renames an `old` type, as its users confirm. If `Address` becomes `PostalAddress`, a
+    /// later type that takes the free name does not read its data.
+    fn lives_on(&self, step: Step, old: Target) -> bool {
+        let predecessors = self.predecessors(step);
+        let mut successors = predecessors.iter().filter(|(_, former)| **former == old);
+        successors.any(|(&new, _)| {
+            !self.is_unused(step.new, new) && self.is_renamed(step, OldNew { old, new })
+        })
+    }
+
+    fn is_renamed(&self, step: Step, types: OldNew<Target>) -> bool {
+        let pools = self.pools(step);
+        pools.is_some_and(|OldNew { old, new }| {
+            old.target_name(types.old) != new.target_name(types.new)
+        })
+    }
+
+    /// Whether no other message and no method is known to use a type.
+    pub(super) fn is_unused(&self, version: usize, target: Target) -> bool {
+        let is_unused = self.with_users(version, |users| {
+            let itself = ElementId::from_target(target)?;
+            Some(users.users_of(itself)?.iter().all(|&user| user == itself))
+        });
+        is_unused == Some(true)
+    }
+
+    /// Returns the types that a `new` one replaced in a field or a method. They do not resemble it enough
+    /// to be matched, but one of them may still be the same type under another name.
+    pub(super) fn replaced_by(&self, step: Step, new: Target) -> Vec<Target> {
+        let substitutes = memoized(&self.lineage.substitutes, step, || {
+            let mut by_new: HashMap<_, Vec<_>> = HashMap::default();
+            self.with_matching(step, |matching| {
+                for Substitute { diff, .. } in Diff::new(matching).substitutes {
+                    by_new.entry(diff.ids.new).or_default().push(diff.ids.old);
+                }
+            });
+            Arc::new(by_new)
+        });
+        substitutes.get(&new).cloned().unwrap_or_default()
     }
 
     fn readable_before(&self, index: usize) -> impl Iterator<Item = (usize, Arc<Pool>)> {
@@ -122,19 +174,22 @@ impl ProtobufEngine {
 
     pub(super) fn predecessors(&self, step: Step) -> Arc<Predecessors> {
         memoized(&self.lineage.predecessors, step, || {
-            Arc::new(self.match_types(step).unwrap_or_default())
+            Arc::new(
+                self.with_matching(step, predecessors_in)
+                    .unwrap_or_default(),
+            )
         })
     }
 
     /// Matches two versions the same way a comparison does. Returns `None` if either is not
     /// Protobuf.
-    fn match_types(&self, step: OldNew<usize>) -> Option<Predecessors> {
+    fn with_matching<T>(&self, step: Step, query: impl FnOnce(&Matching<'_>) -> T) -> Option<T> {
         if let Some(files) = self.files_of_both(step) {
-            return Some(predecessors_in(&self.match_files(step, files)));
+            return Some(query(&self.match_files(step, files)));
         }
 
         let roots = self.root_messages(step)?;
-        Some(predecessors_in(&Matching::of_roots(roots.as_ref())))
+        Some(query(&Matching::of_roots(roots.as_ref())))
     }
 }
 

@@ -5,6 +5,7 @@ pub mod rule_results;
 mod history_search;
 mod lineage;
 mod reuse;
+mod replacements;
 mod missing_types;
 mod node;
 mod validate;
@@ -65,8 +66,8 @@ pub struct ProtobufEngine {
     no_files: FileSet,
     packages: PackageHistory,
     lineage: Lineage,
-    /// For each version and member, the version in which that took its number. See `reuse`.
-    takers: Cache<(usize, ElementId), Option<usize>>,
+    /// Caches the method of this name, by version and field or enum value.
+    versions_before_reuse: Cache<(usize, ElementId), Option<Range<usize>>>,
     /// The matching of the baseline with the proposed version, once a found version needs it.
     successors: OnceLock<Successors>,
     /// The result of the history search, once the baseline has been compared.
@@ -92,7 +93,7 @@ impl ProtobufEngine {
             versions,
             no_files: FileSet::default(),
             lineage: Lineage::default(),
-            takers: Mutex::default(),
+            versions_before_reuse: Mutex::default(),
             successors: OnceLock::new(),
             earlier_in_git: OnceLock::new(),
             users: Mutex::default(),

@@ -3,16 +3,18 @@
 //! Both look the same between two versions. Only the versions in between show whether the number was
 //! ever free, and so went to another member.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::ProtobufEngine;
 use super::lineage::Ancestor;
-use crate::compiler::schema::{ElementId, Target};
+use crate::compiler::schema::Target;
 use crate::lang::engine::Mode;
-use crate::lang::found::FoundTypes;
-use crate::lang::protobuf::compare::matching::Member;
+use crate::lang::found::{FoundTypes, TypeAddress};
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::request::ComparisonRequest;
 use crate::model::OldNew;
+use crate::parallel::lock;
 use crate::vfs::memoized;
 use crate::wording::simple_name;
 
@@ -22,6 +24,14 @@ pub(super) enum Reuse {
     Break,
     /// A version before the checked one took the number, and no later version can undo that.
     Inherited,
+}
+
+/// A field or enum value, in the version since which its number has been in use.
+struct Taker {
+    version: usize,
+    owner: Target,
+    name: String,
+    number: i32,
 }
 
 impl ProtobufEngine {
@@ -41,55 +51,120 @@ impl ProtobufEngine {
             return None;
         }
 
-        let taken_in = memoized(&self.takers, (new, member.id), || {
-            self.number_taken_in(new, types.new, member)
-        });
-        let taken_in = taken_in.filter(|&taken_in| old < taken_in)?;
-        if !self.is_certainly_same_type(request.indices, types) {
+        let earlier = memoized(&self.versions_before_reuse, (new, member.id), || {
+            self.versions_before_reuse(new, types.new, member)
+        })?;
+        let is_earlier = earlier.contains(&old) || self.options.is_found(old);
+        if !is_earlier || !self.is_certainly_same_type(request.indices, types) {
             return None;
         }
-        Some(if is_check && taken_in < new {
+        Some(if is_check && earlier.end < new {
             Reuse::Inherited
         } else {
             Reuse::Break
         })
     }
 
-    /// Returns the version since which the number of a `member` of version `new` has been in use, under any
-    /// name. Returns `None` if that version only restored a member.
-    fn number_taken_in(&self, new: usize, owner: Target, member: Member<'_>) -> Option<usize> {
-        let ancestors = Vec::from_iter(self.ancestors(new, owner));
-        let (mut taken_in, mut taker) = (new, member);
-        for ancestor in &ancestors {
-            let members = ancestor.members();
-            let Some(former) = members.and_then(|members| members.numbered(member.number)) else {
+    /// Returns the versions of a type in which the number of a `member` of version `new` was free, or
+    /// belonged to another member. The range ends at the version that took the number, under any name.
+    ///
+    /// Returns `None` if no version shows that the number was free, or if the member was only restored.
+    fn versions_before_reuse(
+        &self,
+        new: usize,
+        owner: Target,
+        member: Member<'_>,
+    ) -> Option<Range<usize>> {
+        let mut taker = Taker {
+            version: new,
+            owner,
+            name: member.name.to_owned(),
+            number: member.number,
+        };
+        for ancestor in self.known_ancestors(new, owner) {
+            let Some((owner, former)) = ancestor.target.zip(ancestor.numbered(member.number))
+            else {
                 break;
             };
-            (taken_in, taker) = (ancestor.version, former);
-        }
-        // In a found history, that would be an old break.
-        if taken_in < new && !self.options.found.is_empty() {
-            return None;
+            // The baseline already used this number, so the branch did not add the reuse.
+            if !self.options.found.is_empty() {
+                return None;
+            }
+            if let Some(known) =
+                lock(&self.versions_before_reuse).get(&(ancestor.version, former.id))
+            {
+                return known.clone();
+            }
+            taker = Taker {
+                version: ancestor.version,
+                owner,
+                name: former.name.to_owned(),
+                ..taker
+            };
         }
 
+        let before = Vec::from_iter(self.known_ancestors(taker.version, taker.owner));
+        let may_be_renamed = before
+            .first()
+            .is_some_and(|previous| self.may_have_number(previous, &taker));
+        if may_be_renamed || self.is_restored(&taker, &before) {
+            return None;
+        }
+        let oldest = before
+            .last()
+            .map_or(taker.version, |ancestor| ancestor.version);
+        Some(oldest..taker.version)
+    }
+
+    /// Like [`Self::ancestors`], without the versions in which errors in its file may hide the type.
+    fn known_ancestors(&self, new: usize, target: Target) -> impl Iterator<Item = Ancestor> {
+        let address = self
+            .pool(new)
+            .and_then(|pool| TypeAddress::of(&pool, target));
+        self.ancestors(new, target).filter(move |ancestor| {
+            let files = self.files(ancestor.version).zip(address.as_ref());
+            let has_errors = files.is_some_and(|(files, address)| files.is_broken(&address.file));
+            ancestor.target.is_some() || !has_errors
+        })
+    }
+
+    /// Whether the `previous` version lacks the taker's type, but may have it under another name.
+    ///
+    /// If `Limits limits` becomes `SeatLimits limits`, and the only field of that message is renamed too, the
+    /// two messages do not match. Number 1 would then look new, although it was never free.
+    fn may_have_number(&self, previous: &Ancestor, taker: &Taker) -> bool {
+        if previous.target.is_some() {
+            return false;
+        }
+        let step = OldNew {
+            old: previous.version,
+            new: taker.version,
+        };
+        let replaced = self.replaced_by(step, taker.owner).into_iter();
+        let mut members = replaced.filter_map(|former| Members::of(&previous.pool, former));
+        members.any(|members| members.numbered(taker.number).is_some())
+    }
+
+    /// Whether a version `before` the taker, or a found one, has a member with its name and number.
+    fn is_restored(&self, taker: &Taker, before: &[Ancestor]) -> bool {
         let has_taker = |earlier: &Ancestor| {
             let namesake = earlier
                 .members()
-                .and_then(|members| members.named(taker.name));
+                .and_then(|members| members.named(&taker.name));
             namesake.is_some_and(|namesake| namesake.number == taker.number)
         };
-        let mut before = ancestors
-            .iter()
-            .filter(|ancestor| ancestor.version < taken_in);
         let mut found = (0..self.options.found.len()).filter_map(|old| {
+            let predecessors = self.predecessors(OldNew {
+                old,
+                new: taker.version,
+            });
             Some(Ancestor {
                 version: old,
                 pool: self.pool(old)?,
-                target: self.predecessors(OldNew { old, new }).get(&owner).copied(),
+                target: predecessors.get(&taker.owner).copied(),
             })
         });
-        let is_restored = before.any(has_taker) || found.any(|earlier| has_taker(&earlier));
-        (!is_restored).then_some(taken_in)
+        before.iter().any(has_taker) || found.any(|earlier| has_taker(&earlier))
     }
 
     /// Whether two types have the same simple name, or a user shows that one was renamed to the other.
@@ -106,11 +181,7 @@ impl ProtobufEngine {
         }
 
         // A rename of a message that nothing uses is guessed from the names of its fields.
-        let is_unused = self.with_users(indices.new, |users| {
-            let itself = ElementId::from_target(types.new)?;
-            Some(users.users_of(itself)?.iter().all(|&user| user == itself))
-        });
-        if is_unused == Some(true) {
+        if self.is_unused(indices.new, types.new) {
             return false;
         }
         if let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) {

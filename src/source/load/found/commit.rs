@@ -5,10 +5,13 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::declaration::Declaration;
+use super::index::RepositoryTypes;
 use crate::model::{FullName, OldNew};
 use crate::wording::simple_name;
 
 pub struct CommitChanges {
+    /// The declarations in the changed files, before and after the commit.
+    declarations: OldNew<Vec<Declaration>>,
     /// The declarations that the commit removed from their files, by simple name.
     removed: HashMap<EcoString, Vec<Declaration>>,
     /// The names of those that no later commit has. Only they can be former names of another type.
@@ -22,9 +25,10 @@ pub struct CommitChanges {
 impl CommitChanges {
     /// Compares the `declarations` in the changed files, before and after the commit. `later_names` are
     /// those in this commit and in all later ones.
-    pub fn new(declarations: &OldNew<Vec<Declaration>>, later_names: &HashSet<FullName>) -> Self {
+    pub fn new(declarations: OldNew<Vec<Declaration>>, later_names: &HashSet<FullName>) -> Self {
         let kept: HashSet<_> = declarations.new.iter().map(Declaration::key).collect();
         let mut changes = Self {
+            declarations: OldNew::default(),
             removed: HashMap::default(),
             retired: HashSet::default(),
             replaced: HashMap::default(),
@@ -41,10 +45,18 @@ impl CommitChanges {
         }
 
         if !changes.retired.is_empty() {
-            changes.replaced = replaced_types(declarations);
+            changes.replaced = replaced_types(&declarations);
             changes.names_by_file = declarations.as_ref().map(|side| names_by_file(side));
         }
-        changes
+        Self {
+            declarations,
+            ..changes
+        }
+    }
+
+    /// Returns the declarations that the changed files had before the commit.
+    pub fn old_declarations(&self) -> &[Declaration] {
+        &self.declarations.old
     }
 
     pub fn removed(&self, simple_name: &str) -> impl Iterator<Item = &Declaration> + use<'_> {
@@ -75,6 +87,28 @@ impl CommitChanges {
         former_names.flat_map(|name| self.retired(name))
     }
 
+    /// Whether all fields and methods that used a `removed` type, at least one, switched to another name.
+    /// `types` is the state before the commit.
+    pub fn moved_all_users(&self, removed: &Declaration, types: &RepositoryTypes) -> bool {
+        let OldNew { old, new } = uses_by_member(&self.declarations);
+        let mut has_user = false;
+        for (member, uses) in &old {
+            for &(user, name) in uses {
+                let mut targets = types
+                    .resolve(name, &user.file, &user.name().namespace)
+                    .into_iter();
+                if user.id() == removed.id() || !targets.any(|target| target.id() == removed.id()) {
+                    continue;
+                }
+                match new.get(member).map(Vec::as_slice) {
+                    Some([(_, successor), ..]) if *successor != name => has_user = true,
+                    _ => return false,
+                }
+            }
+        }
+        has_user
+    }
+
     /// Whether a file after the commit has most of the simple names that another had before it.
     pub fn keeps_most_types(&self, files: OldNew<&str>) -> bool {
         let names = self.names_by_file.as_ref().zip(files);
@@ -83,28 +117,64 @@ impl CommitChanges {
     }
 }
 
-fn replaced_types(
-    declarations: &OldNew<Vec<Declaration>>,
-) -> HashMap<EcoString, HashSet<EcoString>> {
-    let OldNew { old, new } = declarations.as_ref().map(|side| {
-        let mut by_member: HashMap<_, HashSet<&str>> = HashMap::default();
+/// Identifies a field or a method before and after a commit.
+#[derive(PartialEq, Eq, Hash)]
+struct MemberKey<'d> {
+    /// `None` if the type is not in its namespace on both sides, and so may have moved to another one.
+    namespace: Option<&'d str>,
+    owner: &'d str,
+    member: u64,
+}
+
+/// For each member, its declaration and the type name as written. Copies of a type have several.
+type UsesByMember<'d> = HashMap<MemberKey<'d>, Vec<(&'d Declaration, &'d str)>>;
+
+/// Indexes the uses of types before and after a commit.
+///
+/// If a commit deletes `v1.Order` and edits `v2.Order`, their fields with the same number are unrelated.
+fn uses_by_member(declarations: &OldNew<Vec<Declaration>>) -> OldNew<UsesByMember<'_>> {
+    let names = declarations
+        .as_ref()
+        .map(|side| side.iter().map(Declaration::name).collect::<HashSet<_>>());
+    declarations.as_ref().map(|side| {
+        let mut by_member = UsesByMember::default();
         for user in side {
+            let name = user.name();
+            let stays = names.old.contains(name) && names.new.contains(name);
             for used in &user.scanned.uses {
-                let names = by_member.entry((&user.name().simple, used.member));
-                names.or_default().insert(simple_name(&used.name));
+                let key = MemberKey {
+                    namespace: stays.then_some(&*name.namespace),
+                    owner: &name.simple,
+                    member: used.member,
+                };
+                by_member.entry(key).or_default().push((user, &used.name));
             }
         }
         by_member
-    });
+    })
+}
+
+fn replaced_types(
+    declarations: &OldNew<Vec<Declaration>>,
+) -> HashMap<EcoString, HashSet<EcoString>> {
+    let OldNew { old, new } = uses_by_member(declarations);
+    let simple_names = |uses: &[(_, &str)]| -> HashSet<EcoString> {
+        uses.iter()
+            .map(|(_, name)| simple_name(name).into())
+            .collect()
+    };
 
     let mut replaced: HashMap<EcoString, HashSet<EcoString>> = HashMap::default();
     for (member, new) in &new {
-        if let Some(old) = old.get(member)
-            && let Ok(former) = old.difference(new).exactly_one()
-            && let Ok(successor) = new.difference(old).exactly_one()
+        let Some(old) = old.get(member) else {
+            continue;
+        };
+        let (old, new) = (simple_names(old), simple_names(new));
+        if let Ok(former) = old.difference(&new).exactly_one()
+            && let Ok(successor) = new.difference(&old).exactly_one()
         {
-            let former_names = replaced.entry((*successor).into()).or_default();
-            former_names.insert((*former).into());
+            let former_names = replaced.entry(successor.clone()).or_default();
+            former_names.insert(former.clone());
         }
     }
     replaced

@@ -36,8 +36,8 @@ impl RepositoryTypes {
     /// Steps back over a commit, given the `earlier` states of its files.
     pub fn undo(&mut self, earlier: FileStates) -> CommitChanges {
         let declarations = self.replace(earlier);
-        let changes = CommitChanges::new(&declarations, &self.known_names);
-        self.remember_names(&declarations.old);
+        let changes = CommitChanges::new(declarations, &self.known_names);
+        self.remember_names(changes.old_declarations());
         changes
     }
 

@@ -24,6 +24,8 @@ pub struct Trail {
     pub oldest: Declaration,
     /// Older commits can have an absent type, because it may have been removed and restored.
     pub is_present: bool,
+    /// Whether the name belongs to another type in all older commits.
+    has_ended: bool,
     /// The files of the other copies, each of which has a history of its own.
     rivals: HashSet<RepoPath>,
     /// The aliases of all declarations that it has seen. One can be added long after its rename.
@@ -37,6 +39,7 @@ impl Trail {
             oldest: newest.clone(),
             newest,
             is_present: true,
+            has_ended: false,
             rivals: HashSet::default(),
         }
     }
@@ -60,10 +63,20 @@ impl Trail {
         commit: &CommitChanges,
         is_excluded: IsExcluded<'_>,
     ) {
+        if self.has_ended {
+            return;
+        }
         let in_place = types
             .named(self.oldest.name())
             .find(|other| other.file == self.oldest.file);
         let found = in_place.or_else(|| self.find_elsewhere(types, commit, is_excluded));
+
+        // If `Address` was renamed to `PostalAddress`, its history goes on there. A later type that
+        // takes the free name does not read its data.
+        if !self.is_present && found.is_some_and(|found| commit.moved_all_users(found, types)) {
+            self.has_ended = true;
+            return;
+        }
 
         self.is_present = found.is_some();
         if let Some(found) = found {

@@ -43,6 +43,10 @@ struct WatchedType {
     is_changed: bool,
     /// The types of the members that can have a new break, as the branch has them.
     members: HashMap<u64, Vec<MemberType>>,
+    /// Those of the `members` that the baseline has, and every commit back to the current one.
+    continuous: HashSet<u64>,
+    /// See [`FollowedType::interrupted`].
+    interrupted: Vec<u64>,
 }
 
 struct MemberType {
@@ -72,6 +76,28 @@ impl WatchedType {
             types.retain(|used| is_affected(used) || is_kept(used));
             can_break
         });
+        self.continuous = uses.iter().map(|&(member, _)| member).collect();
+        self.continuous
+            .retain(|member| self.members.contains_key(member));
+    }
+
+    /// Records the members that the current commit lacks.
+    fn note_missing_members(&mut self) {
+        let mut present = HashSet::default();
+        if self.trail.is_present {
+            present.extend(
+                self.trail
+                    .oldest
+                    .scanned
+                    .uses
+                    .iter()
+                    .map(|used| used.member),
+            );
+        }
+        let missing = self
+            .continuous
+            .extract_if(|member| !present.contains(member));
+        self.interrupted.extend(missing);
     }
 }
 
@@ -126,6 +152,8 @@ impl<'a> Watch<'a> {
                     trail: Trail::new(declaration),
                     in_baseline: None,
                     is_changed,
+                    continuous: HashSet::default(),
+                    interrupted: Vec::new(),
                 });
             }
         }
@@ -163,6 +191,11 @@ impl<'a> Watch<'a> {
             watched
                 .trail
                 .step_back(&self.types, &commit, self.is_excluded);
+            // A syntax error can hide members that are there.
+            let file = self.types.file(&watched.trail.oldest.file);
+            if !watched.continuous.is_empty() && file.is_none_or(|file| !file.has_errors) {
+                watched.note_missing_members();
+            }
         }
     }
 
@@ -290,6 +323,7 @@ impl<'a> Watch<'a> {
             name: watched.trail.newest.name().to_string().into(),
             in_baseline: watched.in_baseline.clone(),
             in_found: watched.trail.oldest.address(),
+            interrupted: watched.interrupted.clone(),
         };
         self.present().map(to_followed).collect()
     }
