@@ -54,6 +54,13 @@ CURVES = {
         lambda history, _: ["audit", history, "--no-config", *FULL],
         pairs,
     ),
+    "releases": Curve(
+        "releases that add messages, rename fields and reuse numbers, `check` against all tags",
+        (250, 500, 1000, 2000),
+        histories.releases,
+        lambda repository: ["check", repository, "--against", "git:v*", "--no-config", *FULL],
+        exits=(COMPATIBLE, INCOMPATIBLE),
+    ),
     "commits": Curve(
         "commits to other schemas, transitive `check` of one edit among 1,000 files; CPU time without git's",
         (100, 1000),

@@ -112,6 +112,29 @@ def retyped_fields(commits, fields=1500):
     return repository("retyped", (file("int32", at) for at in range(commits + 1)), file("string", commits))
 
 
+def releases(count, messages=60):
+    """A repository with a tag on each commit, and an uncommitted addition.
+
+    Its messages appear over time. Each release renames a field, and removes one or gives a free number to a new one.
+    """
+
+    def file(release):
+        body = ""
+        for at in range(1 + release * (messages - 1) // count):
+            # The releases take turns among the messages.
+            turns = (release + at) // messages
+            reused = f"  string reused{turns} = 21;\n" if turns % 2 == 0 else ""
+            body += message(f"M{at}", 10, 0, f"  string renamed{turns} = 20;\n{reused}")
+        return head(body)
+
+    edit = {"growth.proto": file(count - 1) + message("Added", 1, 0)}
+    (directory,) = repository("releases", ({"growth.proto": file(at)} for at in range(count)), edit)
+    commits = subprocess.check_output(["git", "-C", directory, "rev-list", "--reverse", "main"], text=True).split()
+    tags = "".join(f"create refs/tags/v1.{at} {commit}\n" for at, commit in enumerate(commits))
+    subprocess.run(["git", "-C", directory, "update-ref", "--stdin"], input=tags, text=True, check=True)
+    return (directory,)
+
+
 def linked_directories(count):
     """A repository whose directories all link to each other. Each has a schema, and one has an uncommitted edit."""
     directory = fresh("links")

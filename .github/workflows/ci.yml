@@ -17,6 +17,7 @@ jobs:
           - { os: ubuntu-latest, stage: large }
           - { os: ubuntu-latest, stage: tools }
           - { os: ubuntu-latest, stage: servers }
+          - { os: ubuntu-latest, stage: machines }
           - { os: ubuntu-latest, stage: portability }
     runs-on: ${{ matrix.os }}
     steps:

@@ -41,6 +41,9 @@ struct Scenario {
     /// Whether it needs Unix even without scripts, for example because of a file name.
     #[serde(default)]
     unix: bool,
+    /// The major and minor version of git that it needs, if the oldest supported one is not enough.
+    #[serde(default)]
+    min_git: [u32; 2],
     #[serde(default, rename = "commit")]
     commits: Vec<Commit>,
     /// Files to write after the commits, keyed by path.
@@ -133,14 +136,27 @@ fn main() -> ExitCode {
     files.sort();
     assert!(!files.is_empty(), "no scenarios in {}", root.display());
 
+    let git = git_version();
     let mut trials = Vec::new();
     for file in files {
-        let is_skipped =
-            cfg!(windows) && Scenario::read(&file).is_ok_and(|scenario| scenario.needs_unix());
+        let is_skipped = Scenario::read(&file).is_ok_and(|scenario| {
+            scenario.min_git > git || (cfg!(windows) && scenario.needs_unix())
+        });
         let trial = Trial::test(test_name(&root, &file), move || Ok(play(&file)?));
         trials.push(trial.with_ignored_flag(is_skipped));
     }
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
+}
+
+/// Returns `[2, 47]` for `git version 2.47.1.windows.2`.
+fn git_version() -> [u32; 2] {
+    let output = process::command("git")
+        .arg("--version")
+        .output()
+        .expect("git is installed");
+    let text = String::from_utf8_lossy(&output.stdout);
+    let mut numbers = text.split([' ', '.']).filter_map(|part| part.parse().ok());
+    [numbers.next(), numbers.next()].map(|number| number.expect("a version number"))
 }
 
 /// Names a test after its file, such as `fix/reserved.toml`.

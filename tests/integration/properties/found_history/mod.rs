@@ -83,7 +83,7 @@ fn compare_with_oracle(language: Language, scope: Scope) {
 fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<String> {
     let element = match (language, scope, seed) {
         // A switch to a message of the same name in another package fails as a reused number.
-        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 80) => "auth.T1.f1_2",
+        (Language::Protobuf, Scope::Repository, 80) => "auth.T1.f1_2",
         // The break of an imported type that only the branch uses is missed.
         (Language::Protobuf, Scope::Subdirectory, 106) => "auth.T1.f1_3",
         _ => return BTreeSet::new(),
