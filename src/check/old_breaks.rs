@@ -4,6 +4,7 @@
 
 use std::cell::OnceCell;
 use std::mem;
+use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
 
@@ -13,6 +14,7 @@ use crate::history::HistoryBeforeBranch;
 use crate::lang::{AnyViolation, ComparisonResult, Language, Rollout};
 use crate::model::{Component, Direction, Level, RuleClass};
 use crate::registry::CheckRequest;
+use crate::vfs::{Cache, memoized};
 
 /// Repeats comparisons with the history as it was before the branch.
 pub struct OldBreaks<'a> {
@@ -20,6 +22,8 @@ pub struct OldBreaks<'a> {
     /// `None` if every break counts.
     before: Option<&'a HistoryBeforeBranch>,
     context_before: OnceCell<CheckContext<'a>>,
+    /// For each found version, the old names of the field replacements that broke it before the branch.
+    broken_replacements: Cache<usize, Rc<HashSet<String>>>,
 }
 
 /// Identifies a break, whatever its old and new values.
@@ -33,36 +37,13 @@ struct BreakKey {
     element: String,
 }
 
-/// What a request found before the branch.
-#[derive(Default)]
-struct KnownBreaks {
-    /// The highest level of each break.
-    levels: HashMap<BreakKey, Level>,
-    /// The old names of the [field replacements](crate::lang::Node::field_replacement) that had a break.
-    broken_replacements: HashSet<String>,
-}
-
-impl KnownBreaks {
-    /// Whether a violation comes from a field that had already lost its number to an unrelated one.
-    ///
-    /// The old field's data is misread anyway, and the help would say to renumber a field that is in use.
-    /// A field that was only renamed could still read that data, so it keeps its history.
-    fn has_replacement_of(&self, violation: &AnyViolation) -> bool {
-        violation
-            .node
-            .field_replacement()
-            .is_some_and(|replacement| {
-                replacement.is_reuse || self.broken_replacements.contains(&replacement.old_name)
-            })
-    }
-}
-
 impl<'a> OldBreaks<'a> {
     pub fn new(context: &'a CheckContext<'a>, before: Option<&'a HistoryBeforeBranch>) -> Self {
         Self {
             context,
             before,
             context_before: OnceCell::new(),
+            broken_replacements: Cache::default(),
         }
     }
 
@@ -89,11 +70,10 @@ impl<'a> OldBreaks<'a> {
             let mut lists = [&mut result.violations, &mut result.opposite].map(mem::take);
             for violations in &mut lists {
                 violations.retain(|violation| {
-                    let known = known.get_or_init(|| self.breaks_before(before, request));
-                    let levels_before =
-                        keys(result, violation).filter_map(|key| known.levels.get(&key));
+                    let known = known.get_or_init(|| self.levels_before(before, request));
+                    let levels_before = keys(result, violation).filter_map(|key| known.get(&key));
                     let is_old = levels_before.max() >= Some(&result.level(levels, violation))
-                        || known.has_replacement_of(violation);
+                        || self.follows_from_replacement(before, violation);
                     !is_old || levels.blocks_deployment(violation, result.directions())
                 });
             }
@@ -103,33 +83,64 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
-    fn breaks_before(
+    /// Whether a violation comes from a field that had already lost its number to an unrelated one.
+    ///
+    /// The old field's data is misread anyway, and the help would say to renumber a field that is in use.
+    /// If the number was never free, and the step from the old field to the new one broke nothing, that was
+    /// a rename. The new field must then go on reading the old data.
+    fn follows_from_replacement(
+        &self,
+        before: &'a HistoryBeforeBranch,
+        violation: &AnyViolation,
+    ) -> bool {
+        let Some(replacement) = violation.node.field_replacement() else {
+            return false;
+        };
+        if replacement.is_reuse {
+            return true;
+        }
+
+        let broken = memoized(&self.broken_replacements, replacement.last_version, || {
+            let context = self.context_before(before);
+            let request = context
+                .request(context.last())
+                .only_against(replacement.last_version);
+            let mut names = HashSet::default();
+            for result in compare_with_rejections(context, &request) {
+                let breaks = result.violations.iter().filter(|old| {
+                    old.class == RuleClass::Break
+                        && result.level(context.levels(), old) == Level::Error
+                });
+                names.extend(breaks.filter_map(|old| Some(old.node.field_replacement()?.old_name)));
+            }
+            Rc::new(names)
+        });
+        broken.contains(&replacement.old_name)
+    }
+
+    fn context_before(&self, before: &'a HistoryBeforeBranch) -> &CheckContext<'a> {
+        self.context_before
+            .get_or_init(|| self.context.before_branch(before))
+    }
+
+    /// Returns the highest level of each break that `request` found before the branch.
+    fn levels_before(
         &self,
         before: &'a HistoryBeforeBranch,
         request: &CheckRequest,
-    ) -> KnownBreaks {
-        let context = self
-            .context_before
-            .get_or_init(|| self.context.before_branch(before));
-
-        let mut known = KnownBreaks::default();
+    ) -> HashMap<BreakKey, Level> {
+        let context = self.context_before(before);
+        let mut levels = HashMap::default();
         for result in compare_with_rejections(context, request) {
             for violation in result.violations.iter().chain(&result.opposite) {
                 let level = result.level(context.levels(), violation);
                 for key in keys(&result, violation) {
-                    let highest = known.levels.entry(key).or_insert(level);
+                    let highest = levels.entry(key).or_insert(level);
                     *highest = level.max(*highest);
-                }
-                if level == Level::Error
-                    && violation.class == RuleClass::Break
-                    && violation.counts_for_any(result.directions())
-                    && let Some(replacement) = violation.node.field_replacement()
-                {
-                    known.broken_replacements.insert(replacement.old_name);
                 }
             }
         }
-        known
+        levels
     }
 }
 

@@ -30,7 +30,7 @@ pub struct FollowedType {
     pub in_baseline: Option<TypeAddress>,
     pub in_found: TypeAddress,
     /// The [members](crate::model::TypeUse::member) of the baseline that a commit since the found version
-    /// lacked. In Protobuf, their numbers were free there.
+    /// lacked. In Protobuf, their numbers were free there, or belonged to a field of a scalar type.
     pub interrupted: Vec<u64>,
 }
 

@@ -34,8 +34,8 @@ pub trait Node: Any + Send + Sync {
         vec![violation.element.clone()]
     }
 
-    /// Returns the replacement of a field that leads to the violation, if the existing version was found
-    /// in git.
+    /// Returns the replacement of a field that leads to the violation, if it happened between a version
+    /// that was found in git and the baseline.
     fn field_replacement(&self) -> Option<FieldReplacement> {
         None
     }
@@ -105,6 +105,8 @@ pub trait Node: Any + Send + Sync {
 pub struct FieldReplacement {
     /// The full name of the old field or, for a violation inside its type, of that type.
     pub old_name: String,
+    /// The index of the newest version that has that field or type.
+    pub last_version: usize,
     /// Whether the number was free in a commit before the baseline, which rules out a rename.
     pub is_reuse: bool,
 }

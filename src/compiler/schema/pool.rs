@@ -84,6 +84,14 @@ impl Pool {
         messages.chain(enums)
     }
 
+    /// The fields of a type, each with its message. A map counts as a field of its value type.
+    pub fn fields_using(&self, target: Target) -> impl Iterator<Item = (&Message, &Field)> {
+        let messages = self.messages.iter().filter(|message| !message.map_entry);
+        messages
+            .flat_map(|message| message.fields.iter().map(move |field| (&**message, field)))
+            .filter(move |(_, field)| self.used_type(field) == target)
+    }
+
     /// The methods of all services.
     pub fn methods(&self) -> impl Iterator<Item = &Method> {
         self.services.iter().flat_map(|service| &service.methods)

@@ -27,6 +27,11 @@ pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
     let Some(error) = errors.iter().find(|error| error.may_be_from_dependency) else {
         return had_errors(name, &errors[0]);
     };
+    // `accept` takes a file by its path, and not by its name in an import.
+    let name = error
+        .location
+        .as_ref()
+        .map_or(name, |location| location.file.path());
     let message = format!(
         "`{name}` was not compared because its old version may need older dependencies: {}",
         error.message

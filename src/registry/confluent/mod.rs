@@ -15,10 +15,9 @@ pub mod avro;
 mod subjects;
 mod live;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 pub use answer::{LiveReason, LiveRejection, LiveResponse};
-use foldhash::HashMap;
 use subjects::KnownSubjects;
 
 use super::request::{CheckRequest, SelectedComparisons};
@@ -26,31 +25,28 @@ use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::{ComparisonResult, Engines, Mode};
 use crate::model::{Broker, OldNew, Origin, Strategy};
-use crate::parallel::lock;
+use crate::vfs::{Cache, memoized};
 
 /// A Confluent-compatible registry. Implementations differ, so a live response takes precedence
 /// over our copy of the rules.
 pub struct Confluent<'a> {
     live: Option<&'a LiveResponse>,
     /// In an audit, the subjects of each version that are already registered.
-    known: Mutex<HashMap<usize, Arc<KnownSubjects>>>,
+    known: Cache<usize, Arc<KnownSubjects>>,
 }
 
 impl<'a> Confluent<'a> {
     pub fn new(live: Option<&'a LiveResponse>) -> Self {
         Self {
             live,
-            known: Mutex::default(),
+            known: Cache::default(),
         }
     }
 
     fn known_subjects(&self, engines: &Engines, proposed: usize) -> Arc<KnownSubjects> {
-        if let Some(known) = lock(&self.known).get(&proposed) {
-            return Arc::clone(known);
-        }
-        let known = Arc::new(KnownSubjects::find(engines, proposed));
-        lock(&self.known).insert(proposed, Arc::clone(&known));
-        known
+        memoized(&self.known, proposed, || {
+            Arc::new(KnownSubjects::find(engines, proposed))
+        })
     }
 
     /// Applies our copy of the rules to the subjects that are not registered yet.

@@ -9,12 +9,11 @@ use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, P
 use crate::lang::{Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
-use crate::parallel::lock;
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::{Job, PlannedVersion, VersionRole, VersionSource};
-use crate::vfs::{Cache, TreePath};
+use crate::vfs::{Cache, TreePath, memoized};
 use crate::{client, parallel};
 
 /// The size above which the proposed and the existing versions are worth reading in parallel.
@@ -290,12 +289,9 @@ impl<'a> JobLoader<'a> {
         }
 
         let key = (Arc::clone(&planned.version), planned.source.clone());
-        if let Some(known) = lock(&self.shared).get(&key) {
-            return known.clone();
-        }
-        let history = read(self.context, planned, selection, query);
-        lock(&self.shared).insert(key, history.clone());
-        history
+        memoized(&self.shared, key, || {
+            read(self.context, planned, selection, query)
+        })
     }
 
     /// Reports the changes that may concern schemas, but that `proposed` does not include.

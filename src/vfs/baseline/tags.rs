@@ -65,7 +65,10 @@ pub(super) fn releases(
         && may_be_left_over(repository, previous.name, checked)?
     {
         let name = search.checked_tag.as_ref().map_or(checked, |tag| &tag.name);
-        let message = format!("cannot find the release before `{name}`");
+        let message = format!(
+            "cannot find the release before `{name}`: this clone is shallow, and `{}` may be left over from an earlier fetch",
+            previous.name
+        );
         let help = repository.missing_tag_help(PATTERN_DEPTH)?;
         return Err(repository.revision_error(message).help(help));
     }

@@ -362,7 +362,7 @@ impl Repository {
         let error = self.error(format!("`git {subcommand}` failed: {reason}"));
         // For a missing tree, git 2.46 and later only say "not a tree object". `is_partial` runs
         // `git config`, so a failure of that must not ask again.
-        if subcommand != "config" && self.is_partial()? {
+        if subcommand != "config" && self.is_partial() == Ok(true) {
             return Err(self.with_fetch_help(error));
         }
         Err(error)

@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::{Diff, Substitute};
 use crate::lang::protobuf::compare::matching::{Member, Members};
@@ -79,9 +79,8 @@ impl ProtobufEngine {
     /// Follows a type of version `index` through the readable versions before it, newest first. Leaves
     /// out the found versions, and stops at one in which the name belonged to another type.
     pub(super) fn ancestors(&self, index: usize, target: Target) -> impl Iterator<Item = Ancestor> {
-        let mut last_seen = self
-            .pool(index)
-            .and_then(|pool| TypeAddress::of(&pool, target));
+        let start = self.pool(index).unwrap_or_default();
+        let mut last_seen = TypeAddress::of(&start, target);
         let (mut new, mut current) = (index, Some(target));
 
         self.readable_before(index).map_while(move |(old, pool)| {
@@ -90,7 +89,9 @@ impl ProtobufEngine {
             if current.is_none() {
                 // A type that was removed and later restored can only be found by name.
                 current = self.find_type(old, last_seen.clone()?);
-                if current.is_some_and(|namesake| self.lives_on(step, namesake)) {
+                if current
+                    .is_some_and(|namesake| self.only_shares_name(step, namesake, (&start, target)))
+                {
                     return None;
                 }
             }
@@ -106,35 +107,38 @@ impl ProtobufEngine {
         })
     }
 
-    /// Whether a step renames an `old` type, as its users confirm. If `Address` becomes `PostalAddress`, a
-    /// later type that takes the free name does not read its data.
-    fn lives_on(&self, step: Step, old: Target) -> bool {
+    /// Whether a step renames the `namesake` of a `later` type, and so frees its name.
+    ///
+    /// If all fields move from `Address` to `PostalAddress`, a later `Address` does not read its data,
+    /// unless one of those fields uses it again.
+    fn only_shares_name(
+        &self,
+        step: Step,
+        namesake: Target,
+        (later_pool, later): (&Pool, Target),
+    ) -> bool {
         let predecessors = self.predecessors(step);
-        let mut successors = predecessors.iter().filter(|(_, former)| **former == old);
-        successors.any(|(&new, _)| {
-            !self.is_unused(step.new, new) && self.is_renamed(step, OldNew { old, new })
-        })
-    }
+        let successor = predecessors.iter().find(|(_, former)| **former == namesake);
+        let (Some((&successor, _)), Some(pools)) = (successor, self.pools(step)) else {
+            return false;
+        };
+        let users = |pool: &Pool, target| -> HashSet<_> {
+            let fields = pool.fields_using(target);
+            fields
+                .map(|(message, field)| (Arc::clone(&message.name), field.number))
+                .collect()
+        };
 
-    fn is_renamed(&self, step: Step, types: OldNew<Target>) -> bool {
-        let pools = self.pools(step);
-        pools.is_some_and(|OldNew { old, new }| {
-            old.target_name(types.old) != new.target_name(types.new)
-        })
-    }
-
-    /// Whether no other message and no method is known to use a type.
-    pub(super) fn is_unused(&self, version: usize, target: Target) -> bool {
-        let is_unused = self.with_users(version, |users| {
-            let itself = ElementId::from_target(target)?;
-            Some(users.users_of(itself)?.iter().all(|&user| user == itself))
-        });
-        is_unused == Some(true)
+        let former_users = users(&pools.old, namesake);
+        pools.old.target_name(namesake) != pools.new.target_name(successor)
+            && !former_users.is_empty()
+            && former_users.is_subset(&users(&pools.new, successor))
+            && former_users.is_disjoint(&users(later_pool, later))
     }
 
     /// Returns the types that a `new` one replaced in a field or a method. They do not resemble it enough
     /// to be matched, but one of them may still be the same type under another name.
-    pub(super) fn replaced_by(&self, step: Step, new: Target) -> Vec<Target> {
+    pub(super) fn types_replaced_with(&self, step: Step, new: Target) -> Vec<Target> {
         let substitutes = memoized(&self.lineage.substitutes, step, || {
             let mut by_new: HashMap<_, Vec<_>> = HashMap::default();
             self.with_matching(step, |matching| {
@@ -152,7 +156,7 @@ impl ProtobufEngine {
         versions.filter_map(|version| Some((version, self.pool(version)?)))
     }
 
-    fn find_type(&self, version: usize, address: TypeAddress) -> Option<Target> {
+    pub(super) fn find_type(&self, version: usize, address: TypeAddress) -> Option<Target> {
         let pool = self.pool(version)?;
         let types = memoized(&self.lineage.types, version, || {
             let entry = |target| {

@@ -66,7 +66,8 @@ pub struct ProtobufEngine {
     no_files: FileSet,
     packages: PackageHistory,
     lineage: Lineage,
-    /// Caches the method of this name, by version and field or enum value.
+    /// For a field or enum value of a version, the earlier versions in which its number was free or
+    /// belonged to another member. See `reuse`.
     versions_before_reuse: Cache<(usize, ElementId), Option<Range<usize>>>,
     /// The matching of the baseline with the proposed version, once a found version needs it.
     successors: OnceLock<Successors>,

@@ -3,10 +3,9 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use super::{ProtobufEngine, replacements};
+use super::ProtobufEngine;
 use crate::compiler::schema::{ElementId, File, FileId, Pool, Reserved};
 use crate::lang::Language;
-use crate::lang::found::FoundTypes;
 use crate::lang::node::{AnyViolation, Element, FieldReplacement, Fixable, Node, Usage};
 use crate::lang::protobuf::compare::matching::Member;
 use crate::lang::protobuf::rules::enum_value_not_readable;
@@ -177,15 +176,8 @@ impl Node for EngineNode {
     }
 
     fn field_replacement(&self) -> Option<FieldReplacement> {
-        let FoundTypes::Followed(followed) = self.engine.options.found.get(self.indices.old)?
-        else {
-            return None;
-        };
-        let pools = self.engine.pools(self.indices)?;
-        let pools = pools.as_ref().map(Arc::as_ref);
-        replacements::of_types(pools, self.declarations().both()?).or_else(|| {
-            replacements::of_fields(pools, self.node.location.declarations.both()?, followed)
-        })
+        self.engine
+            .field_replacement(self.indices, self.node.location)
     }
 
     fn signature(&self) -> Option<Signature> {

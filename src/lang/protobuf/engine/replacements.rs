@@ -4,72 +4,105 @@
 //! clash with one of `Coupon`. `check/old_breaks.rs` decides whether the branch is to blame for that.
 
 use std::iter::successors;
+use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use super::ProtobufEngine;
 use crate::compiler::field_key;
 use crate::compiler::schema::{ElementId, Pool};
-use crate::lang::found::FollowedType;
+use crate::lang::found::{FollowedType, FoundTypes, TypeAddress};
 use crate::lang::node::FieldReplacement;
+use crate::lang::protobuf::compare::diff::NodePair;
+use crate::lang::protobuf::compare::matching::Members;
 use crate::model::OldNew;
 
-/// Returns the replacement if the declarations are fields with different names.
-pub(super) fn of_fields(
-    pools: OldNew<&Pool>,
-    ids: OldNew<ElementId>,
-    followed: &[FollowedType],
-) -> Option<FieldReplacement> {
-    let OldNew { old, new } = pools.fields(ids)?;
-    if old.name == new.name {
-        return None;
+impl ProtobufEngine {
+    /// See [`Node::field_replacement`](crate::lang::Node::field_replacement).
+    pub(super) fn field_replacement(
+        &self,
+        indices: OldNew<usize>,
+        node: NodePair,
+    ) -> Option<FieldReplacement> {
+        let FoundTypes::Followed(followed) = self.options.found.get(indices.old)? else {
+            return None;
+        };
+        let pools = self.pools(indices)?;
+        let pools = pools.as_ref().map(Arc::as_ref);
+        let replaced = replaced_type(pools, node).or_else(|| replaced_field(pools, node))?;
+
+        let baseline = self.options.found.len();
+        let last_version = (indices.old..=baseline)
+            .rfind(|&version| self.still_has(version, pools.old, replaced))?;
+        if last_version == baseline {
+            // The branch itself replaces the field.
+            return None;
+        }
+        Some(FieldReplacement {
+            old_name: pools.old.full_name(replaced),
+            last_version,
+            is_reuse: was_freed(pools.old, replaced, followed),
+        })
     }
 
-    let owner = pools.old.target_name(pools.old.owner(ids.old))?;
-    let outer_name = pools.old.full_name(outermost_type(pools.old, ids.old)?);
-    let nested = owner.strip_prefix(&outer_name)?.split('.').skip(1);
-    let key = field_key(nested, old.number);
-    let is_reuse = followed.iter().any(|followed| {
-        *followed.in_found.name == outer_name && followed.interrupted.contains(&key)
-    });
-    Some(FieldReplacement {
-        old_name: pools.old.full_name(ids.old),
-        is_reuse,
-    })
+    /// Whether a `version` has a type or a field of `pool`, under the same name.
+    fn still_has(&self, version: usize, pool: &Pool, id: ElementId) -> bool {
+        let address = TypeAddress::of(pool, pool.owner(id));
+        let owner = address.and_then(|address| self.find_type(version, address));
+        let (Some(owner), Some(other)) = (owner, self.pool(version)) else {
+            return false;
+        };
+        pool.field(id).is_none_or(|field| {
+            Members::of(&other, owner).is_some_and(|members| members.named(&field.name).is_some())
+        })
+    }
 }
 
-/// Returns the replacement if the declarations are in types whose names differ, as do those of all fields
-/// that use them.
+/// Returns the old field, if the new one has another name.
+fn replaced_field(pools: OldNew<&Pool>, node: NodePair) -> Option<ElementId> {
+    let ids = node.declarations.both()?;
+    let OldNew { old, new } = pools.fields(ids)?;
+    (old.name != new.name).then_some(ids.old)
+}
+
+/// Returns the old top-level type, if the new one has another name, as have all fields that use it.
 ///
 /// If one commit replaces the field and deletes `Coupon`, the search takes `Refund` for its new name. The
 /// violations are then reported inside `Refund`, and not on the field.
-pub(super) fn of_types(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> Option<FieldReplacement> {
-    let types = pools.zip(ids).map(|(pool, id)| outermost_type(pool, id));
+fn replaced_type(pools: OldNew<&Pool>, node: NodePair) -> Option<ElementId> {
+    let types = pools
+        .zip(node.positions())
+        .map(|(pool, id)| outermost_type(pool, id?));
     let types = types.both()?;
     if pools.old.simple_name(types.old) == pools.new.simple_name(types.new) {
         return None;
     }
 
-    let OldNew { old, new } = pools
-        .zip(types)
-        .map(|(pool, id)| names_of_fields_using(pool, id));
-    let is_replaced = !old.is_empty() && !new.is_empty() && old.is_disjoint(&new);
-    is_replaced.then(|| FieldReplacement {
-        old_name: pools.old.full_name(types.old),
-        is_reuse: false,
-    })
+    let OldNew { old, new } = pools.zip(types).map(|(pool, id)| -> HashSet<_> {
+        let fields = pool.fields_using(pool.owner(id));
+        fields.map(|(_, field)| &field.name).collect()
+    });
+    (!old.is_empty() && !new.is_empty() && old.is_disjoint(&new)).then_some(types.old)
+}
+
+/// Whether `id` is a field whose number was free in a later commit, before the baseline used it.
+fn was_freed(pool: &Pool, id: ElementId, followed: &[FollowedType]) -> bool {
+    let (Some(field), Some(outermost)) = (pool.field(id), outermost_type(pool, id)) else {
+        return false;
+    };
+    let outer_name = pool.full_name(outermost);
+    let owner_name = pool.target_name(pool.owner(id)).unwrap_or_default();
+    let nested = owner_name.split('.').skip(outer_name.split('.').count());
+    let key = field_key(nested, field.number);
+
+    let mut owners = followed
+        .iter()
+        .filter(|followed| *followed.in_found.name == outer_name);
+    owners.any(|owner| owner.interrupted.contains(&key))
 }
 
 /// Returns the top-level message or enum that contains a declaration.
 fn outermost_type(pool: &Pool, declaration: ElementId) -> Option<ElementId> {
     let owner = ElementId::from_target(pool.owner(declaration));
     successors(owner, |&inner| pool.parent(inner).map(ElementId::Message)).last()
-}
-
-fn names_of_fields_using(pool: &Pool, used: ElementId) -> HashSet<&str> {
-    let messages = pool.messages.iter().filter(|message| !message.map_entry);
-    let fields = messages.flat_map(|message| &message.fields);
-    fields
-        .filter(|field| pool.used_type(field) == pool.owner(used))
-        .map(|field| &*field.name)
-        .collect()
 }

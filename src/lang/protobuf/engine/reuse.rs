@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::ProtobufEngine;
 use super::lineage::Ancestor;
-use crate::compiler::schema::Target;
+use crate::compiler::schema::{ElementId, Target};
 use crate::lang::engine::Mode;
 use crate::lang::found::{FoundTypes, TypeAddress};
 use crate::lang::protobuf::compare::matching::{Member, Members};
@@ -140,7 +140,7 @@ impl ProtobufEngine {
             old: previous.version,
             new: taker.version,
         };
-        let replaced = self.replaced_by(step, taker.owner).into_iter();
+        let replaced = self.types_replaced_with(step, taker.owner).into_iter();
         let mut members = replaced.filter_map(|former| Members::of(&previous.pool, former));
         members.any(|members| members.numbered(taker.number).is_some())
     }
@@ -181,7 +181,11 @@ impl ProtobufEngine {
         }
 
         // A rename of a message that nothing uses is guessed from the names of its fields.
-        if self.is_unused(indices.new, types.new) {
+        let is_unused = self.with_users(indices.new, |users| {
+            let itself = ElementId::from_target(types.new)?;
+            Some(users.users_of(itself)?.iter().all(|&user| user == itself))
+        });
+        if is_unused == Some(true) {
             return false;
         }
         if let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) {

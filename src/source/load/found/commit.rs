@@ -4,14 +4,17 @@ use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::declaration::Declaration;
+use super::declaration::{Declaration, DeclarationId};
 use super::index::RepositoryTypes;
 use crate::model::{FullName, OldNew};
 use crate::wording::simple_name;
 
+/// A declaration, and one of its [members](crate::model::TypeUse::member).
+pub type MemberId = (DeclarationId, u64);
+
 pub struct CommitChanges {
     /// The declarations in the changed files, before and after the commit.
-    declarations: OldNew<Vec<Declaration>>,
+    pub declarations: OldNew<Vec<Declaration>>,
     /// The declarations that the commit removed from their files, by simple name.
     removed: HashMap<EcoString, Vec<Declaration>>,
     /// The names of those that no later commit has. Only they can be former names of another type.
@@ -26,14 +29,15 @@ impl CommitChanges {
     /// Compares the `declarations` in the changed files, before and after the commit. `later_names` are
     /// those in this commit and in all later ones.
     pub fn new(declarations: OldNew<Vec<Declaration>>, later_names: &HashSet<FullName>) -> Self {
-        let kept: HashSet<_> = declarations.new.iter().map(Declaration::key).collect();
         let mut changes = Self {
-            declarations: OldNew::default(),
+            declarations,
             removed: HashMap::default(),
             retired: HashSet::default(),
             replaced: HashMap::default(),
             names_by_file: OldNew::default(),
         };
+        let declarations = &changes.declarations;
+        let kept: HashSet<_> = declarations.new.iter().map(Declaration::key).collect();
         for old in &declarations.old {
             if !kept.contains(&old.key()) {
                 let namesakes = changes.removed.entry(old.name().simple.clone());
@@ -45,18 +49,10 @@ impl CommitChanges {
         }
 
         if !changes.retired.is_empty() {
-            changes.replaced = replaced_types(&declarations);
+            changes.replaced = replaced_types(declarations);
             changes.names_by_file = declarations.as_ref().map(|side| names_by_file(side));
         }
-        Self {
-            declarations,
-            ..changes
-        }
-    }
-
-    /// Returns the declarations that the changed files had before the commit.
-    pub fn old_declarations(&self) -> &[Declaration] {
-        &self.declarations.old
+        changes
     }
 
     pub fn removed(&self, simple_name: &str) -> impl Iterator<Item = &Declaration> + use<'_> {
@@ -87,26 +83,42 @@ impl CommitChanges {
         former_names.flat_map(|name| self.retired(name))
     }
 
-    /// Whether all fields and methods that used a `removed` type, at least one, switched to another name.
-    /// `types` is the state before the commit.
-    pub fn moved_all_users(&self, removed: &Declaration, types: &RepositoryTypes) -> bool {
+    /// Returns the users of each type that the commit renamed: all of them, at least one, switched to a type
+    /// that it added. `types` is the state before the commit.
+    pub fn users_of_renamed(
+        &self,
+        types: &RepositoryTypes,
+    ) -> HashMap<DeclarationId, Vec<MemberId>> {
+        let added = self.declarations.new.iter().map(Declaration::name);
+        let added = added.filter(|name| types.named(name).next().is_none());
+        let added: HashSet<&str> = added.map(|name| &*name.simple).collect();
+
         let OldNew { old, new } = uses_by_member(&self.declarations);
-        let mut has_user = false;
-        for (member, uses) in &old {
+        let mut users: HashMap<_, Vec<_>> = HashMap::default();
+        let mut not_renamed = HashSet::default();
+        for (key, uses) in &old {
             for &(user, name) in uses {
-                let mut targets = types
-                    .resolve(name, &user.file, &user.name().namespace)
-                    .into_iter();
-                if user.id() == removed.id() || !targets.any(|target| target.id() == removed.id()) {
-                    continue;
-                }
-                match new.get(member).map(Vec::as_slice) {
-                    Some([(_, successor), ..]) if *successor != name => has_user = true,
-                    _ => return false,
+                let mut successors = new.get(key).into_iter().flatten();
+                let has_switched = successors.any(|&(_, successor)| {
+                    successor != name && added.contains(simple_name(successor))
+                });
+                for used in types.resolve(name, &user.file, &user.name().namespace) {
+                    // `Payment.Method` is a use of the nested type, and not of `Payment`.
+                    if used.name().simple != simple_name(name) || used.id() == user.id() {
+                        continue;
+                    }
+                    users
+                        .entry(used.id())
+                        .or_default()
+                        .push((user.id(), key.member));
+                    if !has_switched {
+                        not_renamed.insert(used.id());
+                    }
                 }
             }
         }
-        has_user
+        users.retain(|used, _| !not_renamed.contains(used));
+        users
     }
 
     /// Whether a file after the commit has most of the simple names that another had before it.

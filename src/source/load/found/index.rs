@@ -37,7 +37,7 @@ impl RepositoryTypes {
     pub fn undo(&mut self, earlier: FileStates) -> CommitChanges {
         let declarations = self.replace(earlier);
         let changes = CommitChanges::new(declarations, &self.known_names);
-        self.remember_names(changes.old_declarations());
+        self.remember_names(&changes.declarations.old);
         changes
     }
 

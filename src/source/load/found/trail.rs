@@ -71,18 +71,17 @@ impl Trail {
             .find(|other| other.file == self.oldest.file);
         let found = in_place.or_else(|| self.find_elsewhere(types, commit, is_excluded));
 
-        // If `Address` was renamed to `PostalAddress`, its history goes on there. A later type that
-        // takes the free name does not read its data.
-        if !self.is_present && found.is_some_and(|found| commit.moved_all_users(found, types)) {
-            self.has_ended = true;
-            return;
-        }
-
         self.is_present = found.is_some();
         if let Some(found) = found {
             self.oldest = found.clone();
             self.aliases.extend(found.scanned.aliases.iter().cloned());
         }
+    }
+
+    /// Makes the type absent from the current commit and all older ones.
+    pub fn end(&mut self) {
+        self.is_present = false;
+        self.has_ended = true;
     }
 
     /// Tries each kind of evidence in turn, the strongest first.

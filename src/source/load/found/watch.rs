@@ -10,6 +10,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::affected::AffectedTypes;
+use super::commit::CommitChanges;
 use super::declaration::{Declaration, DeclarationId, RepoPath};
 use super::index::{FileStates, RepositoryTypes};
 use super::trail::{IsExcluded, Trail};
@@ -83,20 +84,10 @@ impl WatchedType {
 
     /// Records the members that the current commit lacks.
     fn note_missing_members(&mut self) {
-        let mut present = HashSet::default();
-        if self.trail.is_present {
-            present.extend(
-                self.trail
-                    .oldest
-                    .scanned
-                    .uses
-                    .iter()
-                    .map(|used| used.member),
-            );
-        }
-        let missing = self
-            .continuous
-            .extract_if(|member| !present.contains(member));
+        let uses = self.trail.oldest.scanned.uses.iter();
+        let present: HashSet<_> = uses.map(|used| used.member).collect();
+        let is_missing = |member: &u64| !self.trail.is_present || !present.contains(member);
+        let missing = self.continuous.extract_if(is_missing);
         self.interrupted.extend(missing);
     }
 }
@@ -187,14 +178,50 @@ impl<'a> Watch<'a> {
     /// Steps back over a commit, given the `earlier` states of its files.
     pub fn undo(&mut self, earlier: FileStates) {
         let commit = self.types.undo(earlier);
-        for watched in &mut self.watched {
+        let mut returned = Vec::new();
+        for (index, watched) in self.watched.iter_mut().enumerate() {
+            let was_absent = !watched.trail.is_present;
             watched
                 .trail
                 .step_back(&self.types, &commit, self.is_excluded);
+            if was_absent && watched.trail.is_present {
+                returned.push(index);
+            }
             // A syntax error can hide members that are there.
             let file = self.types.file(&watched.trail.oldest.file);
             if !watched.continuous.is_empty() && file.is_none_or(|file| !file.has_errors) {
                 watched.note_missing_members();
+            }
+        }
+
+        if !returned.is_empty() {
+            self.end_trails_of_namesakes(&returned, &commit);
+        }
+    }
+
+    /// Ends those of the trails at `indices` that have reached a type which `commit` renamed.
+    ///
+    /// If `Address` became `PostalAddress`, a later `Address` does not read its data, unless one of
+    /// the fields that moved away uses the later type again.
+    fn end_trails_of_namesakes(&mut self, indices: &[usize], commit: &CommitChanges) {
+        let mut uses_on_branch = HashSet::default();
+        for watched in self.present() {
+            for (&member, types) in &watched.members {
+                let used = types.iter().flat_map(|used| &used.affected);
+                uses_on_branch
+                    .extend(used.map(|&used| ((watched.trail.oldest.id(), member), used)));
+            }
+        }
+
+        let former_users = commit.users_of_renamed(&self.types);
+        for &index in indices {
+            let trail = &mut self.watched[index].trail;
+            if let Some(users) = former_users.get(&trail.oldest.id())
+                && !users
+                    .iter()
+                    .any(|&user| uses_on_branch.contains(&(user, trail.newest.id())))
+            {
+                trail.end();
             }
         }
     }

@@ -6,6 +6,7 @@
 //! The files that make up the input are its *own* files. All others are present only as imports.
 
 use std::borrow::Cow;
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::path::Path;
@@ -299,15 +300,21 @@ impl FileSet {
             .map(|file| (file.name, file.errors))
             .collect();
 
+        let users_of_dependencies = LazyCell::new(|| self.users_of_dependencies());
         for error in link_errors {
             // Past the reporting limit, keep only one error per file. Dropping all of them would
             // make the file look valid.
             let has_many_files = errors_by_file.len() > MAX_ERRORS;
             let errors = errors_by_file.entry(Arc::clone(&error.file)).or_default();
             if errors.is_empty() || !has_many_files {
-                errors.push(self.to_input_error(error, input));
+                errors.push(InputError {
+                    may_be_from_dependency: error.is_undeclared_type
+                        && users_of_dependencies.contains(&*error.file),
+                    ..self.to_input_error(error, input)
+                });
             }
         }
+        drop(users_of_dependencies);
 
         for (name, mut errors) in errors_by_file {
             errors.sort_by_key(|error| {
@@ -326,7 +333,7 @@ impl FileSet {
             path,
             mut message,
             help,
-            is_undeclared_type,
+            ..
         } = error;
 
         let location = self.locate_path(&DescriptorPath {
@@ -341,18 +348,13 @@ impl FileSet {
         InputError {
             help,
             location,
-            may_be_from_dependency: is_undeclared_type && self.takes_types_from_dependency(&file),
             ..InputError::new(ErrorKind::InvalidSchema, input, message)
         }
     }
 
-    /// Whether a production file imports types from a file on disk that is not part of the input.
-    ///
-    /// Such a file is in today's state, even if the input is an old commit.
-    fn takes_types_from_dependency(&self, name: &str) -> bool {
-        let Some(file) = self.pool.file_named(name).map(|id| &self.pool[id]) else {
-            return false;
-        };
+    /// Returns the production files that import, directly or not, a file on disk that is not part of the
+    /// input. Such a dependency is in today's state, even if the input is an old commit.
+    fn users_of_dependencies(&self) -> HashSet<&str> {
         let is_dependency = |import: &Import| {
             let text = self.texts.get(&import.path);
             text.is_some_and(|text| !text.origin.is_in_git())
@@ -361,7 +363,19 @@ impl FileSet {
                     .iter()
                     .any(|known| *known.path == *import.written)
         };
-        !file.is_test_or_third_party() && file.imports.iter().any(is_dependency)
+
+        // Each file comes after its imports.
+        let imported_by_production = self.imported_by_production();
+        let mut users = HashSet::default();
+        for file in &self.pool.files {
+            let mut imports = file.imports.iter();
+            if (!file.is_test_or_third_party() || imported_by_production.contains(&*file.name))
+                && imports.any(|import| is_dependency(import) || users.contains(&*import.path))
+            {
+                users.insert(&*file.name);
+            }
+        }
+        users
     }
 
     /// Returns the files that cannot be compared, sorted by name.
