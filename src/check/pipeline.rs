@@ -63,10 +63,10 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 
     let subjects = run(subject, &loaded, &allowed_paths, Mode::Check, check_latest);
     let mut findings = Vec::new();
-    if let Some(history) = &loaded.outside_jobs {
+    if let Some(history) = &loaded.uncompared_files {
         let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
         let (found, diagnostics) =
-            report_outside_jobs(&context, &mut Describer::new(&context, &allowed_paths));
+            report_uncompared_files(&context, &mut Describer::new(&context, &allowed_paths));
         drop(context);
         findings = found;
         loaded.diagnostics.extend(diagnostics);
@@ -124,7 +124,7 @@ fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPat
 }
 
 /// Describes the violations of a history that has nothing to compare.
-fn report_outside_jobs(
+fn report_uncompared_files(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
 ) -> (Vec<Finding>, Diagnostics) {
@@ -146,8 +146,8 @@ fn run<R>(
 ) -> Vec<R> {
     let mut results = Vec::new();
     for history in &loaded.histories {
-        for root in subject.scopes() {
-            let history = subject.root_options(root).usable_part(history);
+        for root in subject.roots_or_none() {
+            let history = subject.root_options(root).since_root_exists(history);
             let context = CheckContext::new(subject, loaded, &history, root, mode);
             let mut describer = Describer::new(&context, allowed_paths);
             results.push(stages(&context, &mut describer));

@@ -133,7 +133,7 @@ impl Subject {
     }
 
     /// Returns the root for each result, or a single `None` if no roots are given.
-    pub(super) fn scopes(&self) -> Vec<Option<&str>> {
+    pub(super) fn roots_or_none(&self) -> Vec<Option<&str>> {
         if self.roots.is_empty() {
             return vec![None];
         }

@@ -62,7 +62,7 @@ impl RootOptions<'_> {
     }
 
     /// Leaves out the commits that predate the root.
-    pub fn usable_part(self, history: &History) -> History {
+    pub fn since_root_exists(self, history: &History) -> History {
         let inputs = history.full_versions();
         let root = match self.name {
             None if self.broker.is_some() => implied_root(inputs),

@@ -90,7 +90,7 @@ pub enum HistoryKind {
     /// rolled-back versions, so these do not tell what it accepts.
     Commits,
     /// The user named a registry, a saved response or files. Only these have a registry's verdict.
-    Registered,
+    Explicit,
 }
 
 /// Why a history lacks some of its earlier versions.
@@ -228,7 +228,7 @@ impl History {
 
     /// Whether the versions can stand for those in a registry, so that it has a verdict.
     pub fn has_verdict(&self) -> bool {
-        self.provenance.kind == HistoryKind::Registered
+        self.provenance.kind == HistoryKind::Explicit
     }
 
     /// Whether a registry could hold earlier versions than these.

@@ -116,7 +116,7 @@ impl Loader {
             !self
                 .options
                 .exclusions
-                .has_file(&in_git.join(&file.name), &in_git)
+                .excludes_file(&in_git.join(&file.name), &in_git)
                 && self.is_production(tree, directory, file)
         };
         let has_only_tests = !files.is_empty() && !files.iter().any(is_production);
@@ -141,7 +141,8 @@ impl Loader {
         // Read errors are reported later, if the file is compared.
         let text = tree.read(&path, self.options.max_size).unwrap_or_default();
         let namespace = language.scan_namespace(&path, &text);
-        !exclusions.has_namespace(&namespace) && !is_test_or_third_party(&file.name, &namespace)
+        !exclusions.excludes_namespace(&namespace)
+            && !is_test_or_third_party(&file.name, &namespace)
     }
 }
 

@@ -36,7 +36,7 @@ use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
     ScannedFile, Version,
 };
-use crate::vfs::{TreeDiff, TreePath, has_suffix};
+use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
 
 /// A schema language.
 #[derive(
@@ -60,7 +60,7 @@ impl Language {
     /// Whether a file has one of the language's extensions.
     pub fn owns(self, path: impl AsRef<Path>) -> bool {
         let mut suffixes = self.suffixes().iter();
-        suffixes.any(|suffix| has_suffix(path.as_ref(), suffix))
+        suffixes.any(|suffix| is_file_of_type(path.as_ref(), suffix))
     }
 
     pub fn suffixes(self) -> &'static [&'static str] {
@@ -188,7 +188,7 @@ pub const SCHEMA_SUFFIXES: &[&str] = &[".proto", ".avsc", ".avdl", ".avpr"];
 
 /// Whether a file can be imported even if git does not track it.
 fn is_importable(path: &Path) -> bool {
-    is_schema(path) || has_suffix(path, ".json")
+    is_schema(path) || is_file_of_type(path, ".json")
 }
 
 /// The schemas of one version in one language. Cheap to clone.

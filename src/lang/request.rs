@@ -8,7 +8,7 @@ use crate::model::{Component, Direction, Level, LevelPolicy, OldNew, Rule, RuleC
 pub struct ComparisonRequest<'a> {
     pub levels: &'a LevelPolicy,
     /// Whether to apply all rules, not just the readability rules.
-    pub is_about_edits: bool,
+    pub applies_edit_rules: bool,
     /// The indices of the two versions.
     pub indices: OldNew<usize>,
     /// The `KEY_VALUE` component being compared, if any.
@@ -33,7 +33,7 @@ impl ComparisonRequest<'_> {
         if matches!(rule.class, RuleClass::Json | RuleClass::Loss) {
             return level > Level::Off;
         }
-        if !self.is_about_edits {
+        if !self.applies_edit_rules {
             return false;
         }
 
@@ -50,7 +50,7 @@ impl ComparisonRequest<'_> {
         let (violations, opposite) = violations
             .into_iter()
             .partition(|violation| violation.counts_for_any(self.directions()));
-        let skips_rules = !self.is_about_edits || self.levels.turns_rules_off();
+        let skips_rules = !self.applies_edit_rules || self.levels.turns_rules_off();
         ComparisonResult {
             violations,
             opposite,

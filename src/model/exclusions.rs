@@ -98,17 +98,17 @@ impl Exclusions {
         !self.namespaces.is_empty()
     }
 
-    pub fn has_path(&self, path: &str) -> bool {
+    pub fn excludes_path(&self, path: &str) -> bool {
         self.paths.matches(path)
     }
 
     /// Whether a pattern matches `file`, either as it is or relative to the `checked` directory.
-    pub fn has_file(&self, file: &Path, checked: &Path) -> bool {
+    pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
         let mut paths = std::iter::once(file).chain(file.strip_prefix(checked));
-        self.has_paths() && paths.any(|path| self.has_path(&with_slashes(path)))
+        self.has_paths() && paths.any(|path| self.excludes_path(&with_slashes(path)))
     }
 
-    pub fn has_namespace(&self, namespace: &str) -> bool {
+    pub fn excludes_namespace(&self, namespace: &str) -> bool {
         self.namespaces
             .iter()
             .any(|pattern| match pattern.as_str() {

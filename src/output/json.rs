@@ -305,7 +305,7 @@ fn is_compatible(verdict: Verdict) -> Option<bool> {
 fn rejected_clients_keys(rejected_clients: &RejectedClients) -> impl Serialize {
     object! {
         admission: rejections(rejected_clients, |_| true),
-        not_new: rejections(rejected_clients, |rejection| !rejection.is_new),
+        not_new: rejections(rejected_clients, |rejection| !rejection.needs_pip_246),
     }
 }
 

@@ -16,9 +16,9 @@ pub struct CheckRequest {
     /// The requested operation and the broker's configuration.
     pub broker: Broker,
     /// Whether to apply the edit rules as well as the readability rules.
-    pub is_about_edits: bool,
+    pub applies_edit_rules: bool,
     /// Whether to assume the proposed bytes differ from every registered version.
-    pub has_other_bytes: bool,
+    pub assumes_different_bytes: bool,
 }
 
 impl CheckRequest {
@@ -30,8 +30,8 @@ impl CheckRequest {
             strategy,
             broker,
             // A consumer does not change the schema.
-            is_about_edits: broker.operation != Some(Operation::Consume),
-            has_other_bytes: false,
+            applies_edit_rules: broker.operation != Some(Operation::Consume),
+            assumes_different_bytes: false,
         }
     }
 
@@ -41,7 +41,7 @@ impl CheckRequest {
         let mut request = self.clone();
         request.existing = old..old + 1;
         request.broker.operation = None;
-        request.is_about_edits = true;
+        request.applies_edit_rules = true;
         request
     }
 
@@ -53,7 +53,7 @@ impl CheckRequest {
     ) -> ComparisonRequest<'a> {
         ComparisonRequest {
             levels,
-            is_about_edits: self.is_about_edits,
+            applies_edit_rules: self.applies_edit_rules,
             indices: OldNew {
                 old: existing,
                 new: self.proposed,

@@ -109,13 +109,13 @@ impl FileIndex {
 
     /// Whether a path is a source or a symlink to one.
     pub fn contains(&self, path: &str) -> bool {
-        self.file(path).is_some() || self.symlink(path).is_some()
+        self.file(path).is_some() || self.symlink_to_file(path).is_some()
     }
 
     /// Returns the real path of a source, or of a symlink to one.
     pub fn real_file(&self, path: &str) -> Option<&str> {
         self.file(path)
-            .or_else(|| self.symlink(path)?.target.as_deref())
+            .or_else(|| self.symlink_to_file(path)?.target.as_deref())
     }
 
     /// Whether there is a file or symlink under `directory`.
@@ -124,12 +124,12 @@ impl FileIndex {
         files.next().is_some() || symlinks_below(&self.symlinks, directory).next().is_some()
     }
 
-    pub fn symlink(&self, path: &str) -> Option<&IndexedSymlink> {
+    pub fn symlink_to_file(&self, path: &str) -> Option<&IndexedSymlink> {
         find_symlink(&self.symlinks, path)
     }
 
-    pub fn any_symlink(&self, path: &str) -> Option<&IndexedSymlink> {
-        find_symlink(&self.directory_symlinks, path).or_else(|| self.symlink(path))
+    pub fn symlink_to_file_or_directory(&self, path: &str) -> Option<&IndexedSymlink> {
+        find_symlink(&self.directory_symlinks, path).or_else(|| self.symlink_to_file(path))
     }
 
     /// Returns the files under `directory`, sorted by name. A symlink is a copy of its target.

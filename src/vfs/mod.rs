@@ -41,7 +41,7 @@ pub use history_search::{Archive, ArchivedText, Followed, Presence, ReadPurpose,
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{
-    Child, FileFilter, FileTypes, RepoPaths, absolute_path, has_suffix, is_in_git_directory,
+    Child, FileFilter, FileTypes, RepoPaths, absolute_path, is_file_of_type, is_in_git_directory,
     is_macos_metadata, path_below, path_from_directory, relative_to_here, repository_top,
     without_dots,
 };

@@ -105,13 +105,13 @@ impl FileTypes {
     pub fn is_schema(self, path: &Path) -> bool {
         self.schema_suffixes
             .iter()
-            .any(|suffix| has_suffix(path, suffix))
+            .any(|suffix| is_file_of_type(path, suffix))
     }
 }
 
 /// Whether a file has the type that `suffix` stands for, ignoring ASCII case. This runs for every file
 /// of a repository, and is much faster than [`Path::extension`].
-pub fn has_suffix(path: &Path, suffix: &str) -> bool {
+pub fn is_file_of_type(path: &Path, suffix: &str) -> bool {
     let bytes = path.as_os_str().as_encoded_bytes();
     bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
         && !is_macos_metadata(path)

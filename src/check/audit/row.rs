@@ -182,7 +182,7 @@ fn add_to_matrix(
 
     let request = CheckRequest {
         strategy: Strategy::Full,
-        is_about_edits: false,
+        applies_edit_rules: false,
         ..context.request(indices.new).only_against(indices.old)
     };
     let results = shared.for_matrix.take();

@@ -91,7 +91,7 @@ impl<'a> Describer<'a> {
         }
 
         if size.is_some() || context.history.versions[proposed].is_empty() {
-            findings.sort_by(|left, right| position(left).cmp(&position(right)));
+            findings.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
         }
         findings
     }
@@ -192,8 +192,8 @@ impl<'a> Describer<'a> {
                 let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
                 return description.with_only_help(help);
             }
-            let is_topic = self.context.levels().profile.mirrors_broker();
-            let action = match (group.blocks_deployment(), is_topic) {
+            let is_pulsar = self.context.levels().profile.mirrors_broker();
+            let action = match (group.blocks_deployment(), is_pulsar) {
                 (true, true) => "use a new topic",
                 (true, false) => "use a new subject",
                 (false, true) => "accept this, or use a new topic",
@@ -392,6 +392,6 @@ fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u Use
 }
 
 /// Sort key for findings: by level, then by source location.
-fn position(finding: &Finding) -> impl Ord {
+fn sort_key(finding: &Finding) -> impl Ord {
     (Reverse(finding.level), &finding.location, &finding.element)
 }

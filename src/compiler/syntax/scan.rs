@@ -15,9 +15,12 @@ use crate::model::{FullName, ScannedExtension, ScannedFile, ScannedType, TypeUse
 
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::default);
 
-/// The most words of a statement that are looked at, and the most open blocks. A valid file has neither
-/// a longer name nor deeper nesting.
-const MAX_PENDING: usize = 10_000;
+/// The maximum number of words kept of one statement. This bounds the memory for a hostile file, and no
+/// valid declaration has that many.
+const MAX_WORDS_PER_STATEMENT: usize = 10_000;
+
+/// The maximum number of open blocks, which is far more than the parser accepts.
+const MAX_NESTING: usize = 10_000;
 
 /// Lists the top-level declarations of a file, and the types that their fields and methods use.
 pub fn scan_file(text: &[u8]) -> ScannedFile {
@@ -100,13 +103,13 @@ impl TopLevelStatement {
 
             match token.kind {
                 TokenKind::Symbol(b';') => _ = statement.add(&words, scopes.last().copied()),
-                TokenKind::Symbol(b'{') if scopes.len() < MAX_PENDING => {
+                TokenKind::Symbol(b'{') if scopes.len() < MAX_NESTING => {
                     scopes.push(statement.add(&words, scopes.last().copied()));
                 }
                 TokenKind::Symbol(b'}') => statement.is_unbalanced = scopes.pop().is_none(),
                 TokenKind::End if scopes.is_empty() => return None,
                 TokenKind::End => statement.is_unbalanced = !mem::take(&mut scopes).is_empty(),
-                _ if words.len() == MAX_PENDING => continue,
+                _ if words.len() == MAX_WORDS_PER_STATEMENT => continue,
                 _ => {
                     words.push(text);
                     continue;

@@ -35,7 +35,7 @@ pub struct Rejection {
     /// The line that the broker logs.
     pub broker_line: String,
     /// Whether the rejection is new with PIP-246: the older root-name checker accepts the version.
-    pub is_new: bool,
+    pub needs_pip_246: bool,
     /// The effect on the audit's verdict. Compatible if the settings accept the break or lower its
     /// level.
     pub verdict: Verdict,
@@ -54,7 +54,7 @@ impl Rejection {
     /// Describes the broker that rejects the version, mentioning PIP-246 if only the strict checker
     /// does.
     pub fn broker_name(&self) -> &'static str {
-        if self.is_new {
+        if self.needs_pip_246 {
             "the broker with PIP-246"
         } else {
             "the broker"
@@ -75,7 +75,7 @@ impl RejectedClients {
 
     /// Whether any rejection occurs only with PIP-246.
     pub fn assumes_pip_246(&self) -> bool {
-        self.rejections().any(|rejection| rejection.is_new)
+        self.rejections().any(|rejection| rejection.needs_pip_246)
     }
 }
 

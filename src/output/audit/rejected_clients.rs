@@ -29,7 +29,7 @@ pub fn describe(result: &AuditResult) -> Vec<VerdictSentence> {
 
     // Consecutive versions rejected for the same reason share a sentence.
     let groups = rejected_clients.rejected_consumers.chunk_by(|one, next| {
-        one.is_new == next.is_new && describe_cause(one) == describe_cause(next)
+        one.needs_pip_246 == next.needs_pip_246 && describe_cause(one) == describe_cause(next)
     });
     for group in groups {
         let consumers = format!("consumers with {}", list_consumers(group));
@@ -78,7 +78,11 @@ fn consumer_name(rejection: &Rejection) -> String {
 /// Returns ` (not new)` if the pre-PIP-246 checker also rejects the version, and an empty string
 /// otherwise.
 pub fn not_new_marker(rejection: &Rejection) -> &'static str {
-    if rejection.is_new { "" } else { " (not new)" }
+    if rejection.needs_pip_246 {
+        ""
+    } else {
+        " (not new)"
+    }
 }
 
 /// Returns the reason for a rejection, such as `TYPE_CHANGED at shop.Order.id`. Appends `

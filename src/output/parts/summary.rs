@@ -280,7 +280,7 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 }
 
 fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
-    let limit = describe_limit(result);
+    let limit = qualified_pass(result);
     let preposition = |plain, limited| if limit.is_some() { limited } else { plain };
     let conflict = describe_distant_conflict(result);
     let (baseline, separator) = match ComparedScope::new(result) {
@@ -319,7 +319,7 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
 }
 
 /// Returns the words that replace "compatible" for a result that passes, but may have breaks.
-fn describe_limit(result: ResultView<'_>) -> Option<&'static str> {
+fn qualified_pass(result: ResultView<'_>) -> Option<&'static str> {
     if let Some(check) = result.as_check() {
         return check.omits_old_breaks.then_some("no new breaks");
     }
@@ -408,7 +408,7 @@ pub fn headline(report: ReportView<'_>) -> String {
     let limit = || {
         let (result, limit) = report
             .results()
-            .find_map(|result| Some((result, describe_limit(result)?)))?;
+            .find_map(|result| Some((result, qualified_pass(result)?)))?;
         Some(limit.to_owned() + &describe_distant_conflict(result).unwrap_or_default())
     };
     let result = problems

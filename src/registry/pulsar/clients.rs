@@ -35,7 +35,7 @@ pub(super) fn advice(
     };
 
     if compared.reused.is_some() {
-        notes.extend(with_other_bytes(topic, request).map(Diagnostic::Note));
+        notes.extend(note_on_other_serializations(topic, request).map(Diagnostic::Note));
     }
     let consumer = rejected_consumer(topic, request, compared.reused);
     if let Some(rejection) = &consumer {
@@ -76,7 +76,7 @@ pub fn rejected_clients(
     }
 
     let rejection_of = |client, index| {
-        let request = returning(topic, client, index, Checker::Advanced);
+        let request = request_of_client(topic, client, index, Checker::Advanced);
         rejection(topic, &request, matrix, findings)
     };
     let consumers = parallel::map(versions, MIN_PARALLEL_VERSIONS, |index| {
@@ -127,7 +127,7 @@ pub(super) fn needs_pip_246(
 
 /// Returns a note if Protobuf files match a registered version, but a client that serializes them
 /// differently would be rejected. We cannot know the exact bytes a client will send.
-fn with_other_bytes(topic: &TopicHistory, request: &CheckRequest) -> Option<String> {
+fn note_on_other_serializations(topic: &TopicHistory, request: &CheckRequest) -> Option<String> {
     let proposed = topic.stored(request.proposed, None)?;
     // The registry matches Avro schemas structurally, not byte for byte.
     if !proposed.is_from_files() || proposed.schema_type().is_avro() {
@@ -135,8 +135,8 @@ fn with_other_bytes(topic: &TopicHistory, request: &CheckRequest) -> Option<Stri
     }
 
     let request = CheckRequest {
-        is_about_edits: false,
-        has_other_bytes: true,
+        applies_edit_rules: false,
+        assumes_different_bytes: true,
         ..request.clone()
     };
     let rejection = rejection(topic, &request, None, &[])?;
@@ -173,7 +173,7 @@ fn rejected_consumer(
     };
     let consumer = CheckRequest {
         existing: request.existing.clone(),
-        ..returning(
+        ..request_of_client(
             topic,
             ReturningClient::Consumer,
             index,
@@ -184,7 +184,7 @@ fn rejected_consumer(
 }
 
 /// Builds the request for `client` connecting with version `index`.
-fn returning(
+fn request_of_client(
     topic: &TopicHistory,
     client: ReturningClient,
     index: usize,
@@ -196,8 +196,8 @@ fn returning(
         proposed: index,
         strategy: topic.options().strategy,
         broker: client.request(checker),
-        is_about_edits: false,
-        has_other_bytes: client == ReturningClient::ProducerWithOtherBytes,
+        applies_edit_rules: false,
+        assumes_different_bytes: client == ReturningClient::ProducerWithOtherBytes,
     }
 }
 
@@ -214,7 +214,7 @@ pub(super) fn rejection(
     } = first_rejected(topic, request, matrix)?;
 
     let without_pip_246 = request.with_checker(Checker::RootName);
-    let is_new = first_rejected(topic, &without_pip_246, matrix).is_none();
+    let needs_pip_246 = first_rejected(topic, &without_pip_246, matrix).is_none();
 
     Some(Rejection {
         version: Arc::clone(&topic.options().versions[request.proposed]),
@@ -222,7 +222,7 @@ pub(super) fn rejection(
         rule: violation.rule,
         element: violation.element,
         broker_line,
-        is_new,
+        needs_pip_246,
     })
 }
 
@@ -252,7 +252,7 @@ fn first_rejected(
 /// Whether a step compares two versions that the matrix shows as compatible.
 fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix) -> bool {
     // The matrix skips identical versions, but the broker compares them if their bytes differ.
-    if request.has_other_bytes {
+    if request.assumes_different_bytes {
         return false;
     }
     let (Action::Compare(strategy), Some(old)) = (&step.action, step.existing) else {

@@ -26,8 +26,7 @@ impl Registry for LiveTopic {
         let is_reported =
             RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
         if !is_reported && let Some(reason) = self.missed_rejection(versions, request) {
-            let assumes_pip_246 =
-                matches!(&reason, RejectionReason::TopicSettings(_, rejection) if rejection.is_new);
+            let assumes_pip_246 = matches!(&reason, RejectionReason::TopicSettings(_, rejection) if rejection.needs_pip_246);
             let proposed = &versions.options().versions[request.proposed];
             let violation =
                 SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
@@ -68,7 +67,7 @@ impl LiveTopic {
 
         let request = CheckRequest {
             strategy,
-            is_about_edits: false,
+            applies_edit_rules: false,
             ..request.clone()
         };
         let rejection = clients::rejection(&topic.with_broker_profile(), &request, None, &[])?;

@@ -25,7 +25,7 @@ pub(super) fn warnings(
     };
     let consumers = CheckRequest {
         existing: later,
-        is_about_edits: false,
+        applies_edit_rules: false,
         ..CheckRequest::new(strategy, Broker::default(), request.proposed)
     };
 

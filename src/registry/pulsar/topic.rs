@@ -126,7 +126,7 @@ impl TopicHistory {
             compared: &registered[too_old..],
             is_first: request.existing.is_empty() && !self.may_lack_versions,
             proposed,
-            has_other_bytes: request.has_other_bytes,
+            assumes_different_bytes: request.assumes_different_bytes,
         };
         proposal.plan()
     }

@@ -51,11 +51,11 @@ pub(super) fn load(
     if base.is_some() {
         directory.read_since(base)?;
     }
-    let outside_jobs = loaded
-        .outside_jobs
+    let uncompared_files = loaded
+        .uncompared_files
         .iter()
         .filter(|history| !history.notes.violations.is_empty());
-    for history in loaded.histories.iter().chain(outside_jobs) {
+    for history in loaded.histories.iter().chain(uncompared_files) {
         directory.read_for(history)?;
     }
     loaded.accept_files = mem::take(&mut directory.applying);

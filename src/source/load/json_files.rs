@@ -14,7 +14,7 @@ use crate::model::{
 use crate::source::context::LoadContext;
 use crate::source::formats::is_json_schema;
 use crate::source::plan::ChangeScope;
-use crate::vfs::{TreeDiff, TreePath, has_suffix};
+use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
 
 /// Reports changed files that contain a named Avro schema, if the project has other Avro files. The
 /// `confluent` profile also reports JSON Schemas.
@@ -59,7 +59,7 @@ pub(super) fn skipped(
         let outline = AvroOutline::new(AvroForm::Schema, text);
         let violation = if has_avro && !outline.names.defined.is_empty() {
             if is_loaded(context, new, &file)
-                || context.exclusions().has_namespace(outline.namespace())
+                || context.exclusions().excludes_namespace(outline.namespace())
             {
                 continue;
             }
@@ -81,7 +81,7 @@ pub(super) fn skipped(
 }
 
 fn is_json(path: &Path) -> bool {
-    has_suffix(path, ".json")
+    is_file_of_type(path, ".json")
 }
 
 /// Lists the `.json` files in a directory that may have changed and are not excluded.
@@ -91,7 +91,7 @@ fn candidates(
 ) -> Vec<String> {
     let files = diff.files.below(checked).map(|(file, _)| file);
     files
-        .filter(|file| is_json(file) && !context.exclusions().has_file(file, checked))
+        .filter(|file| is_json(file) && !context.exclusions().excludes_file(file, checked))
         .filter_map(|file| file.strip_prefix(checked).ok())
         .map(with_slashes)
         .collect()

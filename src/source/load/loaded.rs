@@ -13,7 +13,7 @@ pub struct Loaded {
     /// repository without schemas.
     pub histories: Vec<History>,
     /// A history without schemas, for the violations that belong to no job.
-    pub outside_jobs: Option<History>,
+    pub uncompared_files: Option<History>,
     /// The files in `.protoward/` that apply to the histories.
     pub accept_files: AcceptFiles,
     pub exclusions: Arc<Exclusions>,

@@ -49,7 +49,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         }
     }
     if mode == Mode::Check {
-        loaded.outside_jobs = outside_jobs(plan, index, &context);
+        loaded.uncompared_files = uncompared_files(plan, index, &context);
     }
     // Jobs can share their existing versions.
     loaded.log = loaded.log.into_iter().unique().collect();
@@ -66,7 +66,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
 }
 
 /// Collects what a subject reports besides its jobs. The first one also reports on the whole branch.
-fn outside_jobs(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<History> {
+fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<History> {
     let subject = &plan.subjects[index];
     let no_schemas = LoadedVersion::empty(Path::new(".").into());
 

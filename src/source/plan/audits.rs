@@ -99,7 +99,7 @@ fn of_directory(
     let histories = covered_histories(context, directory, series, roots)?;
     let plan = |history: &Series| Job {
         provenance: Provenance {
-            kind: HistoryKind::Registered,
+            kind: HistoryKind::Explicit,
             title: (histories.len() > 1 || history.directory != *directory)
                 .then(|| history.title()),
             ..Provenance::default()

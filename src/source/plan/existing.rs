@@ -32,7 +32,7 @@ impl BaselinePlanner<'_> {
             Against::Base(base) => return self.add_base(base),
             Against::Named(sources) => *sources,
         };
-        self.job.provenance.kind = HistoryKind::Registered;
+        self.job.provenance.kind = HistoryKind::Explicit;
         if sources.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }

@@ -223,7 +223,7 @@ impl PlannedVersion {
     }
 
     /// Returns the error that loading would report if the path is missing or has no schema.
-    pub fn absence(&self, context: &LoadContext<'_>) -> Option<InputError> {
+    pub fn missing_error(&self, context: &LoadContext<'_>) -> Option<InputError> {
         let error = match &self.source {
             VersionSource::Unavailable(error) => (**error).clone(),
             // A directory's only input can be a file such as `package.json`.

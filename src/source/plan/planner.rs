@@ -328,7 +328,7 @@ impl Planner<'_> {
         if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
             let inputs = self.context.inputs;
             let diff = only.changes.as_ref().map(|changes| &changes.diff);
-            match only.absence(self.context).map(|error| error.kind) {
+            match only.missing_error(self.context).map(|error| error.kind) {
                 None => followed.ensure_not_ignored()?,
                 // The schemas may all be behind links.
                 Some(ErrorKind::NoSchema) if diff.is_some_and(TreeDiff::changes_unknown_link) => {
@@ -366,7 +366,7 @@ impl Planner<'_> {
             usage("cannot combine a live registry with commits or tags".to_owned())
                 .help("compare with them in a separate check")
         } else if let Some(options) = self.options.options_for_registry
-            && !has_kind(HistoryKind::Registered)
+            && !has_kind(HistoryKind::Explicit)
         {
             // With `--against 'git:v*'`, a deployed release would be compared with its own tag.
             let help = format!(

@@ -18,7 +18,7 @@ use crate::model::{Diagnostics, FileViolation, OldNew, Origin, SourceFile, with_
 use crate::source::arguments::Inputs;
 use crate::source::formats::is_upload;
 use crate::vfs::{
-    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, has_suffix, path_below,
+    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, is_file_of_type, path_below,
     relative_to_here, shell_quote,
 };
 
@@ -259,7 +259,7 @@ impl<'p> ChangedSchema<'p> {
             path_below(&self.diff.roots.new.location(), &inputs.project_directory)
                 .unwrap_or_default()
         };
-        if exclusions.has_file(
+        if exclusions.excludes_file(
             self.path,
             &self.checked.map_or_else(project, Path::to_owned),
         ) {
@@ -279,12 +279,12 @@ impl<'p> ChangedSchema<'p> {
                 .namespace
                 .get_or_init(scan)
                 .as_ref()
-                .is_some_and(|namespace| exclusions.has_namespace(namespace))
+                .is_some_and(|namespace| exclusions.excludes_namespace(namespace))
     }
 }
 
 fn may_be_upload(file: &Path) -> bool {
-    has_suffix(file, ".json") || has_suffix(file, ".avsc")
+    is_file_of_type(file, ".json") || is_file_of_type(file, ".avsc")
 }
 
 /// A job that reads the files at some location.

@@ -58,7 +58,7 @@ impl<'a> CheckedPath<'a> {
                 || self.imports.contains(&file.path)
                 || (is_input
                     && path.starts_with(self.path)
-                    && !self.exclusions.has_file(path, self.path))
+                    && !self.exclusions.excludes_file(path, self.path))
         })
     }
 }

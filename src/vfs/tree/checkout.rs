@@ -140,7 +140,7 @@ impl TrackedPath {
     /// Returns the schema that this path is a copy of, if it leads through a symlink.
     pub fn symlink_target(&self) -> Result<Option<PathBuf>> {
         let index = self.index()?.files;
-        let symlink = index.symlink(&with_slashes(&self.path));
+        let symlink = index.symlink_to_file(&with_slashes(&self.path));
         Ok(symlink.and_then(|symlink| Some(symlink.target.as_ref()?.into())))
     }
 

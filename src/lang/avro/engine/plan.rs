@@ -446,7 +446,7 @@ impl AvroPlanner<'_> {
                 self.plan.errors.push(error);
                 return None;
             }
-            return self.whole_version(version.index, set.document()?);
+            return self.parse_single_schema(version.index, set.document()?);
         };
 
         let file = avro_type.to_source_file();
@@ -495,7 +495,7 @@ impl AvroPlanner<'_> {
 
     /// Parses a version that consists of a single schema. An invalid schema in a registry cannot be
     /// fixed, so it is reported as a finding that the user can accept.
-    fn whole_version(
+    fn parse_single_schema(
         &mut self,
         index: usize,
         document: &Arc<AvroDocument>,

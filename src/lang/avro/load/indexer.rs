@@ -309,7 +309,7 @@ impl<'a> Indexer<'a> {
             None if self.is_whole_directory => self.tree.index(&self.top)?,
             None => return Ok(ImportTarget::Missing(None)),
         };
-        if files.symlink(&with_slashes(&beside)).is_some() {
+        if files.symlink_to_file(&with_slashes(&beside)).is_some() {
             return Ok(ImportTarget::Forbidden);
         }
         let found = files.find_match(import, &with_slashes(from_top));

@@ -28,13 +28,13 @@ use super::load::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::model::{Result, Version};
-use crate::vfs::{FileTree, has_suffix};
+use crate::vfs::{FileTree, is_file_of_type};
 
 /// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
     [".avsc", ".avpr", ".avdl"]
         .iter()
-        .any(|extension| has_suffix(path.as_ref(), extension))
+        .any(|extension| is_file_of_type(path.as_ref(), extension))
 }
 
 /// Returns the namespace of the first type that a file defines.

@@ -173,7 +173,7 @@ impl ProtobufEngine {
         diagnostics: &mut Diagnostics,
     ) -> &[Earlier] {
         let is_needed =
-            self.options.mode == Mode::Check && request.is_latest() && request.is_about_edits;
+            self.options.mode == Mode::Check && request.is_latest() && request.applies_edit_rules;
         let Some(old) = self.sources(request.indices.old).filter(|_| is_needed) else {
             return &[];
         };

@@ -46,7 +46,7 @@ impl ProtobufEngine {
         let is_check = self.options.mode == Mode::Check;
         let is_previous = request.is_latest() && !self.options.is_found(old);
         // The broker accepts a reused number, and a consumer does not change the schema.
-        let is_consumer = is_check && !request.is_about_edits;
+        let is_consumer = is_check && !request.applies_edit_rules;
         if is_previous || is_consumer || request.levels.profile.mirrors_broker() {
             return None;
         }

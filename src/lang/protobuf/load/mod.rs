@@ -23,10 +23,10 @@ use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{InputError, Origin, Result};
-use crate::vfs::has_suffix;
+use crate::vfs::is_file_of_type;
 
 pub fn is_proto(path: impl AsRef<Path>) -> bool {
-    has_suffix(path.as_ref(), ".proto")
+    is_file_of_type(path.as_ref(), ".proto")
 }
 
 /// Loads a single file. Fails if errors prevent comparing it.

@@ -153,7 +153,7 @@ fn describe(
     let help = match context.node.declarations.new {
         Some(ElementId::Method(..)) => {
             let advice = format!("keep `{old}` and add a new method that uses `{new}`");
-            context.restoring(vec![types.old], advice)
+            context.with_deleted_types(vec![types.old], advice)
         }
         _ => context.add_field_instead(),
     };

@@ -57,7 +57,7 @@ fn switch_back(context: &Context<'_, '_>, enums: OldNew<Target>) -> String {
     let OldNew { old, new } = context.pools.type_names(enums).unwrap_or_default();
     let advice =
         format!("keep `{old}` in the fields that had it, and add new ones of type `{new}`");
-    context.restoring(vec![enums.old], advice)
+    context.with_deleted_types(vec![enums.old], advice)
 }
 
 /// Describes a renumbered enum value. `read_as` explains how the new version interprets the old

@@ -68,7 +68,7 @@ pub fn describe(context: &mut Context<'_, '_>) -> Description {
         let old_field = context.fields().old;
         let step = old_field.and_then(|field| context.step_to_free(field.number));
         let step = step.map(|step| format!(", {step}")).unwrap_or_default();
-        context.restoring_types(format!(
+        context.with_types_of_declaration(format!(
             "keep `{}` with its old type and number {old}{step}, \
              and give the new field a different name and an unused number",
             context.name()

@@ -143,7 +143,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let help = match context.fields().new {
         Some(_) => "give the new field a JSON name that has never been used".to_owned(),
-        None => context.restoring_types("keep the old type".to_owned()),
+        None => context.with_types_of_declaration("keep the old type".to_owned()),
     };
     Description::new(
         format!("in JSON, {} is {new} instead of {old}", context.subject()),

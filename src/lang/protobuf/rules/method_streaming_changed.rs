@@ -21,7 +21,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.name();
     Description::new(
         format!("method {} changed from {old} to {new}", context.subject()),
-        context.restoring_types(format!(
+        context.with_types_of_declaration(format!(
             "keep `{name}` and add a new method for {new} calls"
         )),
     )

@@ -37,7 +37,8 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         .restore_feature(Feature::FieldPresence, old_value)
         .filter(|_| !is_in_oneof)
         .unwrap_or_else(|| {
-            context.restoring_types(format!("keep `{name}` unchanged and add a new field"))
+            context
+                .with_types_of_declaration(format!("keep `{name}` unchanged and add a new field"))
         });
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 

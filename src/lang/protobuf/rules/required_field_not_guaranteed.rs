@@ -93,7 +93,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
                 help += ", and remove its reservation";
             }
             let message = format!("required field {subject} was removed");
-            Description::new(message, context.restoring_types(help))
+            Description::new(message, context.with_types_of_declaration(help))
                 .labels("required", context.without() + " now")
         }
         _ => {

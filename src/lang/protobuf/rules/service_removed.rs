@@ -36,7 +36,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         let new_name = names.new;
         Description::new(
             format!("service {subject} was renamed to `{new_name}`"),
-            context.restoring_types(format!(
+            context.with_types_of_declaration(format!(
                 "keep {subject} alongside `{new_name}` until no client calls it"
             )),
         )

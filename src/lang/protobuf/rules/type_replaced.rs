@@ -167,6 +167,6 @@ fn describe(
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
-        context.restoring(vec![types.old], help),
+        context.with_deleted_types(vec![types.old], help),
     )
 }

@@ -31,7 +31,7 @@ pub struct SchemaProposal<'a> {
     /// Whether to assume that the client's bytes differ from every registered version, as they
     /// might for a client in another language. If so, no version is reused and no comparison is
     /// skipped.
-    pub has_other_bytes: bool,
+    pub assumes_different_bytes: bool,
 }
 
 /// A version in the history of a topic.
@@ -199,7 +199,7 @@ impl SchemaProposal<'_> {
 
         if self.proposed.schema_type().is_avro() {
             self.plan_avro_reuse(plan);
-        } else if !self.has_other_bytes {
+        } else if !self.assumes_different_bytes {
             let proposed = self.proposed;
             let same_version = self.registered.iter().find(|version| {
                 proposed.has_same_data(version.schema) || proposed.declares_same_as(version.schema)
@@ -236,7 +236,7 @@ impl SchemaProposal<'_> {
             };
 
             if registered.equals(&proposed) {
-                if !self.has_other_bytes {
+                if !self.assumes_different_bytes {
                     plan.reused = Some(index);
                 }
                 return;
@@ -275,7 +275,7 @@ impl SchemaProposal<'_> {
                 && proposed.value().files().is_some()
                 && proposed.declares_same_as(existing)
         };
-        !self.has_other_bytes && (existing.is_identical(proposed) || is_its_source())
+        !self.assumes_different_bytes && (existing.is_identical(proposed) || is_its_source())
     }
 
     /// Plans comparisons with the selected versions that have the same schema type.

@@ -39,7 +39,7 @@ impl<'a> BranchFiles<'a> {
         // An excluded file is still checked if a symlink leads to it.
         let exclusions = context.exclusions();
         below.retain(|file| {
-            !exclusions.has_file(&changes.checked.join(file.name), &changes.checked)
+            !exclusions.excludes_file(&changes.checked.join(file.name), &changes.checked)
         });
         let checked = below
             .iter()
@@ -79,7 +79,7 @@ impl<'a> BranchFiles<'a> {
         let checked = checked.flat_map(|file| types.declarations_in(file));
         let exclusions = self.context.exclusions();
         let checked =
-            checked.filter(|checked| !exclusions.has_namespace(&checked.name().namespace));
+            checked.filter(|checked| !exclusions.excludes_namespace(&checked.name().namespace));
         let affected = edits.affected(&types, checked.collect());
         let is_empty = affected.changed.is_empty() && affected.extended.is_empty();
         Ok((!is_empty).then(|| Watch::new(types, affected, old, is_excluded)))
@@ -87,8 +87,8 @@ impl<'a> BranchFiles<'a> {
 
     pub fn is_excluded(&self, declaration: &Declaration) -> bool {
         let exclusions = self.context.exclusions();
-        exclusions.has_file(declaration.file.as_ref().as_ref(), &self.changes.checked)
-            || exclusions.has_namespace(&declaration.name().namespace)
+        exclusions.excludes_file(declaration.file.as_ref().as_ref(), &self.changes.checked)
+            || exclusions.excludes_namespace(&declaration.name().namespace)
     }
 
     /// Scans those of `paths` that are in a checked language. A symlink is left to its target.

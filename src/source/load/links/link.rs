@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 
-use super::state::{Alias, HeldSchemas, State};
+use super::state::{HeldSchemas, RepositoryState, SymlinkPath};
 use crate::lang::{Dependency, Schemas, SetContents, is_schema};
 use crate::model::{OldNew, Result};
 use crate::vfs::{ChangedPath, TrackedPath, TreeDiff, short_id};
@@ -54,7 +54,7 @@ impl Link {
     }
 
     /// Returns its own path, and those through which symlinks may lead to its schemas.
-    pub fn paths(&self, aliases: &[Alias]) -> Vec<PathBuf> {
+    pub fn paths(&self, aliases: &[SymlinkPath]) -> Vec<PathBuf> {
         let mut paths = vec![self.path.clone()];
         for alias in aliases {
             let mut files = self.schemas.files.iter();
@@ -70,7 +70,11 @@ impl Link {
     }
 
     /// Returns the imports that may resolve to one of its schemas.
-    pub fn imports<'s>(&self, aliases: &[Alias], schemas: &'s Schemas) -> Vec<Dependency<'s>> {
+    pub fn imports<'s>(
+        &self,
+        aliases: &[SymlinkPath],
+        schemas: &'s Schemas,
+    ) -> Vec<Dependency<'s>> {
         // An import can be relative to any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
         let mut names: HashSet<PathBuf> = HashSet::default();
         for file in &self.schemas.files {
@@ -91,13 +95,16 @@ impl Link {
     }
 }
 
-pub fn changed_links(diff: &TreeDiff, OldNew { old, new }: &OldNew<State>) -> Result<Vec<Link>> {
+pub fn changed_links(
+    diff: &TreeDiff,
+    OldNew { old, new }: &OldNew<RepositoryState>,
+) -> Result<Vec<Link>> {
     let mut links = Vec::new();
     let mut symlinks = BTreeSet::new();
     for changed in &diff.files.links {
         if changed.was_submodule() || changed.is_submodule() {
             links.extend(changed_submodule(changed, &new.tracked)?);
-        } else if old.text(&changed.path)? != new.text(&changed.path)? {
+        } else if old.link_target(&changed.path)? != new.link_target(&changed.path)? {
             symlinks.insert(&*changed.path);
         }
     }
@@ -108,7 +115,10 @@ pub fn changed_links(diff: &TreeDiff, OldNew { old, new }: &OldNew<State>) -> Re
         let path = &*symlink.path;
         let has_other_target = match old.index.real_file(path) {
             Some(target) => diff.files.contains(target.as_ref()),
-            None => old.index.has_any_below(path) && old.index.any_symlink(path) != Some(symlink),
+            None => {
+                old.index.has_any_below(path)
+                    && old.index.symlink_to_file_or_directory(path) != Some(symlink)
+            }
         };
         if has_other_target {
             symlinks.insert(path);
@@ -179,7 +189,11 @@ fn submodule_schemas(changed: &ChangedPath, new: &TrackedPath) -> Result<HeldSch
     Ok(schemas)
 }
 
-fn changed_symlink(path: &str, old: &State, new: &State) -> Result<Option<Link>> {
+fn changed_symlink(
+    path: &str,
+    old: &RepositoryState,
+    new: &RepositoryState,
+) -> Result<Option<Link>> {
     if !old.is_unknown(path)? && !new.is_unknown(path)? {
         return Ok(None);
     }
@@ -198,8 +212,8 @@ fn changed_symlink(path: &str, old: &State, new: &State) -> Result<Option<Link>>
         LinkChange::Symlink
     };
     let contents = OldNew {
-        old: old.text(path)?.unwrap_or_default(),
-        new: new.text(path)?.unwrap_or_default(),
+        old: old.link_target(path)?.unwrap_or_default(),
+        new: new.link_target(path)?.unwrap_or_default(),
     };
     Ok(schemas.may_exist().then(|| Link {
         path: path.into(),

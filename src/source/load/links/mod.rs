@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 use link::{Link, LinkChange};
-use state::{Alias, State};
+use state::{RepositoryState, SymlinkPath};
 
 use crate::history::LoadedVersion;
 use crate::lang::{Language, Schemas, is_schema};
@@ -69,7 +69,7 @@ pub(super) fn replaced_files(
 struct ChangedLinks<'a> {
     context: &'a LoadContext<'a>,
     checked: &'a Path,
-    new: State,
+    new: RepositoryState,
     /// Never empty.
     links: Vec<Link>,
     /// Whether any schema in the repository is deleted or moved.
@@ -84,8 +84,8 @@ impl<'a> ChangedLinks<'a> {
     fn find(context: &'a LoadContext<'a>, changes: &'a ChangeScope) -> Result<Option<Self>> {
         let ChangeScope { diff, checked } = changes;
         let states = OldNew {
-            old: State::at(&diff.roots.old)?,
-            new: State::at(&diff.roots.new)?,
+            old: RepositoryState::at(&diff.roots.old)?,
+            new: RepositoryState::at(&diff.roots.new)?,
         };
         let Some(states) = states.both() else {
             return Ok(None);
@@ -99,7 +99,7 @@ impl<'a> ChangedLinks<'a> {
         let mut links = link::changed_links(diff, &states)?;
         let is_new_source = |link: &Link| link.only_adds() && !link.schemas.files.is_empty();
         let adds_schemas = has_schema_that_is(FileChange::Added) || links.iter().any(is_new_source);
-        links.retain(|link| !context.exclusions().has_file(&link.path, checked));
+        links.retain(|link| !context.exclusions().excludes_file(&link.path, checked));
         links.retain(|link| {
             let is_checked_itself = link.is_submodule_now() && checked.starts_with(&link.path);
             !link.only_adds() || deletes_schemas || is_checked_itself
@@ -116,7 +116,12 @@ impl<'a> ChangedLinks<'a> {
     }
 
     /// Returns `None` if nothing that is checked can lead to the link.
-    fn report(&self, link: &Link, aliases: &[Alias], schemas: &Schemas) -> Option<FileViolation> {
+    fn report(
+        &self,
+        link: &Link,
+        aliases: &[SymlinkPath],
+        schemas: &Schemas,
+    ) -> Option<FileViolation> {
         let moved = self.taken_by(link);
         if link.is_submodule_now() && !moved.is_empty() {
             return Some(may_have_moved(&moved, link));
@@ -151,11 +156,12 @@ impl<'a> ChangedLinks<'a> {
     }
 
     fn is_checked(&self, path: &Path) -> bool {
-        path.starts_with(self.checked) && !self.context.exclusions().has_file(path, self.checked)
+        path.starts_with(self.checked)
+            && !self.context.exclusions().excludes_file(path, self.checked)
     }
 
     /// Whether nothing suggests that a submodule has schemas. Most hold a theme, a library or test data.
-    fn is_only_a_guess(&self, link: &Link, aliases: &[Alias]) -> bool {
+    fn is_only_a_guess(&self, link: &Link, aliases: &[SymlinkPath]) -> bool {
         let repository = &self.new.tracked.repository;
         let import_paths = self.context.inputs.proto_paths.iter();
         let mut named = import_paths.filter_map(|path| repository.path_from_top(path));
@@ -184,7 +190,7 @@ fn possibly_moved<'c>(
 ) -> Vec<&'c Path> {
     let mut deleted = Vec::new();
     for (file, change) in diff.files.below(checked) {
-        let is_excluded = context.exclusions().has_file(file, checked);
+        let is_excluded = context.exclusions().excludes_file(file, checked);
         if change == FileChange::Deleted && is_schema(file) && !is_excluded {
             deleted.push(file);
         }

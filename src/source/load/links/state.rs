@@ -24,12 +24,12 @@ impl HeldSchemas {
 }
 
 /// A symlink, which gives everything at its target a second path.
-pub struct Alias {
+pub struct SymlinkPath {
     pub path: PathBuf,
     pub target: PathBuf,
 }
 
-impl Alias {
+impl SymlinkPath {
     pub fn path_of(&self, file: &Path) -> Option<PathBuf> {
         let rest = file.strip_prefix(&self.target).ok()?;
         Some(self.path.iter().chain(rest).collect())
@@ -37,12 +37,12 @@ impl Alias {
 }
 
 /// The old or the new state of the repository.
-pub struct State {
+pub struct RepositoryState {
     pub tracked: TrackedPath,
     pub index: Arc<FileIndex>,
 }
 
-impl State {
+impl RepositoryState {
     pub fn at(root: &TreePath) -> Result<Option<Self>> {
         let Some(tracked) = root.tree.track(&root.path)? else {
             return Ok(None);
@@ -56,7 +56,10 @@ impl State {
         Ok(match self.index.real_file(path) {
             Some(file) if self.index.contains(file) => false,
             Some(file) => !self.tracked.all_files()?.paths().contains(&file),
-            None => self.index.any_symlink(path).is_some() && !self.index.has_any_below(path),
+            None => {
+                self.index.symlink_to_file_or_directory(path).is_some()
+                    && !self.index.has_any_below(path)
+            }
         })
     }
 
@@ -85,7 +88,7 @@ impl State {
         Ok(())
     }
 
-    pub fn aliases(&self) -> Result<Vec<Alias>> {
+    pub fn aliases(&self) -> Result<Vec<SymlinkPath>> {
         let mut aliases = Vec::new();
         for symlink in self.tracked.all_files()?.symlinks() {
             // Only the disk can resolve further symlinks on the way into a submodule.
@@ -93,7 +96,7 @@ impl State {
             for location in place.iter().flat_map(TreePath::locations) {
                 if let Ok(target) = location.strip_prefix(self.tracked.repository.directory()) {
                     let (path, target) = (symlink.into(), target.into());
-                    aliases.push(Alias { path, target });
+                    aliases.push(SymlinkPath { path, target });
                 }
             }
         }
@@ -103,14 +106,14 @@ impl State {
     /// Returns the path that a symlink names, unless that is outside the repository or forms a loop.
     fn target(&self, symlink: &str) -> Result<Option<PathBuf>> {
         let path = Path::new(symlink);
-        let text = self.text(symlink)?;
+        let text = self.link_target(symlink)?;
         let target = text.and_then(|text| without_dots(&path.with_file_name(text)));
         Ok(target.filter(|target| !target.has_root() && !path.starts_with(target)))
     }
 
     /// Returns the target as written, if `path` is a symlink.
-    pub fn text(&self, path: &str) -> Result<Option<String>> {
-        if self.index.any_symlink(path).is_none() {
+    pub fn link_target(&self, path: &str) -> Result<Option<String>> {
+        if self.index.symlink_to_file_or_directory(path).is_none() {
             return Ok(None);
         }
         let TreePath { tree, path } = self.tracked.top().join(path);

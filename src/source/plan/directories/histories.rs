@@ -301,7 +301,7 @@ impl<'a> HistoryPlanner<'a> {
         let needs_all = self.options.extent == Extent::Roots || self.options.is_transitive();
         let mut job = Job::default();
         if self.named == Some(history.directory.location()) {
-            job.provenance.kind = HistoryKind::Registered;
+            job.provenance.kind = HistoryKind::Explicit;
         }
         for (age, entry) in history.entries[..=index].iter().rev().enumerate() {
             let role = match age {

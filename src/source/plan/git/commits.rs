@@ -15,7 +15,7 @@ use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
-use crate::vfs::{Revision, Snapshot, TrackedPath, has_suffix};
+use crate::vfs::{Revision, Snapshot, TrackedPath, is_file_of_type};
 use crate::wording;
 
 /// Looks up a path in several commits.
@@ -36,7 +36,7 @@ impl CommitPlanner<'_> {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
             return Ok(());
         };
-        let paths = if self.is_followed() {
+        let paths = if self.follows_renames() {
             self.followed_paths(snapshots)?
         } else {
             vec![self.tracked.path.clone(); snapshots.len()]
@@ -56,7 +56,7 @@ impl CommitPlanner<'_> {
 
             let role = if snapshot.name != latest.name {
                 VersionRole::EarlierCommit
-            } else if self.is_followed() {
+            } else if self.follows_renames() {
                 VersionRole::LatestCommit
             } else {
                 VersionRole::Required
@@ -107,7 +107,7 @@ impl CommitPlanner<'_> {
         Ok(paths)
     }
 
-    fn is_followed(&self) -> bool {
+    fn follows_renames(&self) -> bool {
         self.source.bare_revision().is_some()
     }
 
@@ -137,18 +137,20 @@ impl CommitPlanner<'_> {
 
         let mut version = self.job.version_at(self.source, &place);
         if version
-            .absence(self.context)
+            .missing_error(self.context)
             .is_some_and(|error| error.kind == ErrorKind::NoSchema)
         {
             if self.job.versions.last().is_some_and(|last| {
                 last.commit.is_some() || last.role == VersionRole::EarlierCommit
             }) {
                 version.source = VersionSource::Emptied(place);
-            } else if self.is_followed() {
+            } else if self.follows_renames() {
                 self.job.provenance.why_new = Some(NewSchema::NotInGit);
                 self.job.notes.skipped(origin.argument(), "has no schemas");
                 let proposed = || PlannedVersion::at(&self.tracked.place(), None);
-                if role == VersionRole::LatestCommit && proposed().absence(self.context).is_none() {
+                if role == VersionRole::LatestCommit
+                    && proposed().missing_error(self.context).is_none()
+                {
                     self.job.notes.diagnostics.note(format!(
                         "all schemas are new: there are none in `{}`",
                         self.source
@@ -214,7 +216,7 @@ impl CommitPlanner<'_> {
 
     /// Notes that no commit has the path. Fails if the user named it.
     fn report_new_path(&mut self, latest: &Snapshot) -> Result<()> {
-        if !self.is_followed() {
+        if !self.follows_renames() {
             return Err(latest.missing(&self.tracked.path));
         }
         self.job.provenance.why_new = Some(NewSchema::NotInGit);
@@ -233,7 +235,7 @@ impl CommitPlanner<'_> {
 /// version, too. Only loading can resolve them, and its errors are reported when the version is loaded again.
 pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result<Vec<String>> {
     // Only Avro IDL imports files that are not named like a schema.
-    let is_idl = |file: &str| has_suffix(file.as_ref(), ".avdl");
+    let is_idl = |file: &str| is_file_of_type(file.as_ref(), ".avdl");
     if checked.path.as_os_str().is_empty() && !checked.all_files()?.paths().any(is_idl) {
         return Ok(Vec::new());
     }

@@ -184,7 +184,7 @@ impl FollowedPath {
             ),
             _ => false,
         };
-        if is_deletable && extent == Extent::Files && proposed.absence(context).is_some() {
+        if is_deletable && extent == Extent::Files && proposed.missing_error(context).is_some() {
             return Ok(PlannedVersion::new(
                 place.origin(),
                 VersionSource::Emptied(place),

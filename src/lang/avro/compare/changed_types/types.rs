@@ -217,7 +217,7 @@ impl<'a> PairedFile<'a> {
         self.checked_path.is_some()
             && !self.has_excluded_path
             && !(exclusions.has_namespaces()
-                && exclusions.has_namespace(self.outline().namespace()))
+                && exclusions.excludes_namespace(self.outline().namespace()))
     }
 
     pub fn to_source_file(self) -> SourceFile {
@@ -246,7 +246,7 @@ impl<'a> PairedFile<'a> {
 pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
     let index = set.index();
     let is_excluded =
-        |path: &Path| exclusions.has_paths() && exclusions.has_path(&with_slashes(path));
+        |path: &Path| exclusions.has_paths() && exclusions.excludes_path(&with_slashes(path));
 
     let mut files = Vec::new();
     for (file, entry) in &index.files {
@@ -311,7 +311,7 @@ pub fn list_types<'a>(
         }
         for (avro_type, id) in types.iter_mut().zip(&mut ids) {
             avro_type.id = id;
-            avro_type.is_excluded |= exclusions.has_namespace(avro_type.namespace());
+            avro_type.is_excluded |= exclusions.excludes_namespace(avro_type.namespace());
             avro_type.has_copies = counts[&avro_type.name] > 1;
         }
         types

@@ -61,18 +61,18 @@ pub(super) fn unpaired_fields(
 /// Evidence that a removed field was renamed to an added field. All variants except `Spelling` also
 /// require the fields to have similar types.
 #[derive(Clone, Copy)]
-enum RenameHint {
+enum RenameEvidence {
     /// The names differ only in case and underscores.
     Spelling,
     /// One name starts or ends with the other.
     ExtendedName,
     Position,
-    /// See [`UnmatchedField::resembles`].
+    /// See [`RenameCandidate::resembles`].
     Resemblance,
 }
 
 /// An unpaired field, prepared for comparison.
-struct UnmatchedField<'a> {
+struct RenameCandidate<'a> {
     field: &'a AvroField,
     /// See [`UnpairedField::previous_pair`].
     previous_pair: Option<usize>,
@@ -83,13 +83,13 @@ struct UnmatchedField<'a> {
     named_types: Vec<&'a AvroType>,
 }
 
-impl UnmatchedField<'_> {
+impl RenameCandidate<'_> {
     /// Returns this field's lookup key for `evidence`. Only fields with the same key can be paired.
-    fn key(&self, evidence: RenameHint) -> (&str, Option<usize>) {
+    fn key(&self, evidence: RenameEvidence) -> (&str, Option<usize>) {
         match evidence {
-            RenameHint::Spelling => (&self.name, None),
-            RenameHint::Position => (&self.type_family, self.previous_pair),
-            RenameHint::ExtendedName | RenameHint::Resemblance => (&self.type_family, None),
+            RenameEvidence::Spelling => (&self.name, None),
+            RenameEvidence::Position => (&self.type_family, self.previous_pair),
+            RenameEvidence::ExtendedName | RenameEvidence::Resemblance => (&self.type_family, None),
         }
     }
 
@@ -150,10 +150,10 @@ impl<'a> AvroRenameGuesser<'a> {
 
         let mut guesses = Vec::new();
         for evidence in [
-            RenameHint::Spelling,
-            RenameHint::ExtendedName,
-            RenameHint::Position,
-            RenameHint::Resemblance,
+            RenameEvidence::Spelling,
+            RenameEvidence::ExtendedName,
+            RenameEvidence::Position,
+            RenameEvidence::Resemblance,
         ] {
             for guess in self.pair_by(evidence, &left, budget) {
                 left.old.remove(&guess.old);
@@ -171,12 +171,12 @@ impl<'a> AvroRenameGuesser<'a> {
         fields: &'f [AvroField],
         unpaired: &[UnpairedField],
         budget: &mut AvroBudget,
-    ) -> BTreeMap<usize, UnmatchedField<'f>> {
+    ) -> BTreeMap<usize, RenameCandidate<'f>> {
         let mut candidates = BTreeMap::new();
         for (position, unpaired) in unpaired.iter().enumerate() {
             let field = &fields[unpaired.index];
             let named_ids = schema.named_types_in(field.type_id);
-            let candidate = UnmatchedField {
+            let candidate = RenameCandidate {
                 field,
                 previous_pair: unpaired.previous_pair,
                 name: field.name.replace('_', "").to_lowercase(),
@@ -191,8 +191,8 @@ impl<'a> AvroRenameGuesser<'a> {
 
     fn pair_by(
         &self,
-        evidence: RenameHint,
-        candidates: &OldNew<BTreeMap<usize, UnmatchedField<'_>>>,
+        evidence: RenameEvidence,
+        candidates: &OldNew<BTreeMap<usize, RenameCandidate<'_>>>,
         budget: &mut AvroBudget,
     ) -> Vec<OldNew<usize>> {
         let mut added_by_key: HashMap<_, VecDeque<_>> = HashMap::default();
@@ -210,13 +210,13 @@ impl<'a> AvroRenameGuesser<'a> {
             };
             let mut tried = queue.iter().take(MAX_CANDIDATES);
             let found = tried.position(|(_, added)| match evidence {
-                RenameHint::Spelling => true,
-                RenameHint::ExtendedName => {
+                RenameEvidence::Spelling => true,
+                RenameEvidence::ExtendedName => {
                     (removed.is_named_after(added) || added.is_named_after(removed))
                         && self.have_related_types(removed, added, budget)
                 }
-                RenameHint::Position => self.have_related_types(removed, added, budget),
-                RenameHint::Resemblance => {
+                RenameEvidence::Position => self.have_related_types(removed, added, budget),
+                RenameEvidence::Resemblance => {
                     removed.resembles(added) && self.have_related_types(removed, added, budget)
                 }
             });
@@ -230,8 +230,8 @@ impl<'a> AvroRenameGuesser<'a> {
     /// Whether two fields in the same type family could refer to versions of the same named types.
     fn have_related_types(
         &self,
-        removed: &UnmatchedField<'_>,
-        added: &UnmatchedField<'_>,
+        removed: &RenameCandidate<'_>,
+        added: &RenameCandidate<'_>,
         budget: &mut AvroBudget,
     ) -> bool {
         let mut types = removed.named_types.iter().zip(&added.named_types);

@@ -1,6 +1,6 @@
 //! Recognizes types in the commits before the baseline.
 //!
-//! Most commits only touch other types in a file, so a version is parsed only if its [`Excerpt`]
+//! Most commits only touch other types in a file, so a version is parsed only if its [`TypeDigests`]
 //! differs.
 
 use std::sync::Arc;
@@ -28,13 +28,13 @@ pub(super) fn search(archive: &mut Archive, tracked_types: &[TrackedType]) -> Re
 }
 
 /// The names and digests of some top-level declarations of a file, and of all that may extend them.
-type Excerpt = Vec<(FullName, u64)>;
+type TypeDigests = Vec<(FullName, u64)>;
 
 #[derive(Default)]
 struct Past {
     earlier: Vec<Earlier>,
     /// For each type, by its starting address, the last version in which it was looked up.
-    searched: HashMap<TypeAddress, Arc<Excerpt>>,
+    searched: HashMap<TypeAddress, Arc<TypeDigests>>,
 }
 
 impl Trace for Past {
@@ -134,7 +134,7 @@ impl Past {
     }
 }
 
-fn excerpt(text: &[u8], simple_names: &HashSet<&str>) -> Excerpt {
+fn excerpt(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
     let file = scan_file(text);
     let types = file.types.iter();
     let extensions = file.extensions.iter().map(|extension| &extension.statement);

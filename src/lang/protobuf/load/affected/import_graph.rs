@@ -67,7 +67,7 @@ impl ImportGraph {
         let name = file.name.as_ref();
 
         name.is_some_and(|name| has_excluded_path(name, &self.directory, exclusions))
-            || package.is_some_and(|package| exclusions.has_namespace(package))
+            || package.is_some_and(|package| exclusions.excludes_namespace(package))
     }
 
     /// Scans two directories. Returns `None` if either has no source files, or if a link with
@@ -193,7 +193,7 @@ fn is_symlink(name: &str, places: &OldNew<Option<TreePlace>>, directory: &TreePl
 
 fn has_excluded_path(name: &str, directory: &TreePlace, exclusions: &Exclusions) -> bool {
     exclusions.has_paths()
-        && (exclusions.has_path(name) || exclusions.has_path(&directory.join(name).path))
+        && (exclusions.excludes_path(name) || exclusions.excludes_path(&directory.join(name).path))
 }
 
 /// What is known about the changed files without reading them.

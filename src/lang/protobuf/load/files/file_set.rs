@@ -255,13 +255,14 @@ impl FileSet {
         let has_excluded_path = |name: &str| {
             let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
             exclusions.has_paths()
-                && (exclusions.has_path(name) || exclusions.has_path(&with_slashes(&from_top())))
+                && (exclusions.excludes_path(name)
+                    || exclusions.excludes_path(&with_slashes(&from_top())))
         };
         self.broken.retain(|file| !has_excluded_path(&file.name));
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
-            if !has_excluded_path(&file.name) && !exclusions.has_namespace(&file.package) {
+            if !has_excluded_path(&file.name) && !exclusions.excludes_namespace(&file.package) {
                 continue;
             }
             self.excluded.insert(id);

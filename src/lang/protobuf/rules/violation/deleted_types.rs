@@ -28,12 +28,12 @@ impl Context<'_, '_> {
     }
 
     /// Puts restoring the deleted types of the old declaration before the `advice` to keep it.
-    pub fn restoring_types(&self, advice: String) -> String {
-        self.restoring(self.needed_types(), advice)
+    pub fn with_types_of_declaration(&self, advice: String) -> String {
+        self.with_deleted_types(self.needed_types(), advice)
     }
 
     /// Puts restoring those old `types` that were deleted before the `advice` that needs them.
-    pub fn restoring(&self, types: Vec<Target>, advice: String) -> String {
+    pub fn with_deleted_types(&self, types: Vec<Target>, advice: String) -> String {
         match &self.deleted_types(types)[..] {
             [] => advice,
             names => format!("restore {}, then {advice}", wording::join_with_and(names)),

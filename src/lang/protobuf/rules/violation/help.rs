@@ -201,7 +201,7 @@ impl<'c> Context<'c, '_> {
         };
 
         let OldNew { old, new } = fields.map(|field| &*field.name);
-        let keep = self.restoring_types(format!("keep `{old}`"));
+        let keep = self.with_types_of_declaration(format!("keep `{old}`"));
         // `userId` and `user_id` cannot both exist, because they have the same name in JSON.
         if default_json_name(old).eq(default_json_name(new)) {
             let advice = format!("{keep} and add a new field");

@@ -119,8 +119,9 @@ impl VersionEntry {
         let TreePath { tree, path } = &self.place;
         let from_top = || tree.path_below(&tree.root_around(path)?, path);
         exclusions.has_paths()
-            && (exclusions.has_path(&self.label)
-                || exclusions.has_path(&with_slashes(&from_top().unwrap_or_else(|| path.clone()))))
+            && (exclusions.excludes_path(&self.label)
+                || exclusions
+                    .excludes_path(&with_slashes(&from_top().unwrap_or_else(|| path.clone()))))
     }
 
     /// Guesses whether one of this entry's versioned `packages` replaces a package of `previous`.
