@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::lang::{AnyViolation, ComparisonResult, Language};
-use crate::model::rules::{not_compared, number_reused};
+use crate::model::rules::not_compared;
 use crate::model::{
     Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location, RuleClass,
 };
@@ -60,7 +60,7 @@ fn omit_redundant_reuses(violations: &mut Vec<LeveledViolation<'_>>) {
         .map(|leveled| leveled.violation.element.as_str())
         .collect();
     violations.retain(|LeveledViolation { violation, .. }| {
-        let is_reuse = *violation.rule == number_reused::RULE && violation.class.is_about_reading();
+        let is_reuse = violation.rule.fails_transitively && violation.class.is_about_reading();
         !is_reuse || !failing.contains(violation.element.as_str())
     });
 }

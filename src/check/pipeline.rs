@@ -19,7 +19,7 @@ use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
-use crate::lang::{ComparisonResult, Mode};
+use crate::lang::{ComparisonResult, Mode, Rollout};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
     ErrorKind, Finding, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict, Version,
@@ -184,6 +184,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
     let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
+    let rollout = Rollout::from_results(&results);
     let is_new = context.history.is_new() && all.comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
@@ -196,10 +197,10 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
-        omits_old_breaks: all.omits_old_breaks,
+        omits_old_breaks: all.omits_old_breaks || rollout.has_inherited_reuse,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
-        forbids_order: results.iter().any(|result| result.rollout.forbids_order()),
+        forbids_order: rollout.forbids_order(context.options.strategy.directions()),
         broker_line: summary::broker_line(context, &results),
         assumes_pip_246: registry.assumes_pip_246,
         rejected_consumer: registry.rejected_consumer,

@@ -92,7 +92,7 @@ fn for_clean_check(
 
 /// Returns the upgrade order that both the strategy and the changes allow, if there is one.
 fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<UpgradeOrder> {
-    if rollout.forbids_order() {
+    if rollout.forbids_order(context.options.strategy.directions()) {
         return None;
     }
 

@@ -27,7 +27,7 @@ pub use loader::{
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;
-pub use result::{ComparisonResult, Rollout};
+pub use result::{ComparisonResult, Removals, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 

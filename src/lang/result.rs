@@ -13,9 +13,10 @@ use crate::model::{
 #[derive(Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Rollout {
-    /// Whether a declaration was removed, or lost its number to another one in an earlier version. Old
-    /// programs may rely on it, so no order is safe.
-    pub has_removals: bool,
+    pub removals: Removals,
+    /// Whether a member took the number of another one in an earlier version. No later version can undo
+    /// that, so it does not fail the check, but the oldest data is still misread.
+    pub has_inherited_reuse: bool,
     /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
     /// fail on the type that they lack.
     pub changes_union: bool,
@@ -27,6 +28,18 @@ pub struct Rollout {
     pub adds_defaulted_values: bool,
 }
 
+/// The declarations that were removed, from least to most restrictive.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Removals {
+    #[default]
+    None,
+    /// Only Avro fields without a default. Old readers fail on new data, so readers must go first.
+    RequiredAvroFields,
+    /// Any other declaration. Old programs may rely on it, so no order is safe: a new server would
+    /// ignore the `dry_run` that an old client sends.
+    Other,
+}
+
 impl Rollout {
     /// Combines the restrictions of several comparisons.
     pub fn from_results(results: &[ComparisonResult]) -> Self {
@@ -36,14 +49,20 @@ impl Rollout {
             .fold(Self::default(), Self::join)
     }
 
-    /// Whether no upgrade order is known to be safe, whatever the strategy.
-    pub fn forbids_order(self) -> bool {
-        self.has_removals || self.changes_union
+    /// Whether no upgrade order is known to be safe under a strategy that checks `directions`.
+    pub fn forbids_order(self, directions: &[Direction]) -> bool {
+        let has_unsafe_removal = match self.removals {
+            Removals::None => false,
+            Removals::RequiredAvroFields => directions != [Direction::Backward],
+            Removals::Other => true,
+        };
+        has_unsafe_removal || self.has_inherited_reuse || self.changes_union
     }
 
     fn join(self, other: Self) -> Self {
         Self {
-            has_removals: self.has_removals || other.has_removals,
+            removals: self.removals.max(other.removals),
+            has_inherited_reuse: self.has_inherited_reuse || other.has_inherited_reuse,
             changes_union: self.changes_union || other.changes_union,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,

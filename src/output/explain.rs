@@ -82,7 +82,7 @@ pub fn page(rule: &Rule, style: Style) -> String {
     let page = rule.page.trim_end();
     let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
     for profile in Profile::listed() {
-        let item = format!("- `{profile}`: {}\n", describe_level(rule.class, profile));
+        let item = format!("- `{profile}`: {}\n", describe_level(rule, profile));
         markdown += &item;
     }
     document(&markdown, style)
@@ -112,8 +112,13 @@ pub fn document(markdown: &str, style: Style) -> String {
 
 /// Describes a rule's level in a profile, including any exception: `off, but an error behind an
 /// HTTP route`.
-fn describe_level(class: RuleClass, profile: Profile) -> String {
-    let exception = match (class, profile) {
+fn describe_level(rule: &Rule, profile: Profile) -> String {
+    let exception = match (rule.class, profile) {
+        (_, Profile::Wire | Profile::Standard | Profile::Json | Profile::Confluent)
+            if rule.fails_transitively =>
+        {
+            ", but an error under a transitive strategy if a compared version is misread"
+        }
         (RuleClass::Break, Profile::Wire) => ", but info if no value or call is affected",
         (RuleClass::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
@@ -128,7 +133,7 @@ fn describe_level(class: RuleClass, profile: Profile) -> String {
         ) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{exception}", class.in_profile(profile))
+    format!("{}{exception}", rule.class.in_profile(profile))
 }
 
 /// Formats Markdown for a terminal. Supports only the syntax used in rule pages: headings,

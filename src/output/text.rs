@@ -6,7 +6,6 @@ use itertools::{Itertools, chain};
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
-use crate::model::rules::number_reused;
 use crate::model::{CheckReport, Comparison, Finding, Origin, Profile, SubjectResult};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection, WarningForm};
@@ -199,9 +198,10 @@ fn passes_after_fix(subject: &SubjectResult) -> bool {
 }
 
 fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
-    // A reused number fails instead, once its type no longer does.
+    // With a reused number, `--profile wire` would drop `TYPE_CHANGED`, and `NUMBER_REUSED` would fail in
+    // its place.
     let mut rules = subject.findings.iter().map(|finding| finding.rule);
-    let has_reuse = rules.any(|rule| *rule == number_reused::RULE);
+    let has_reuse = rules.any(|rule| rule.fails_transitively);
     subject.profile == Profile::Standard
         && !subject.blocks_deployment()
         && !(has_reuse && subject.strategy.is_transitive())

@@ -90,7 +90,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         is_wanted: &|_| false,
         is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
-        reuses_number: &|_, _| false,
+        find_reuse: &|_, _| None,
     };
 
     let mut worst = Impact::None;

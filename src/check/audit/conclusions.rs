@@ -1,7 +1,6 @@
 //! What an audit concludes from its findings, apart from the verdict.
 
 use crate::check::context::CheckContext;
-use crate::model::rules::number_reused;
 use crate::model::{Finding, Matrix, Origin, RejectedClients};
 
 /// Returns the command that accepts the latest break between two files of a history.
@@ -27,7 +26,7 @@ pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Optio
 
     // Without the version that left a number free, its reuse would look like a rename.
     let mut arguments = vec!["accept", new, "--against", old];
-    if *latest.rule == number_reused::RULE {
+    if latest.rule.fails_transitively {
         let origins = context
             .options
             .versions

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
-use crate::lang::{AnyViolation, ComparisonResult, Rollout, Usage};
+use crate::lang::{AnyViolation, ComparisonResult, Removals, Rollout, Usage};
 use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
 /// An index of each finding's violations in both directions, regardless of the strategy.
@@ -41,8 +41,9 @@ impl<'a> Advice<'a> {
         let rollout = Rollout::from_results(results);
         // A removal normally makes every upgrade order unsafe. The exception is a removal that is
         // among these violations, since the suggested order accounts for it.
-        let has_passing_removal =
-            rollout.has_removals && !all.iter().any(|violation| is_removal(violation));
+        let has_passing_removal = (rollout.removals != Removals::None
+            || rollout.has_inherited_reuse)
+            && !all.iter().any(|violation| is_removal(violation));
         let mut steps = HashMap::default();
         let mut safe_for_responses = Vec::new();
         for direction in Direction::BOTH {

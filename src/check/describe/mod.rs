@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use advice::Advice;
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::allowed_paths::AllowedPaths;
 use super::compare::compare_with_rejections;
@@ -19,8 +20,8 @@ use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use super::violation_key::ViolationKey;
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, ElementKind, Finding, Fix, FixEffect, Level, Occurrence, OldNew, RuleClass,
-    Signature, Status, UsedBy,
+    Description, ElementKind, Finding, Fix, FixEffect, Level, Location, Occurrence, OldNew, Origin,
+    RuleClass, Signature, Status, UsedBy,
 };
 use crate::parallel;
 
@@ -142,6 +143,7 @@ impl<'a> Describer<'a> {
             registry_reasons: group.registry_reasons(),
             suppression_key,
             fix: fix.map(Box::new),
+            copies: files_of_copies(group, location.as_ref()),
             location,
             used_by: usage.map(|usage| usage.used_by.clone()),
             checked_user: main.violation.node.checked_user(),
@@ -286,6 +288,7 @@ impl<'a> Describer<'a> {
             location: violation.node.old_location(),
             changes: violation.changes.clone(),
             impact: shown.worst.impact,
+            only_affects_json: shown.worst.only_affects_json,
             evidence,
             fingerprint: context.fingerprint(result),
             facts: violation
@@ -324,6 +327,28 @@ impl<'a> Describer<'a> {
             .filter_map(|leveled| leveled.violation.node.fixable())
             .find_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
     }
+}
+
+/// Returns the files of a group's errors and warnings, except the one that the finding points at.
+///
+/// A repository can keep one schema twice. Without these names, the author would repair one copy, and fail again.
+fn files_of_copies(group: &ViolationGroup<'_>, shown: Option<&Location>) -> Vec<Origin> {
+    let file_of = |leveled: LeveledViolation<'_>| {
+        let node = &leveled.violation.node;
+        Some(node.new_location().or_else(|| node.old_location())?.file)
+    };
+    let main = group.main();
+    let copies = group.errors_and_warnings().filter(|leveled| {
+        leveled.result.existing == main.result.existing
+            && leveled.violation.rule == main.violation.rule
+    });
+    let mut files = copies.filter_map(file_of).unique().collect_vec();
+    let shown = shown
+        .map(|location| &location.file)
+        .or(files.first())
+        .cloned();
+    files.retain(|file| Some(file) != shown.as_ref());
+    files
 }
 
 fn violations_between(context: &CheckContext<'_>, indices: OldNew<usize>) -> HashSet<ViolationKey> {

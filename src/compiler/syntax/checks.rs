@@ -390,7 +390,8 @@ struct NumberingRules<'a> {
     number_tag: i32,
     reserved_ranges: Vec<ForbiddenRange>,
     reserved_names: &'a [Cow<'a, str>],
-    /// The help text for a duplicate number, or `None` if duplicates are allowed.
+    /// The help text for a duplicate number, or `None` if duplicates are allowed. The error points at the
+    /// second member, but after a merge conflict, that can be the one which is already in use.
     duplicate_number_help: Option<&'static str>,
 }
 
@@ -418,7 +419,7 @@ impl<'a> NumberingRules<'a> {
             number_tag: tag::field::NUMBER,
             reserved_ranges,
             reserved_names: &message.reserved_names,
-            duplicate_number_help: Some("choose a different number"),
+            duplicate_number_help: Some("renumber whichever of the two fields is new"),
         }
     }
 
@@ -435,7 +436,7 @@ impl<'a> NumberingRules<'a> {
         let duplicate_number_help = if enumeration.allow_alias {
             None
         } else {
-            Some("choose a different number, or add `option allow_alias = true;`")
+            Some("renumber whichever of the two values is new, or add `option allow_alias = true;`")
         };
 
         Self {

@@ -10,7 +10,7 @@ use super::change::{Change, ChangeKind};
 use super::fix::Fix;
 use super::impact::Impact;
 use crate::model::{
-    BrokerFacts, Component, Direction, Fingerprint, Level, Location, OldNew, Rule, Version,
+    BrokerFacts, Component, Direction, Fingerprint, Level, Location, OldNew, Origin, Rule, Version,
 };
 use crate::wording;
 
@@ -54,6 +54,8 @@ pub struct Finding {
     /// The location in the proposed schema. `None` if the file was deleted or has no source
     /// positions.
     pub location: Option<Location>,
+    /// The other files in which a copy of the declaration has the same error or warning.
+    pub(crate) copies: Vec<Origin>,
     /// The messages that use the element, excluding its parent. Only set when comparing whole
     /// files.
     pub(crate) used_by: Option<UsedBy>,
@@ -295,6 +297,8 @@ pub struct Occurrence {
     pub changes: Vec<Change>,
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
+    /// Whether the impact only applies to JSON.
+    pub(crate) only_affects_json: bool,
     /// The data that [`Self::example`] needs to demonstrate the impact.
     pub(crate) evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.

@@ -12,6 +12,7 @@ use crate::model::{BrokerFacts, Direction, Rule, RuleClass};
 /// `S` is the node type: the language-specific data needed to locate the declaration and describe
 /// the violation.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Violation<S> {
     /// The rule that reported the violation.
     pub rule: &'static Rule,
@@ -38,6 +39,8 @@ pub struct Violation<S> {
     pub is_in_response: bool,
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
+    /// Whether the impact only applies to JSON, and the binary format is not affected.
+    pub only_affects_json: bool,
     /// The values that Pulsar's broker logs when it rejects the change.
     pub pulsar_rejection: Option<Box<BrokerFacts>>,
     /// Set if a Confluent-compatible registry rejects the change.
@@ -65,6 +68,7 @@ impl<S> Violation<S> {
             direction: None,
             is_in_response: false,
             impact: None,
+            only_affects_json: rule.class == RuleClass::Json,
             pulsar_rejection: None,
             confluent_rejection: None,
             node,
@@ -99,6 +103,7 @@ impl<S> Violation<S> {
             direction: self.direction,
             is_in_response: self.is_in_response,
             impact: self.impact,
+            only_affects_json: self.only_affects_json,
             pulsar_rejection: self.pulsar_rejection,
             confluent_rejection: self.confluent_rejection,
             node: convert(self.node),

@@ -14,6 +14,9 @@ pub struct Rule {
     pub page: &'static str,
     /// Determines the rule's level in each profile.
     pub class: RuleClass,
+    /// Whether a transitive strategy makes this warning an error. The mistake takes two steps, such as
+    /// removing a field and reusing its number, so it only breaks a version before the previous one.
+    pub(crate) fails_transitively: bool,
 }
 
 /// Creates a [`Rule`] from its id, [`RuleClass`] and summary. The documentation is read from `ID.md`,
@@ -25,6 +28,7 @@ macro_rules! rule {
             summary: $summary,
             page: include_str!(concat!(stringify!($id), ".md")),
             class: $crate::model::RuleClass::$class,
+            fails_transitively: false,
         }
     };
 }

@@ -184,13 +184,13 @@ impl<'a> TimelineRow<'a> {
     /// ```
     fn from_steps(steps: &[TimelineStep<'a>]) -> Option<Self> {
         let (first, last) = (steps.first()?, steps.last()?);
-        let verdict = steps.iter().map(|step| step.result.verdict).max()?;
+        let verdict = steps.iter().map(|step| step.verdict).max()?;
 
         let versions = words::count(steps.len(), "version");
         let start = match verdict {
             Verdict::Compatible => format!("no new breaks in {versions}"),
             Verdict::Incompatible => {
-                let breaking = steps.iter().filter(|step| step.result.verdict == verdict);
+                let breaking = steps.iter().filter(|step| step.verdict == verdict);
                 format!("new breaks in {} of {versions}", breaking.count())
             }
             Verdict::Undecided | Verdict::Invalid => format!("{versions} not fully compared"),
@@ -198,7 +198,10 @@ impl<'a> TimelineRow<'a> {
 
         let entries = steps.iter().flat_map(|step| &step.entries);
         let passing = PassingCounts::new(entries.filter_map(Entry::finding)).describe();
-        let rest = format!(" ({} to {}){passing}", first.name, last.name);
+        let mut rest = format!(" ({} to {}){passing}", first.name, last.name);
+        if verdict == Verdict::Compatible && steps.iter().any(|step| step.has_conflict) {
+            rest += ", but conflicts with earlier versions";
+        }
         Some(Self {
             name: "…".to_owned(),
             result: VerdictSentence {
@@ -280,7 +283,7 @@ fn group_versions<'s, 'a>(
 
 /// Whether a version is compatible and has no changes at level `noteworthy` or above.
 fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
-    step.result.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
+    step.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
 }
 
 /// Returns the maximum number of changes to list per version, given each version's change count and

@@ -3,7 +3,7 @@
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::model::{AuditResult, Cell, Diagnostics, Finding, Impact, Matrix, Verdict};
+use crate::model::{AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Matrix, Verdict};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
 use crate::output::parts::verdict::VerdictSentence;
@@ -68,11 +68,19 @@ impl<'a> AuditedHistory<'a> {
         if strictest.is_empty() {
             return None;
         }
+        // If the audit needs more than that, "satisfies" would sound like its verdict.
+        let falls_short = self.result.subject.strategy.is_transitive()
+            && !strictest.iter().any(|strategy| strategy.is_transitive());
         let names = words::commas(strictest);
+        let (start, rest) = if falls_short {
+            ("neighboring versions are compatible", format!("({names})"))
+        } else {
+            ("satisfies", names)
+        };
         Some(VerdictSentence::with_first_word(
             Verdict::Compatible,
-            "satisfies",
-            &names,
+            start,
+            &rest,
         ))
     }
 
@@ -119,6 +127,10 @@ pub struct TimelineStep<'a> {
     pub name: String,
     /// The version number, or the 1-based position if any version is unnumbered.
     pub number: u64,
+    /// The verdict of the changes that the version introduced.
+    pub verdict: Verdict,
+    /// Whether the grid shows that the version and an earlier one cannot read each other's data.
+    pub has_conflict: bool,
     /// A summary of the changes: `2 changes break v1, 1 warning`.
     pub result: VerdictSentence,
     /// The changes, most serious first.
@@ -135,6 +147,12 @@ impl<'a> TimelineStep<'a> {
         findings: &[&'a Finding],
     ) -> Self {
         let (verdict, effect) = describe_effect(result, matrix, index, findings);
+        let conflict = describe_conflict(result, matrix, index);
+        let has_conflict = conflict.is_some();
+        let (shown_verdict, effect) = match conflict {
+            Some(conflict) if verdict == Verdict::Compatible => (Verdict::Incompatible, conflict),
+            _ => (verdict, effect),
+        };
         let passing = PassingCounts::new(findings.iter().copied()).describe();
         let entries = findings
             .iter()
@@ -144,8 +162,10 @@ impl<'a> TimelineStep<'a> {
         Self {
             name: matrix.versions[index].name(),
             number,
+            verdict,
+            has_conflict,
             result: VerdictSentence {
-                verdict,
+                verdict: shown_verdict,
                 start: effect,
                 rest: passing,
             },
@@ -200,6 +220,38 @@ fn describe_effect(
         return (Verdict::Undecided, format!("not compared with {previous}"));
     }
     (verdict, "no new breaks".to_owned())
+}
+
+/// Names the newest earlier version that the grid shows in conflict with the version at `index`.
+///
+/// A version without failing changes can have one: the strategy does not compare the two, the break is
+/// accepted, or the version inherited it.
+fn describe_conflict(result: &AuditResult, matrix: &Matrix, index: usize) -> Option<String> {
+    let fails = |writer: usize, reader: usize| {
+        let sign = GridSign::from_cell(&matrix.cells[writer][reader]);
+        matches!(
+            sign,
+            GridSign::Rejected | GridSign::Loses | GridSign::Breaks
+        )
+    };
+    let checks_forward = result
+        .subject
+        .strategy
+        .directions()
+        .contains(&Direction::Forward);
+    let old =
+        (0..index).rfind(|&old| fails(old, index) || (checks_forward && fails(index, old)))?;
+
+    let name = matrix.versions[old].name();
+    let still = if fails(old, index - 1) || fails(index - 1, old) {
+        "still "
+    } else {
+        ""
+    };
+    if fails(old, index) {
+        return Some(format!("{still}cannot read {name}"));
+    }
+    Some(format!("{still}cannot be read by {name}"))
 }
 
 fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Finding> {

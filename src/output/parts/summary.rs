@@ -11,7 +11,7 @@ use super::scope::{self, ComparedScope};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
-use crate::model::rules::settings_changed;
+use crate::model::rules::{file_skipped, settings_changed};
 use crate::model::{
     ChangeKind, Diagnostics, Finding, Level, Origin, Property, Rejection, SubjectResult, Summary,
     UpgradeOrder, Verdict,
@@ -228,7 +228,7 @@ fn with_circumstances(
 fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> VerdictSentence {
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: describe_summary(summary).to_owned(),
+        start: describe_summary(summary),
         rest: format!(
             " under {} (break accepted locally)",
             subject.registry_strategy
@@ -270,7 +270,7 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
     };
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: describe_summary(Summary::Unchanged).to_owned(),
+        start: describe_summary(Summary::Unchanged),
         // Name the root message, because other messages in the same files may have changed.
         rest: match &result.subject().root {
             Some(root) => format!(" in {root}{since}"),
@@ -280,69 +280,81 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
 }
 
 fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {
-    let limit = qualified_pass(result);
-    let preposition = |plain, limited| if limit.is_some() { limited } else { plain };
+    let qualified = qualified_pass(result, others);
+    let verdict = qualified.unwrap_or("compatible");
+    let preposition = |plain, other| if qualified.is_some() { other } else { plain };
     let conflict = describe_distant_conflict(result);
-    let (baseline, separator) = match ComparedScope::new(result) {
-        _ if conflict.is_some() => (conflict.unwrap_or_default(), ':'),
-        _ if result
-            .matrix()
-            .is_some_and(|matrix| matrix.versions.len() < 2) =>
-        {
-            (": nothing was compared".to_owned(), ',')
-        }
-        ComparedScope::One(name) | ComparedScope::Several(name) => {
-            (format!(" {} {name}", preposition("with", "against")), ':')
-        }
+    let is_single_version = result
+        .matrix()
+        .is_some_and(|matrix| matrix.versions.len() < 2);
+
+    // Without a comparison, nothing is known to be compatible.
+    let (start, baseline) = match ComparedScope::new(result) {
+        _ if conflict.is_some() => (verdict, conflict.unwrap_or_default()),
+        _ if is_single_version => ("nothing was compared", String::new()),
+        ComparedScope::One(name) | ComparedScope::Several(name) => (
+            verdict,
+            format!(" {} {name}", preposition("with", "against")),
+        ),
         ComparedScope::Found(commit) => {
             let preposition = preposition("with", "in");
-            (format!(" {preposition} the history up to {commit}"), ':')
+            (
+                verdict,
+                format!(" {preposition} the history up to {commit}"),
+            )
         }
-        ComparedScope::History(versions) => {
-            (format!(" {} {versions}", preposition("across", "in")), ':')
-        }
-        ComparedScope::New(Some(name)) => (format!(": the schema is new since {name}"), ','),
-        ComparedScope::New(None) => (": the schema is new".to_owned(), ','),
-        ComparedScope::Reused(number) => (format!(": already registered as v{number}"), ','),
-        ComparedScope::Nothing => (": nothing was compared".to_owned(), ','),
+        ComparedScope::History(versions) => (
+            verdict,
+            format!(" {} {versions}", preposition("across", "in")),
+        ),
+        ComparedScope::New(Some(name)) => ("the schema is new", format!(" since {name}")),
+        ComparedScope::New(None) => ("the schema is new", String::new()),
+        ComparedScope::Reused(number) => ("already registered", format!(" as v{number}")),
+        ComparedScope::Nothing => ("nothing was compared", String::new()),
     };
 
     let passing = PassingCounts::from_result(result, others);
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: limit.unwrap_or("compatible").to_owned(),
+        start: start.to_owned(),
         rest: match words::list_counts(&[passing.serious(), passing.minor()].concat()) {
-            Some(counts) => format!("{baseline}{separator} {counts}"),
+            Some(counts) => format!("{baseline}: {counts}"),
             None => baseline,
         },
     }
 }
 
 /// Returns the words that replace "compatible" for a result that passes, but may have breaks.
-fn qualified_pass(result: ResultView<'_>) -> Option<&'static str> {
-    if let Some(check) = result.as_check() {
-        return check.omits_old_breaks.then_some("no new breaks");
+fn qualified_pass(result: ResultView<'_>, others: &[Finding]) -> Option<&'static str> {
+    if result
+        .as_check()
+        .is_some_and(|check| check.omits_old_breaks)
+    {
+        return Some("no new breaks");
     }
-    if has_exceptions(result) {
+    if has_exceptions(result, others) {
         return Some("passes with exceptions");
     }
     describe_distant_conflict(result).map(|_| "each version is compatible")
 }
 
-/// Whether an audit that passes has breaks: accepted or allowed ones, or those of a rule that is
-/// turned off, which only the matrix has.
-fn has_exceptions(result: ResultView<'_>) -> bool {
+/// Whether a result passes although it has breaks or a skipped file. A break can be accepted or allowed, or
+/// its rule can be lowered, which only the verdicts of the comparisons show.
+fn has_exceptions(result: ResultView<'_>, others: &[Finding]) -> bool {
     let subject = result.subject();
-    let mut levels = subject.findings.iter().map(|finding| finding.level);
-    let worst_pair = result
-        .matrix()
-        .and_then(|matrix| matrix.worst_pair(subject.strategy));
-    worst_pair.is_some() || levels.contains(&Level::Error)
+    let mut verdicts = subject.comparisons.iter().map(|compared| compared.verdict);
+    let mut findings = subject.findings.iter().chain(others);
+    verdicts.any(|verdict| verdict != Verdict::Compatible)
+        || findings
+            .any(|finding| finding.level == Level::Error || *finding.rule == file_skipped::RULE)
 }
 
 /// Continues the summary of an audit whose strategy holds, although two versions conflict.
 fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
-    let matrix = result.matrix().filter(|_| !has_exceptions(result))?;
+    if has_exceptions(result, &[]) {
+        return None;
+    }
+    let matrix = result.matrix()?;
     let pair = matrix.latest_conflict(result.subject().strategy)?;
     let [reader, writer] = [pair.reader, pair.writer].map(|index| matrix.versions[index].name());
     Some(format!(
@@ -392,7 +404,7 @@ fn next_steps(result: ResultView<'_>, advice: UpgradeAdvice) -> Vec<String> {
         None | Some(Summary::Unchanged | Summary::NothingCompared) => {}
         Some(Summary::Order(_) | Summary::OrderWithLenientJson(_))
             if advice == UpgradeAdvice::Withheld => {}
-        Some(summary) => steps.push(describe_summary(summary).to_owned()),
+        Some(summary) => steps.push(describe_summary(summary)),
     }
     steps
 }
@@ -408,7 +420,7 @@ pub fn headline(report: ReportView<'_>) -> String {
     let limit = || {
         let (result, limit) = report
             .results()
-            .find_map(|result| Some((result, qualified_pass(result)?)))?;
+            .find_map(|result| Some((result, qualified_pass(result, report.run_findings())?)))?;
         Some(limit.to_owned() + &describe_distant_conflict(result).unwrap_or_default())
     };
     let result = problems
@@ -528,8 +540,8 @@ fn count_fixable(result: ResultView<'_>) -> usize {
         .count()
 }
 
-pub fn describe_summary(summary: Summary) -> &'static str {
-    match summary {
+pub fn describe_summary(summary: Summary) -> String {
+    let text = match summary {
         Summary::BrokerRejects => "the broker rejects this schema",
         Summary::RegistryRejects => "the registry rejects this schema",
         Summary::ConsumerRejected => "only for producers: consumers are rejected",
@@ -537,8 +549,12 @@ pub fn describe_summary(summary: Summary) -> &'static str {
         Summary::NothingCompared => "nothing was compared",
         Summary::Unchanged => "no schema changes",
         Summary::Order(order) => describe_order(order),
-        Summary::OrderWithLenientJson(order) => describe_conditional_order(order),
-    }
+        Summary::OrderWithLenientJson(order) => &format!(
+            "{}, if JSON parsers ignore unknown fields",
+            describe_order(order)
+        ),
+    };
+    text.to_owned()
 }
 
 fn describe_order(order: UpgradeOrder) -> &'static str {
@@ -549,19 +565,5 @@ fn describe_order(order: UpgradeOrder) -> &'static str {
         UpgradeOrder::ServersAndReadersFirst => "upgrade servers and other readers first",
         UpgradeOrder::WritersFirst => "upgrade writers first",
         UpgradeOrder::ClientsAndWritersFirst => "upgrade clients and other writers first",
-    }
-}
-
-/// Describes an upgrade order that requires JSON parsers to ignore unknown names. The wording is
-/// terse so that the summary fits in 100 columns.
-fn describe_conditional_order(order: UpgradeOrder) -> &'static str {
-    match order {
-        UpgradeOrder::Any => "any order if unknown JSON is ignored",
-        UpgradeOrder::ServersFirst | UpgradeOrder::ServersAndReadersFirst => {
-            "servers first if unknown JSON is ignored"
-        }
-        UpgradeOrder::ReadersFirst => "readers first if unknown JSON is ignored",
-        UpgradeOrder::WritersFirst => "writers first if unknown JSON is ignored",
-        UpgradeOrder::ClientsAndWritersFirst => "clients first if unknown JSON is ignored",
     }
 }

@@ -226,15 +226,17 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
             &origin,
             "nothing to compare with: this is not a git repository",
         )
-        .help("pass `--against OLD`, or check a directory of numbered versions");
+        .help(
+            "pass `--against OLD`; in a directory of numbered versions, run `protoward check .`",
+        );
     }
     let help = if belongs_to_other_user {
         let top = repository_top(directory).unwrap_or_else(|| directory.to_owned());
         let top = shell_quote(&with_slashes(&top));
         format!("if you trust it, run `git config --global --add safe.directory {top}`")
     } else {
-        "outside git, specify the older version with `--against OLD`, or check a directory of \
-         numbered versions"
+        "outside git, specify the older version with `--against OLD`; in a directory of \
+         numbered versions, run `protoward check .`"
             .to_owned()
     };
     InputError::new(kind, &origin, format!("git failed: {reason}")).help(help)

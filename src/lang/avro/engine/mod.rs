@@ -18,7 +18,7 @@ use crate::lang::copies::CopyComparer;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
 use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
-use crate::lang::result::{ComparisonResult, Rollout};
+use crate::lang::result::{ComparisonResult, Removals, Rollout};
 use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
@@ -145,7 +145,9 @@ impl AvroEngine {
 
         let mut result = request.result(violations);
         result.diagnostics.extend(reused.diagnostics);
-        result.rollout.has_removals = plan.violations.iter().any(Violation::is_removal);
+        if plan.violations.iter().any(Violation::is_removal) {
+            result.rollout.removals = Removals::Other;
+        }
         result.rollout.changes_union = plan.changes_union;
         result.skips_changes |= plan.changes_union;
         result.is_incomplete = !plan.is_complete();
@@ -298,7 +300,7 @@ impl Comparer<'_> {
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
         let found = compare_schemas(self.request, schemas);
         let rollout = Rollout {
-            has_removals: found.iter().any(Violation::is_removal),
+            removals: found.iter().map(removal).max().unwrap_or_default(),
             adds_defaulted_values: found
                 .iter()
                 .any(|violation| violation.node.is_added_symbol()),
@@ -403,6 +405,16 @@ fn validate_stored(schema: Option<TopLevelSchema>, version: &Version) -> Validat
         validation.diagnostics.push(error);
     }
     validation
+}
+
+fn removal(violation: &Violation<AvroNode>) -> Removals {
+    if violation.node.is_removed_required_field() {
+        Removals::RequiredAvroFields
+    } else if violation.is_removal() {
+        Removals::Other
+    } else {
+        Removals::None
+    }
 }
 
 fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {

@@ -274,9 +274,12 @@ pub(in crate::lang::avro) fn also_restore<'n>(
             pending.extend(uses);
         }
     }
-    if !deleted.is_empty() {
-        description.help = format!("{}; also restore {}", description.help, list(deleted));
-    }
+    let types = match deleted.len() {
+        0 => return description,
+        1..=3 => list(deleted),
+        _ => "its types".to_owned(),
+    };
+    description.help = format!("{}; also restore {types}", description.help);
     description
 }
 

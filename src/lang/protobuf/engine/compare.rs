@@ -1,11 +1,9 @@
 //! Runs the stages of a comparison: match, diff, search git history, apply the rules.
 
-use std::cell::Cell;
 use std::sync::Arc;
 
 use super::history_search::{ForkPoints, VersionedDeclaration, search_history};
 use super::node::EngineNode;
-use super::reuse::Reuse;
 use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved};
@@ -101,7 +99,6 @@ impl ProtobufEngine {
 
         let counts_additions =
             self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
-        let inherits_reuse = Cell::new(false);
         let options = RuleOptions {
             directions: request.directions(),
             is_wanted: &|rule| {
@@ -113,18 +110,13 @@ impl ProtobufEngine {
                 earlier.extend(self.earlier_versions_of(types, request.indices.old));
                 earlier
             },
-            reuses_number: &|types, member| {
-                let reuse = self.find_reuse(request, types, member);
-                inherits_reuse.set(inherits_reuse.get() || reuse == Some(Reuse::Inherited));
-                reuse == Some(Reuse::Break)
-            },
+            find_reuse: &|types, member| self.find_reuse(request, types, member),
         };
         let compared = checker(&diff, options);
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result.work = compared.work;
         result.rollout = compared.rollout;
-        result.rollout.has_removals |= inherits_reuse.get();
 
         if counts_additions && request.is_latest() {
             result.unlisted = compared.unlisted_additions;

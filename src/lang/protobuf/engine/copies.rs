@@ -65,7 +65,7 @@ impl<'a> CopyComparer for Comparer<'a> {
             is_wanted: &|rule| self.request.is_wanted(rule),
             is_enforced: &|rule| self.request.levels.enforces(rule),
             earlier: &|_| Vec::new(),
-            reuses_number: &|_, _| false,
+            find_reuse: &|_, _| None,
         };
         let results = (self.checker)(&Diff::new(&matching), options);
 

@@ -12,19 +12,12 @@ use crate::compiler::schema::{ElementId, Target};
 use crate::lang::engine::Mode;
 use crate::lang::found::{FoundTypes, TypeAddress};
 use crate::lang::protobuf::compare::matching::{Member, Members};
+use crate::lang::protobuf::rules::violation::Reuse;
 use crate::lang::request::ComparisonRequest;
 use crate::model::OldNew;
 use crate::parallel::lock;
 use crate::vfs::memoized;
 use crate::wording::simple_name;
-
-/// How a member came to have the number of another one.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reuse {
-    Break,
-    /// A version before the checked one took the number, and no later version can undo that.
-    Inherited,
-}
 
 /// A field or enum value, in the version since which its number has been in use.
 struct Taker {

@@ -7,17 +7,20 @@ use crate::compiler::schema::ElementId;
 use crate::lang::protobuf::annotations::http;
 use crate::lang::protobuf::compare::diff::{Diff, Edit};
 use crate::lang::protobuf::readability::Audience;
-use crate::lang::result::Rollout;
+use crate::lang::result::{Removals, Rollout};
 use crate::model::Direction;
 
 /// Returns the restrictions on the upgrade order for a strategy that checks `directions`.
 pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
     Rollout {
-        has_removals: has_removals(diff),
-        changes_union: false,
-        adds_defaulted_values: false,
+        removals: if has_removals(diff) {
+            Removals::Other
+        } else {
+            Removals::None
+        },
         adds_endpoints: adds_endpoints(diff),
         adds_json_names: adds_json_names(diff, audience, directions),
+        ..Rollout::default()
     }
 }
 

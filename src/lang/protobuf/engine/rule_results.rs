@@ -54,7 +54,10 @@ impl RuleResults {
         let matching = diff.matching;
         Self {
             unlisted_additions: additions.count(),
-            rollout: rollout::from_diff(diff, &audience, options.directions),
+            rollout: Rollout {
+                has_inherited_reuse: violations.has_inherited_reuse,
+                ..rollout::from_diff(diff, &audience, options.directions)
+            },
             skips_options: has_uncompared_options(matching.pools),
             incomplete: matching.incomplete(),
             work: Vec::new(),

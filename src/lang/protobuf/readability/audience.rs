@@ -80,10 +80,12 @@ impl<'a> Audience<'a> {
         violation: ProtobufViolation,
         reading: &Reading<'_>,
     ) -> ProtobufViolation {
+        let impact = self.impact(&violation, reading);
         ProtobufViolation {
             is_in_response: self.is_in_response(&violation),
             class: self.class(&violation),
-            impact: self.impact(&violation, reading),
+            only_affects_json: violation.only_affects_json || impact != violation.impact,
+            impact,
             ..violation
         }
     }

@@ -257,8 +257,14 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
         None => "none".to_owned(),
     });
     let OldNew { old, new } = &labels;
-    let message = format!("the {what} of {subject} changed from {old} to {new}: {effect}");
-    Description::new(message, HELP)
+    let is_file = matches!(context.node.declarations.new, Some(ElementId::File(_)));
+    let message = match change.property {
+        Property::Name if is_file => format!("{old} was renamed to {new}"),
+        // The subject already names that part of the method.
+        Property::Request | Property::Response => format!("{subject} changed from {old} to {new}"),
+        _ => format!("the {what} of {subject} changed from {old} to {new}"),
+    };
+    Description::new(format!("{message}: {effect}"), HELP)
         .or(ALTERNATIVE)
         .label_values(labels)
 }

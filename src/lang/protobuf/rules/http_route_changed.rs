@@ -124,12 +124,16 @@ fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
 
 fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
     let OldNew { old, new } = &broken.routes;
-    // An unchanged route can only break because a field that it refers to was removed or renamed.
-    let keep = if old == new {
-        "keep the fields that the route refers to"
-    } else {
-        "keep the old route, for example in `additional_bindings`"
-    };
+    // A route that is still declared can only break because a field that it refers to was removed or renamed.
+    let is_declared = old.iter().all(|route| new.contains(route));
+    let mut keep = match (is_declared, broken.missing_fields.is_empty()) {
+        (true, _) => "keep the fields that the route refers to",
+        (false, true) => "keep the old route, for example in `additional_bindings`",
+        (false, false) => "keep the old route, for example in `additional_bindings`, and the fields that it refers to",
+    }.to_owned();
+    if !broken.missing_fields.is_empty() {
+        keep = format!("{keep}: {}", wording::list(&broken.missing_fields));
+    }
     let correct = "fix the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
     let [old_text, new_text] = [old, new].map(|routes| wording::join_or_none(routes, "; "));

@@ -4,6 +4,7 @@
 
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
+use crate::lang::protobuf::rules::violation::Reuse;
 use crate::model::RuleClass;
 pub use crate::model::rules::number_reused::RULE;
 
@@ -45,9 +46,14 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
             if let Some(former) = old.numbered(number)
                 && new.numbered(number).map(|first| first.id) == Some(member.id)
                 && new.named(former.name).map(|kept| kept.number) != Some(number)
-                && (violations.options().reuses_number)(types.ids, member)
             {
-                violations.add(misread(diff, edit, [former, member].into()));
+                match (violations.options().find_reuse)(types.ids, member) {
+                    Some(Reuse::Break) => {
+                        violations.add(misread(diff, edit, [former, member].into()))
+                    }
+                    Some(Reuse::Inherited) => violations.has_inherited_reuse = true,
+                    None => {}
+                }
             }
         }
     }

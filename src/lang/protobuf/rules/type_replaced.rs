@@ -163,10 +163,10 @@ fn describe(
         _ => format!("is missing {at_least}{missing}, and has {renamed}"),
     };
 
-    let help = "keep the old type if other programs rely on it".to_owned();
+    let keep = context.with_deleted_types(vec![types.old], "keep using it".to_owned());
     let subject = context.subject();
     Description::new(
         format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
-        context.with_deleted_types(vec![types.old], help),
+        format!("if other programs rely on the old type, {keep}"),
     )
 }

@@ -8,8 +8,8 @@ use crate::model::{Finding, Profile, SubjectResult, UsedBy};
 use crate::output::parts::words::{self, Detail};
 use crate::wording;
 
-/// The maximum number of older affected versions listed by name.
-const MAX_NAMED_VERSIONS: usize = 3;
+/// The maximum number of older versions, or of copies, listed by name.
+const MAX_NAMED: usize = 3;
 
 /// Returns a finding's details in display order, excluding the help.
 pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
@@ -48,10 +48,21 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
     details
 }
 
-/// Returns a finding's impact and, if its file is excluded, the reason for reporting it.
+/// Returns a finding's impact, its copies and, if its file is excluded, the reason for reporting it.
 pub(super) fn essential_details(subject: Option<&SubjectResult>, finding: &Finding) -> Vec<Detail> {
     let profile = subject.map_or(Profile::default(), |subject| subject.profile);
     let mut details = impact::describe(finding, profile);
+    if !finding.copies.is_empty() {
+        let names = finding
+            .copies
+            .iter()
+            .take(MAX_NAMED)
+            .map(ToString::to_string);
+        details.push(Detail::new(
+            "also in",
+            words::abridged_list(names, finding.copies.len(), "file"),
+        ));
+    }
     if let Some(user) = &finding.checked_user {
         let reason = format!("excluded, but reported because `{user}` uses it");
         details.push(Detail::new("note", reason));
@@ -83,10 +94,7 @@ fn list_older_versions(finding: &Finding) -> Option<String> {
         return None;
     }
 
-    let names = older
-        .iter()
-        .take(MAX_NAMED_VERSIONS)
-        .map(|version| version.name());
+    let names = older.iter().take(MAX_NAMED).map(|version| version.name());
     Some(words::abridged_list(names, older.len(), "version"))
 }
 

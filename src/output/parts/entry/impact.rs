@@ -96,6 +96,9 @@ fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impac
 
     let Some(example) = occurrence.example() else {
         return match impact {
+            Impact::Refused if occurrence.only_affects_json => {
+                format!("JSON written {writer} cannot be parsed {reader}")
+            }
             Impact::Refused => format!("some messages written {writer} cannot be parsed {reader}"),
             Impact::Misread => format!("some values written {writer} mean something else {reader}"),
             _ => format!("some values written {writer} are missing {reader}"),

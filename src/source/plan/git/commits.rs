@@ -151,10 +151,9 @@ impl CommitPlanner<'_> {
                 if role == VersionRole::LatestCommit
                     && proposed().missing_error(self.context).is_none()
                 {
-                    self.job.notes.diagnostics.note(format!(
-                        "all schemas are new: there are none in `{}`",
-                        self.source
-                    ));
+                    // A pattern can also match prereleases that do have schemas, so name the commit.
+                    let note = format!("all schemas are new: there are none in {}", snapshot.name);
+                    self.job.notes.diagnostics.note(note);
                 }
                 return Ok(());
             }

@@ -43,7 +43,11 @@ impl<'a> AvroLeftovers<'a> {
         match (edit.declarations.old, edit.declarations.new) {
             (None, Some(AvroDeclaration::Symbol)) => AvroCause::SymbolAdded,
             (None, Some(added)) => AvroCause::Added(noun(self.schemas.new, added)),
-            (Some(AvroDeclaration::Field { .. }), None) => AvroCause::FieldRemoved,
+            (Some(AvroDeclaration::Field { record, index }), None) => AvroCause::FieldRemoved {
+                is_required: self.schemas.old.types[record].kind.fields()[index]
+                    .default
+                    .is_none(),
+            },
             (Some(AvroDeclaration::Symbol), None) => AvroCause::SymbolRemoved,
             (Some(unused), None) => AvroCause::TypeUnused(noun(self.schemas.old, unused)),
             _ if self.is_harmless(edit, change) => AvroCause::Edited,

@@ -70,7 +70,7 @@ impl AvroNode {
             AvroCause::FieldDefaultChanged => describe_change(describe_field_default),
             AvroCause::EnumDefaultChanged => describe_change(describe_enum_default),
             AvroCause::AttributeMovedToType => describe_change(describe_move),
-            AvroCause::FieldRemoved => field_removed::describe("field", element),
+            AvroCause::FieldRemoved { .. } => field_removed::describe("field", element),
             AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
             AvroCause::TypeUnused(noun) => {
                 Description::new(format!("the schema no longer uses {noun} `{element}`"), "")
@@ -97,7 +97,18 @@ impl AvroNode {
     }
 
     pub fn is_removed_field(&self) -> bool {
-        matches!(self.words, AvroWords::OfRule(AvroCause::FieldRemoved))
+        matches!(
+            self.words,
+            AvroWords::OfRule(AvroCause::FieldRemoved { .. })
+        )
+    }
+
+    /// Whether a field without a default was removed, and no checked direction fails for that.
+    pub fn is_removed_required_field(&self) -> bool {
+        matches!(
+            self.words,
+            AvroWords::OfRule(AvroCause::FieldRemoved { is_required: true })
+        )
     }
 
     fn problem_kind(&self) -> Option<ProblemKind> {
@@ -130,7 +141,10 @@ pub(super) enum AvroCause {
     FieldDefaultChanged,
     EnumDefaultChanged,
     AttributeMovedToType,
-    FieldRemoved,
+    /// A field is required if it has no default.
+    FieldRemoved {
+        is_required: bool,
+    },
     SymbolRemoved,
     /// A named type with this keyword is no longer used. Any breakage is reported on the fields
     /// that used it.
@@ -166,7 +180,7 @@ impl AvroCause {
             Self::UnneededDefault | Self::Displaced { .. } => &avro_values_affected::RULE,
             Self::Added(_) | Self::SymbolAdded => &added::RULE,
             Self::FieldsReordered => &generated_code_changed::RULE,
-            Self::FieldRemoved => &field_removed::RULE,
+            Self::FieldRemoved { .. } => &field_removed::RULE,
             Self::SymbolRemoved => &enum_value_removed::RULE,
             Self::TypeUnused(_) | Self::Edited => &edited::RULE,
             Self::OptionChanged

@@ -18,6 +18,8 @@ pub struct BrokenRoutes {
     /// The broken routes and their replacements, such as `POST /v1/orders/{id}, body: order`. An
     /// unchanged route that refers to a removed field appears on both sides.
     pub routes: OldNew<Vec<String>>,
+    /// The fields that the broken routes name, and that no longer exist under those names.
+    pub missing_fields: Vec<String>,
     /// Whether any of the replacement routes is malformed.
     pub is_malformed: bool,
     /// The effect on a sample request.
@@ -43,10 +45,11 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
         .any(|route| route.body == HttpBody::WholeMessage);
     let is_repair = |route: &Route| {
         let widens_body = has_whole_body && route.body.field().is_some();
-        !widens_body && !route.can_be_served(pools.old, declarations.old)
+        !widens_body && !route.missing_fields(pools.old, declarations.old).is_empty()
     };
 
     let mut lost = Vec::new();
+    let mut missing_fields = Vec::new();
     let mut kept_texts = HashSet::default();
     let mut first_consequence = None;
     for binding in &bindings.old {
@@ -57,6 +60,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
             && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
         {
             lost.push(binding);
+            missing_fields.extend(route.missing_fields(pools.new, declarations.new));
             if first_consequence.is_none() {
                 first_consequence = Some(request.describe(&pools.old.full_name(methods.old)));
             }
@@ -70,6 +74,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     let is_new = |binding: &&Binding| !kept_texts.contains(&binding.to_string());
     let instead: Vec<&Binding> = bindings.new.iter().filter(is_new).collect();
     Some(BrokenRoutes {
+        missing_fields: missing_fields.into_iter().unique().map_into().collect(),
         is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         routes: OldNew {
             old: lost.iter().map(ToString::to_string).collect(),

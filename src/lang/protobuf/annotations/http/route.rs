@@ -67,7 +67,7 @@ pub fn routes(pool: &Pool, method: &Method) -> Vec<Route> {
     let mut routes = Vec::new();
     for binding in bindings(method) {
         if let Binding::Valid(route) = binding
-            && route.can_be_served(pool, method)
+            && route.missing_fields(pool, method).is_empty()
         {
             routes.push(route);
         }
@@ -141,12 +141,13 @@ impl Route {
         })
     }
 
-    /// Whether the fields that this route names exist. Gateways reject it otherwise.
-    pub fn can_be_served(&self, pool: &Pool, method: &Method) -> bool {
-        let mut in_request = self.path.fields().chain(self.body.field());
+    /// Returns the fields that this route names, but that `method` lacks. Gateways reject such a route.
+    pub fn missing_fields(&self, pool: &Pool, method: &Method) -> Vec<&str> {
+        let mut missing = Vec::from_iter(self.path.fields().chain(self.body.field()));
+        missing.retain(|path| !may_have_field(pool, method.request, path));
         let in_response = self.response_body.field();
-        in_request.all(|path| may_have_field(pool, method.request, path))
-            && in_response.is_none_or(|path| may_have_field(pool, method.response, path))
+        missing.extend(in_response.filter(|path| !may_have_field(pool, method.response, path)));
+        missing
     }
 
     /// Whether this route accepts every request that `other` accepts.

@@ -22,16 +22,24 @@ pub struct RuleOptions<'r> {
     /// Returns other versions of the given old types, with past versions ordered newest first. Only
     /// called if members were added.
     pub earlier: FindEarlierVersions<'r>,
-    /// Whether a member of the new type took its number after a version between the two had left it
-    /// free. To the diff, that looks like a rename.
-    pub reuses_number: ReusesNumber<'r>,
+    /// Returns `Some` if a member of the new type took its number after a version between the two had left
+    /// it free. To the diff, that looks like a rename.
+    pub find_reuse: FindReuse<'r>,
 }
 
 /// See [`RuleOptions::earlier`].
 type FindEarlierVersions<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
 
-/// See [`RuleOptions::reuses_number`].
-type ReusesNumber<'r> = &'r dyn Fn(OldNew<Target>, Member<'_>) -> bool;
+/// See [`RuleOptions::find_reuse`].
+type FindReuse<'r> = &'r dyn Fn(OldNew<Target>, Member<'_>) -> Option<Reuse>;
+
+/// How a member came to have the number of another one.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reuse {
+    Break,
+    /// A version before the checked one took the number, and no later version can undo that.
+    Inherited,
+}
 
 impl RuleOptions<'_> {
     /// Returns both directions, with the requested directions first.
@@ -60,6 +68,8 @@ pub struct Collector<'r> {
     options: RuleOptions<'r>,
     wanted: Vec<ProtobufViolation>,
     treatments: OldNew<Treatments>,
+    /// Whether a member has a [`Reuse::Inherited`], which is not a violation.
+    pub has_inherited_reuse: bool,
 }
 
 impl<'r> Collector<'r> {
@@ -68,6 +78,7 @@ impl<'r> Collector<'r> {
             options,
             wanted: Vec::new(),
             treatments: OldNew::default(),
+            has_inherited_reuse: false,
         }
     }
 

@@ -9,34 +9,52 @@ use itertools::Itertools;
 use super::context::Context;
 use crate::compiler::schema::{ElementId, Pool, Target};
 use crate::model::{OldNew, file_name};
-use crate::wording;
+use crate::wording::{self, simple_name};
 
-/// The maximum number of types to name.
-const MAX_NAMED: usize = 8;
+/// The maximum number of types to name. More are called "its types".
+const MAX_NAMED: usize = 3;
+
+/// The maximum number of deleted types to follow.
+const MAX_TYPES: usize = 30;
 
 /// The maximum number of fields to follow in one message. Every finding searches again.
 const MAX_FIELDS: usize = 1_000;
 
+/// What the proposed version needs before an old declaration compiles again.
+#[derive(Default)]
+struct Restoration {
+    /// The deleted types and imports, as items of a list.
+    deleted: Vec<String>,
+    /// A remark such as `` (with `DnsKind` for `DNSKind`)``, or an empty string.
+    renames: String,
+}
+
 impl Context<'_, '_> {
     /// Returns `restore it`, followed by the deleted types that the old declaration needs.
     pub fn restore_it(&self) -> String {
-        match &self.deleted_types(self.needed_types())[..] {
-            [] => "restore it".to_owned(),
-            [only] => format!("restore it and {only}"),
-            several => format!("restore it, {}", wording::join_with_and(several)),
+        let Restoration { deleted, renames } = self.restoration(self.needed_types(), "its types");
+        match &deleted[..] {
+            [] => format!("restore it{renames}"),
+            [only] => format!("restore it and {only}{renames}"),
+            several => format!("restore it, {}{renames}", wording::join_with_and(several)),
         }
     }
 
-    /// Puts restoring the deleted types of the old declaration before the `advice` to keep it.
+    /// Like [`Self::with_deleted_types`], for the types that the old declaration uses.
     pub fn with_types_of_declaration(&self, advice: String) -> String {
         self.with_deleted_types(self.needed_types(), advice)
     }
 
-    /// Puts restoring those old `types` that were deleted before the `advice` that needs them.
+    /// Prefixes `advice` with "restore `A` and `B`, then" if some of the old `types` were deleted.
     pub fn with_deleted_types(&self, types: Vec<Target>, advice: String) -> String {
-        match &self.deleted_types(types)[..] {
-            [] => advice,
-            names => format!("restore {}, then {advice}", wording::join_with_and(names)),
+        let many = format!("the old {} and its types", self.node.noun());
+        let Restoration { deleted, renames } = self.restoration(types, &many);
+        match &deleted[..] {
+            [] => advice + &renames,
+            names => format!(
+                "restore {}{renames}, then {advice}",
+                wording::join_with_and(names)
+            ),
         }
     }
 
@@ -46,16 +64,19 @@ impl Context<'_, '_> {
     }
 
     /// Names the deleted `types`, the deleted types that those need in turn, and their deleted imports.
-    fn deleted_types(&self, types: Vec<Target>) -> Vec<String> {
+    /// If there are more than [`MAX_NAMED`] types, the phrase `many` stands for them.
+    fn restoration(&self, types: Vec<Target>, many: &str) -> Restoration {
         let pool = self.pools.old;
         // The declaration and its scopes need no mention, even if they were renamed.
         let scopes = successors(self.node.declarations.old, |id| pool.enclosing(*id));
         let mut seen: HashSet<String> = scopes.map(|id| pool.full_name(id)).collect();
 
         let mut imports = BTreeSet::new();
-        let mut names = Vec::new();
+        let mut result = Restoration::default();
         let mut pending = VecDeque::from(types);
-        while let Some(target) = pending.pop_front() {
+        while let Some(target) = pending.pop_front()
+            && seen.len() < MAX_TYPES
+        {
             imports.extend(self.deleted_import(target));
 
             // A nested type comes back with the outermost message that was deleted.
@@ -69,12 +90,17 @@ impl Context<'_, '_> {
             if !seen.insert(name.clone()) {
                 continue;
             }
-            if names.len() == MAX_NAMED {
-                names.push("the other deleted types that it needs".to_owned());
-                break;
+            let name = wording::cut(&name);
+            if let Some(successor) = self.new_name_of_enum(deleted) {
+                result.renames = format!("{} (with `{successor}` for `{name}`)", result.renames);
+                continue;
             }
-            names.push(format!("`{}`", wording::cut(&name)));
+            result.deleted.push(format!("`{name}`"));
             pending.extend(types_used_by(pool, deleted));
+        }
+
+        if result.deleted.len() > MAX_NAMED {
+            result.deleted = vec![many.to_owned()];
         }
         if !imports.is_empty() {
             let noun = if imports.len() == 1 {
@@ -82,9 +108,28 @@ impl Context<'_, '_> {
             } else {
                 "imports"
             };
-            names.push(format!("the {noun} of {}", wording::list(imports)));
+            result
+                .deleted
+                .push(format!("the {noun} of {}", wording::list(imports)));
         }
-        names
+        result
+    }
+
+    /// Returns the enum that now declares a value of the deleted enum `id`.
+    ///
+    /// Values belong to the scope around their enum, so restoring the old enum beside the new one would
+    /// declare that value twice.
+    fn new_name_of_enum(&self, id: ElementId) -> Option<String> {
+        let old = &self.pools.old[self.pools.old.owner(id).enumeration()?];
+        let scope_of = |name: &'_ str| name.strip_suffix(simple_name(name)).map(str::to_owned);
+        let successor = self.pools.new.enums.iter().find(|new| {
+            scope_of(&new.name) == scope_of(&old.name)
+                && old
+                    .values
+                    .iter()
+                    .any(|value| new.value_named(&value.name).is_some())
+        })?;
+        Some(wording::cut(&successor.name))
     }
 
     /// Returns the import that provided an old type, if the file of the declaration no longer has it.

@@ -14,7 +14,7 @@ mod node;
 mod reading;
 mod collector;
 
-pub use collector::{Collector, RuleOptions};
+pub use collector::{Collector, Reuse, RuleOptions};
 pub use context::Context;
 pub use features::Feature;
 pub use node::{ProtobufNode, ProtobufViolation};
