@@ -24,13 +24,14 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedCo
         .compared()
         .filter(|&index| context.is_readable(index))
     {
-        // More rules apply to the latest version.
+        // If this version equals the previous one, in which nothing was found, skip the comparison. The
+        // latest version is always compared, because more rules apply to it.
         let is_latest = existing + 1 == request.proposed;
-        let repeated = results
-            .last()
-            .and_then(ComparisonResult::for_next_existing)
-            .filter(|_| !is_latest && repeats_previous(context, existing));
-        results.push(repeated.unwrap_or_else(|| compare_files(engines, request, existing)));
+        let result = match results.last().and_then(ComparisonResult::for_next_existing) {
+            Some(repeated) if !is_latest && repeats_previous(context, existing) => repeated,
+            _ => compare_files(engines, request, existing),
+        };
+        results.push(result);
     }
     SelectedComparisons {
         results,
@@ -38,7 +39,8 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedCo
     }
 }
 
-/// Like [`compare`], but adds the rejections of a registry in which no version can be reused.
+/// Like [`compare`], but adds the registry's rejections. Ignores `--as`, so that the versions are
+/// compared even if the broker would reuse an identical one.
 pub fn compare_with_rejections(
     context: &CheckContext<'_>,
     request: &CheckRequest,

@@ -44,11 +44,10 @@ impl<'a> CheckContext<'a> {
                 && history.has_verdict(),
             ..subject.level_policy(profile)
         };
-        let live = subject
-            .inputs
-            .live()
-            .filter(|_| levels.gates_deployment)
-            .map(|locator| history.live.registry(locator));
+        let live = match subject.inputs.live() {
+            Some(locator) if levels.gates_deployment => Some(history.live.registry(locator)),
+            _ => None,
+        };
         let options = Arc::new(EngineOptions {
             versions: history
                 .versions
@@ -86,7 +85,8 @@ impl<'a> CheckContext<'a> {
         }
     }
 
-    /// Returns the context for the history `before` the branch, whose root may have had another name.
+    /// Returns the context for the history as it was `before` the branch. If the branch renames the root,
+    /// that context uses the root's name in the baseline.
     pub fn before_branch<'h>(&'h self, before: &'h HistoryBeforeBranch) -> CheckContext<'h> {
         let former_root = before
             .baseline
@@ -138,13 +138,17 @@ impl<'a> CheckContext<'a> {
     pub fn request(&self, proposed: usize) -> CheckRequest {
         let mut broker = self.subject.broker.unwrap_or_default();
         broker.no_auto_update |= self.history.live.no_auto_update;
-        // A version that could not be read may be the proposed one, and so be reused.
+        // An unreadable version may equal the proposed one. The broker would then reuse it even if
+        // automatic updates are off, so a rejection cannot be predicted.
         broker.no_auto_update &= self
             .history
             .versions
             .iter()
             .all(|loaded| loaded.content.is_ok());
-        broker.operation = broker.operation.filter(|_| self.history.has_verdict());
+        // Commits and tags do not tell what a broker has stored, so `--as` does not apply to them.
+        if !self.history.has_verdict() {
+            broker.operation = None;
+        }
         CheckRequest {
             existing: self.options.full_versions_before(proposed),
             ..CheckRequest::new(self.options.strategy, broker, proposed)
@@ -153,10 +157,10 @@ impl<'a> CheckContext<'a> {
 
     /// Returns the live registry's strategy, unless the user overrides it.
     pub fn inherited_strategy(&self) -> Option<Strategy> {
-        self.history
-            .live
-            .strategy
-            .filter(|_| self.subject.strategy.is_none())
+        if self.subject.strategy.is_some() {
+            return None;
+        }
+        self.history.live.strategy
     }
 
     /// Returns the size of a version in all languages. `None` if a single root is compared.
@@ -179,7 +183,8 @@ impl<'a> CheckContext<'a> {
         })
     }
 
-    /// Returns the names in the last two versions, if the report needs them to group findings by package.
+    /// Returns the packages and types that the last two versions declare. Empty unless the report needs
+    /// them to group findings by package, which it does for changelogs and removals.
     pub fn declared_names(&self, findings: &[Finding]) -> OldNew<DeclaredNames> {
         let has_removal = findings
             .iter()

@@ -1,4 +1,8 @@
-//! Compares the proposed version with those that a transitive strategy found in git.
+//! Compares the proposed version with the *found* versions: the commits before the baseline, which a
+//! transitive strategy finds in git if the user names no history.
+//!
+//! Each comparison leaves out the [old breaks](super::old_breaks), so that only the branch's own changes
+//! can fail the check.
 
 use super::compare::{compare_with_rejections, summarize};
 use super::context::CheckContext;
@@ -8,8 +12,8 @@ use crate::model::Comparison;
 use crate::model::rules::not_compared;
 use crate::registry::CheckRequest;
 
-/// The number of new violations at which the comparisons stop. Each version can repeat those of
-/// the others, and all are kept in memory.
+/// The number of new violations after which no older version is compared. One change can be a violation
+/// against every version, and all violations are kept in memory.
 const MAX_VIOLATIONS: usize = 30_000;
 
 /// The comparisons of a check with all versions, whether named or found.
@@ -19,13 +23,15 @@ pub struct AllComparisons {
     /// Oldest first. Their verdicts include the old breaks.
     pub comparisons: Vec<Comparison>,
     /// The name of the oldest version that was compared, if the comparisons reached the limit.
-    pub stop: Option<String>,
+    pub stopped_at: Option<String>,
+    /// Whether old breaks were left out, if there were any.
     pub omits_old_breaks: bool,
 }
 
-/// Adds the found versions to the `results` of a `request`, and leaves out the old breaks of both.
+/// Extends the `results` of a `request` with comparisons against the found versions, and leaves out the
+/// old breaks of all comparisons.
 ///
-/// Compares one version at a time, newest first, so that its old breaks need not be kept.
+/// Compares one version at a time, newest first, so that only one version's old breaks are in memory.
 pub fn compare_all(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -36,7 +42,7 @@ pub fn compare_all(
     let mut compared = AllComparisons {
         results: Vec::new(),
         comparisons: Vec::new(),
-        stop: None,
+        stopped_at: None,
         omits_old_breaks: old_breaks.are_possible(),
     };
     compared.prepend(context, &old_breaks, request, results);
@@ -44,7 +50,7 @@ pub fn compare_all(
     let mut violation_count = 0;
     for existing in (0..context.options.found.len()).rev() {
         if violation_count > MAX_VIOLATIONS {
-            compared.stop = Some(context.version(existing + 1).name());
+            compared.stopped_at = Some(context.version(existing + 1).name());
             break;
         }
         if !context.is_readable(existing) {
@@ -53,15 +59,16 @@ pub fn compare_all(
 
         let request = context.request(context.last()).only_against(existing);
         let mut results = compare_with_rejections(context, &request);
-        // The comparison with the baseline has the problems of the proposed version itself.
+        // Drop the problems of the proposed version on its own. The comparison with the baseline has
+        // already reported them.
         results.retain(|result| result.existing.is_some());
         violation_count += compared.prepend(context, &old_breaks, &request, results);
     }
     compared
 }
 
-/// Reports that the comparisons stopped at the `oldest` version. The branch can cause that, so its check
-/// must not pass.
+/// Reports that the versions before `oldest` were not compared. This is an undecided violation and not a
+/// note, because a branch could otherwise hide a break by causing enough other violations.
 pub fn stopped_at(context: &CheckContext<'_>, oldest: &str) -> ComparisonResult {
     let message =
         format!("there are too many findings, so the versions before {oldest} were not compared");

@@ -51,7 +51,10 @@ pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<V
     groups
 }
 
-/// One mistake is one break, so a member that fails for its type does not fail for its number too.
+/// Drops a `NUMBER_REUSED` break if another break already fails the same element.
+///
+/// If `int32 total = 4` is removed and `string note = 4` is added later, a transitive strategy finds both
+/// a changed type and a reused number. That is one mistake, and should be one finding.
 fn omit_redundant_reuses(violations: &mut Vec<LeveledViolation<'_>>) {
     let failing: HashSet<&str> = violations
         .iter()

@@ -1,6 +1,10 @@
-//! Leaves out the violations that a schema already had before the branch.
+//! Leaves out *old breaks*: the violations that a schema already had before the branch.
 //!
-//! A branch cannot undo a break between two earlier versions, so that must not fail its check.
+//! Suppose that a field's type changed on `main` last year. Under a transitive strategy, every later
+//! branch is incompatible with the commits before that change. A branch cannot undo the break without
+//! breaking `main`, so the break must not fail its check.
+//!
+//! Old breaks are found by repeating each comparison with the history as it was before the branch.
 
 use std::cell::OnceCell;
 use std::mem;
@@ -22,7 +26,8 @@ pub struct OldBreaks<'a> {
     /// `None` if every break counts.
     before: Option<&'a HistoryBeforeBranch>,
     context_before: OnceCell<CheckContext<'a>>,
-    /// For each found version, the old names of the field replacements that broke it before the branch.
+    /// Caches [`Self::follows_from_replacement`]. Maps the index of a found version to the names of its
+    /// fields and types whose replacement was already a break before the branch.
     broken_replacements: Cache<usize, Rc<HashSet<String>>>,
 }
 
@@ -47,8 +52,8 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
-    /// Whether any comparison can have old breaks. One with the baseline cannot, and that is the only
-    /// one unless the strategy is transitive.
+    /// Whether any comparison can have old breaks. The comparison with the baseline cannot, and it is the
+    /// only comparison unless the strategy is transitive.
     pub fn are_possible(&self) -> bool {
         let is_transitive = self.context.options.strategy.is_transitive();
         self.before
@@ -83,11 +88,15 @@ impl<'a> OldBreaks<'a> {
         }
     }
 
-    /// Whether a violation comes from a field that had already lost its number to an unrelated one.
+    /// Whether a violation compares two unrelated fields, because the number changed hands before the
+    /// branch.
     ///
-    /// The old field's data is misread anyway, and the help would say to renumber a field that is in use.
-    /// If the number was never free, and the step from the old field to the new one broke nothing, that was
-    /// a rename. The new field must then go on reading the old data.
+    /// Suppose that `main` once replaced `string coupon = 4` with `int32 refund = 4`, and the branch now
+    /// edits `refund`. Against the older commit, that can look like a new break. But the data of `coupon`
+    /// is misread anyway, and the help would say to renumber a field that is in use.
+    ///
+    /// If the number was never free, and the replacement broke nothing, it was a rename. The new field
+    /// must then go on reading the old data, so its violations count.
     fn follows_from_replacement(
         &self,
         before: &'a HistoryBeforeBranch,
@@ -144,6 +153,8 @@ impl<'a> OldBreaks<'a> {
     }
 }
 
+/// Returns one key for each of the element's stable names. Two violations are the same break if they
+/// share a key.
 fn keys(result: &ComparisonResult, violation: &AnyViolation) -> impl Iterator<Item = BreakKey> {
     let names = violation.node.stable_names(violation).into_iter();
     names.map(|element| BreakKey {

@@ -123,7 +123,8 @@ fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPat
     })
 }
 
-/// Describes the violations of a history that has nothing to compare.
+/// Describes the violations that belong to no compared history. `context` is for the placeholder in
+/// [`Loaded::uncompared_files`], which has no schemas.
 fn report_uncompared_files(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
@@ -171,7 +172,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let mut results = all.results;
 
     // Whatever could not be compared is reported, too.
-    if let Some(oldest) = &all.stop {
+    if let Some(oldest) = &all.stopped_at {
         results.push(found_versions::stopped_at(context, oldest));
     }
     results.extend(validate::missing_history(context, &results));
@@ -212,7 +213,8 @@ fn compare_and_evaluate(
     context: &CheckContext<'_>,
     request: &CheckRequest,
 ) -> (SelectedComparisons, Evaluation) {
-    // Some rejections need no existing version, but a registry that cannot be read rejects nothing.
+    // If no existing version could be loaded, the registry's verdict is unknown. Skip the evaluation,
+    // which could still report a rejection of the proposed version on its own.
     let existing = &context.history.versions[request.existing.clone()];
     if !existing.is_empty() && existing.iter().all(|loaded| loaded.content.is_err()) {
         let evaluation = RegistryVerdict::Unknown.into();
@@ -226,23 +228,24 @@ fn compare_and_evaluate(
     (compared, evaluation)
 }
 
-/// Returns the notes that depend on the outcome of a check. `reused` is the registry's identical version.
+/// Returns the notes that depend on the outcome of a check. `reused` is the registered version that
+/// equals the proposed one, if any.
 fn notes(
     context: &CheckContext<'_>,
     findings: &[Finding],
     reused: Option<&Arc<Version>>,
 ) -> impl Iterator<Item = String> {
-    let hint = context.history.notes.hint.clone();
+    let hint = &context.history.notes.hint;
+    let fails = findings.iter().any(Finding::fails);
+    let hint = if fails { hint.clone() } else { None };
     let reuse =
         reused.map(|version| format!("already registered as {}, which is reused", version.name()));
-    hint.filter(|_| findings.iter().any(Finding::fails))
-        .into_iter()
-        .chain(reuse)
+    hint.into_iter().chain(reuse)
 }
 
 /// Checks each version of a history against its predecessors.
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
-    let history = context.history;
+    let has_schema = !context.history.has_no_schema();
     let audit = Audit::new(context);
     let mut diagnostics = validate::of_audit(context);
     if audit.matrix.is_none() {
@@ -252,7 +255,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
     let mut verdict = RegistryVerdict::Accepted;
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
-    for (proposed, results) in audit.rounds.into_iter().enumerate() {
+    for (proposed, results) in audit.results_by_version.into_iter().enumerate() {
         let request = context.request(proposed);
         let compared = SelectedComparisons {
             results,
@@ -295,7 +298,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
         ),
         sources: sources.iter().map(ToString::to_string).collect(),
         versions: context.options.versions.clone(),
-        matrix: audit.matrix.filter(|_| !history.has_no_schema()),
+        matrix: if has_schema { audit.matrix } else { None },
         rejected_clients,
     }
 }
@@ -347,7 +350,8 @@ fn subject_result(
     let history = context.history;
     let registry_strategy = history.live.strategy.unwrap_or(context.options.strategy);
 
-    // One version can prove a rejection, but acceptance needs them all.
+    // One incompatible version proves that the registry rejects the schema. But under a transitive
+    // strategy, acceptance is only known if every version was available and fully compared.
     let is_partial = history.is_partial()
         || comparisons
             .iter()

@@ -87,12 +87,13 @@ impl Subject {
         !self.roots.is_empty() || self.broker.is_some()
     }
 
-    /// Whether the subject uses a live registry or a broker operation.
+    /// Whether the check predicts the outcome of a deployment, because it uses a live registry or `--as`.
     pub(super) fn is_deployment(&self) -> bool {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 
-    /// Names the options, if any, that ask what a broker does with the versions that it has.
+    /// Names the options in use that depend on the versions that a broker has stored, for use in
+    /// messages.
     fn options_for_registry(&self) -> Option<&'static str> {
         let broker = self.broker?;
         match (broker.operation, broker.no_auto_update) {

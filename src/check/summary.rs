@@ -19,7 +19,8 @@ pub fn for_check(
     registry: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
-    // A version that is edited or inserted says nothing about the upgrade to the latest one.
+    // If the branch edits a version in a history directory, or inserts one before the latest, the
+    // comparison does not describe an upgrade that is about to happen.
     let is_rewrite = matches!(
         context.history.former_state,
         Some(FormerState::Unedited(_) | FormerState::Predecessor(_))

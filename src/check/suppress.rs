@@ -211,7 +211,8 @@ impl<'a> Suppressor<'a> {
         known.flatten().copied().collect()
     }
 
-    /// Whether a violation is in the file named by an accepted break.
+    /// Whether a violation is in the file named by an accepted break. If several files declare the same
+    /// name, accepting a break in one copy must not accept it in the others.
     ///
     /// Also matches the old file, since the declaration can move before the next release.
     fn is_same_copy(
@@ -237,7 +238,8 @@ impl<'a> Suppressor<'a> {
             return true;
         }
 
-        // In a directory of versions, the later ones inherit the break from the one that made it.
+        // In a history directory, a break that was accepted for `v2/a.proto` shows up again when `v3` is
+        // compared with `v1`. So also match a file in any version between the two.
         let ComparisonResult {
             existing, proposed, ..
         } = *leveled.result;
@@ -283,8 +285,8 @@ impl<'a> Suppressor<'a> {
         None
     }
 
-    /// Returns the files that declare the element, before and after the change. A `path` must match
-    /// both, or moving a declaration there would allow its break.
+    /// Returns the files that declare the element, before and after the change. An entry's `path` must
+    /// match all of them, or moving a declaration into an allowed directory would allow its break.
     fn declaring_files(
         &self,
         group: &ViolationGroup<'_>,
@@ -324,7 +326,7 @@ impl<'a> Suppressor<'a> {
         Some(new.version.origin.join(&name))
     }
 
-    /// Returns the indices of the allow entries whose paths match all of `files`, if there are any.
+    /// Returns the indices of the allow entries whose paths match all of `files`. Empty if `files` is.
     fn entries_matching(&mut self, files: Vec<Origin>) -> HashSet<usize> {
         let mut common: Option<HashSet<usize>> = None;
         for file in files {
@@ -407,12 +409,13 @@ fn deleted_files(group: &ViolationGroup<'_>) -> Option<Vec<Origin>> {
 /// Whether `patterns` select an element. Wildcards must also match its old name, or renaming a
 /// declaration into `drafts.*` would allow its break.
 fn has_name(name: &str, old_name: Option<&str>, patterns: &[String]) -> bool {
-    let is_matched = |name| meets(patterns, |pattern| wording::matches(pattern, name));
+    let is_matched = |name| any_or_empty(patterns, |pattern| wording::matches(pattern, name));
     patterns.iter().any(|pattern| pattern == name)
         || (is_matched(name) && old_name.is_none_or(is_matched))
 }
 
-/// Whether `group` is reported under `rule` and does not mask an undecided violation.
+/// Whether `group` is reported under `rule`. False if a definite violation hides an undecided one, which
+/// an entry for the definite rule must not allow.
 fn has_rule(group: &ViolationGroup<'_>, rule: &Rule) -> bool {
     let main = group.main().violation;
     main.rule == rule
@@ -451,11 +454,11 @@ fn has_only_properties(group: &ViolationGroup<'_>, patterns: &[String]) -> bool 
     changes.peek().is_some()
         && changes.all(|change| {
             let property = change.property.to_string();
-            meets(patterns, |pattern| wording::matches(pattern, &property))
+            any_or_empty(patterns, |pattern| wording::matches(pattern, &property))
         })
 }
 
 /// Whether any pattern matches. An empty list matches everything.
-fn meets(patterns: &[String], matches: impl Fn(&String) -> bool) -> bool {
+fn any_or_empty(patterns: &[String], matches: impl Fn(&String) -> bool) -> bool {
     patterns.is_empty() || patterns.iter().any(matches)
 }

@@ -22,7 +22,8 @@ use crate::vfs::{repository_top, shell_quote};
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
 
-/// Returns the load diagnostics. Versions before `first_compared` need not contain the root.
+/// Returns the diagnostics from loading the history and resolving its root. A version before
+/// `first_compared` may lack the root, since it is not compared.
 pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnostics {
     // If no version contains the root, report a single error.
     let has_readable = (context.options.found.len()..context.version_count())
@@ -154,7 +155,7 @@ pub fn uncompared(
     diagnostics: &mut Diagnostics,
 ) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    let mut results = changes_around_schemas(context, request);
+    let mut results = load_time_results(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
         results.extend(validation.results);
@@ -281,7 +282,7 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
     })
 }
 
-/// Returns a rule that the user insists on, but that cannot run without the missing data.
+/// Returns a rule that the user has made an error, but that cannot run without the missing data.
 fn denied_rule_that_needs(part: &MissingData, context: &CheckContext<'_>) -> Option<&'static Rule> {
     match part {
         // Only `--deny` counts: a level in the settings would fail every addition in a shallow clone.
@@ -301,10 +302,7 @@ fn denied_rule_that_needs(part: &MissingData, context: &CheckContext<'_>) -> Opt
 
 /// Returns a result for each load-time violation, such as a changed submodule, that applies to the
 /// proposed version.
-fn changes_around_schemas(
-    context: &CheckContext<'_>,
-    request: &CheckRequest,
-) -> Vec<ComparisonResult> {
+fn load_time_results(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<ComparisonResult> {
     let mut results = Vec::new();
     for violation in &context.history.notes.violations {
         let named_version = violation.node.existing.as_ref();

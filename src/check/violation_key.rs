@@ -1,11 +1,16 @@
-//! Recognizes a violation in another comparison.
+//! Identifies a violation across comparisons, to find the version that introduced it.
+
+use foldhash::HashSet;
 
 use super::context::CheckContext;
 use super::merge::GroupKey;
 use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::{Change, Component, DedupKey, Level};
 
-/// Key for deduplicating violations across versions.
+/// Equal for the same violation in two comparisons with one existing version.
+///
+/// Unlike a [`GroupKey`], this includes the change and the level. If a field's type is `int32` in `v1`,
+/// `string` in `v2` and `bytes` in `v3`, then `v2` and `v3` have different violations against `v1`.
 #[derive(PartialEq, Eq, Hash)]
 pub struct ViolationKey {
     language: Option<Language>,
@@ -32,4 +37,15 @@ impl ViolationKey {
             level: result.level(context.levels(), violation),
         }
     }
+}
+
+/// Returns the keys of all violations in `results`.
+pub fn keys_of(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
+    let mut keys = HashSet::default();
+    for result in results {
+        for violation in &result.violations {
+            keys.insert(ViolationKey::new(context, result, violation));
+        }
+    }
+    keys
 }

@@ -1,4 +1,7 @@
-//! Maps the versions in a history to the applicable files in `.protoward/`.
+//! Selects the accept files that apply to each version of a history.
+//!
+//! `protoward accept` records intended breaks in files in `.protoward/`. A file that a commit already has
+//! covers earlier changes, so it does not apply to a comparison with that commit.
 
 use std::sync::Arc;
 

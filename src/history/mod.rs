@@ -1,6 +1,8 @@
-//! The result of loading: a [`History`] with one [`LoadedVersion`] per version.
+//! The result of loading: a [`History`] with one [`LoadedVersion`] per version. `source` builds histories,
+//! and `check` compares their versions.
 //!
-//! `roots` chooses between comparing whole files and a single root type.
+//! `version` and `sequence` define these two types. `roots` chooses between comparing whole files and a
+//! single root type, and `accept_files` selects the accepted breaks that apply to each comparison.
 
 mod version;
 mod sequence;

@@ -26,6 +26,7 @@ pub struct RootOptions<'a> {
     pub name: Option<&'a str>,
     pub profile: Option<Profile>,
     pub broker: Option<Broker>,
+    /// The topic or subject in a live registry, if the check uses one.
     pub live: Option<&'a Locator>,
 }
 
@@ -46,7 +47,8 @@ impl ResolvedHistory {
 }
 
 impl RootOptions<'_> {
-    /// Returns the configured profile, or infers it from the registry. A root selects no profile.
+    /// Returns the configured profile, or infers it from the registry that the options or versions refer
+    /// to. `--root` alone does not imply Pulsar.
     pub fn profile(self, history: &History) -> Profile {
         let is_from_pulsar = history
             .versions
@@ -61,7 +63,8 @@ impl RootOptions<'_> {
         }
     }
 
-    /// Leaves out the commits that predate the root.
+    /// Returns `history` without the leading commits that predate the root. If a branch adds `Refund` to an
+    /// existing file, `--root Refund` then checks a new schema instead of failing with an unknown root.
     pub fn since_root_exists(self, history: &History) -> History {
         let inputs = history.full_versions();
         let root = match self.name {
@@ -85,6 +88,8 @@ impl RootOptions<'_> {
         self.name.is_some() && history.full_versions().iter().all(has_own_root)
     }
 
+    /// Prepares `history` for comparison: as the schemas of a Pulsar topic, each with one root, if the
+    /// inputs or options imply a topic, and otherwise as whole files.
     pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
         let inputs = self.with_avro_roots(history);
 
@@ -92,8 +97,8 @@ impl RootOptions<'_> {
         // topic's schema.
         let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
         if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
-            let full = schemas(&inputs, self.name, options.levels.profile).collect_vec();
-            let found = found_schemas(history.found_versions(), &full);
+            let full = topic_schemas(&inputs, self.name, options.levels.profile).collect_vec();
+            let found = found_topic_schemas(history.found_versions(), &full);
             let (schemas, errors): (Vec<_>, _) =
                 found.into_iter().chain(full).map(split_errors).unzip();
             let root = schemas[history.found_versions().len()..]
@@ -197,7 +202,8 @@ fn versions_before(root: &str, inputs: &[LoadedVersion]) -> usize {
     let count = inputs.iter().take_while(lacks_root).count();
     match inputs.split_at(count) {
         ([.., before], [first, ..]) if keeps_all_types(before, first) => count,
-        // A type that was removed may have been the root under another name.
+        // If `Order` disappears just as the root `Purchase` appears, the root may have been renamed, so the
+        // earlier commits must still be compared.
         _ => 0,
     }
 }
@@ -210,6 +216,7 @@ fn keeps_all_types(old: &LoadedVersion, new: &LoadedVersion) -> bool {
         .is_some_and(|names| !names.old.is_empty() && names.old.is_subset(&names.new))
 }
 
+/// Whether `input` is one schema in either language, as opposed to a directory or a set of Avro files.
 fn is_single_schema(input: &LoadedVersion) -> bool {
     input.schemas().is_some_and(|schemas| {
         let has_many_types =
@@ -233,7 +240,7 @@ fn split_errors<T>(result: Result<T, Vec<InputError>>) -> (Option<T>, Vec<InputE
 
 /// Converts each input to the schema a topic would store. `named_root` is the root specified by the
 /// user.
-fn schemas(
+fn topic_schemas(
     inputs: &[LoadedVersion],
     named_root: Option<&str>,
     profile: Profile,
@@ -255,8 +262,10 @@ fn schemas(
     })
 }
 
-/// Finds the root of the `full` versions in each `found` one. No other type takes its place there.
-fn found_schemas(found: &[LoadedVersion], full: &[StoredOrErrors]) -> Vec<StoredOrErrors> {
+/// Converts each `found` version to a topic's schema, with the same root as the `full` versions. If a found
+/// version lacks that root, the result is an error: unlike [`RootSearch`], this never falls back to another
+/// type.
+fn found_topic_schemas(found: &[LoadedVersion], full: &[StoredOrErrors]) -> Vec<StoredOrErrors> {
     let roots = full.iter().flatten();
     let roots = roots.map(|schema| schema.root_name().unwrap_or_default());
     let roots = roots.collect_vec();
@@ -345,7 +354,8 @@ fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
         // The schema changes from Protobuf to Avro, and any root message is enough to report that.
         return latest_files.roots().into_iter().next();
     }
-    // Of several messages, the one that was removed may have been the root.
+    // If a file had `Order` and `Item`, and only `Item` is left, the root may have been the removed
+    // `Order`. Inferring `Item` would hide that break.
     let was_ambiguous = existing
         .last()
         .is_some_and(|latest| latest.files().is_some() && latest.roots().len() > 1);

@@ -16,25 +16,30 @@ use crate::vfs::Snapshot;
 pub struct History {
     /// The versions, oldest first. In a check, the proposed version comes last.
     pub versions: Vec<LoadedVersion>,
-    /// Set if the breaks that predate the branch are left out.
+    /// The state of this history before the branch. If set, breaks that already existed then are not
+    /// reported.
     pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
     pub notes: Notes,
     pub live: LiveAnswers,
-    /// Whether the registry has deleted all earlier versions.
+    /// Whether the registry has deleted all versions before these. [`Self::append`] then drops the older
+    /// ones.
     pub restarts: bool,
     /// Whether a version comes from a response of a Confluent-compatible registry.
     pub is_from_confluent: bool,
 }
 
-/// How a history differed before the branch. `V` is a version that it no longer has.
+/// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is
+/// a version that is not part of the current history.
 #[derive(Clone, Debug)]
 pub enum FormerState<V> {
-    /// The branch adds the last version, and maybe others, after the one with this origin.
+    /// The branch adds the last version, and possibly others. This is the origin of the latest version that
+    /// existed before the branch.
     Baseline(Origin),
-    /// The branch edits the last version.
+    /// The branch edits the last version. This is that version before the edit.
     Unedited(V),
-    /// The branch inserts the existing version, so the last one had another predecessor.
+    /// The branch inserts a version before the last one. If it adds `v3` between `v2` and `v4`, the history
+    /// is `v3`, `v4`, and this is `v2`.
     Predecessor(V),
 }
 
@@ -51,12 +56,14 @@ impl<V> FormerState<V> {
 /// A history with one version restored to its state before the branch.
 pub struct HistoryBeforeBranch {
     pub history: History,
-    /// The index of the version that replaces the last one, if that is in the history itself.
+    /// For [`FormerState::Baseline`], the index of the existing version that was copied over the last
+    /// version.
     pub baseline: Option<usize>,
 }
 
 impl HistoryBeforeBranch {
-    /// Whether the comparison with an `existing` version predates the branch.
+    /// Whether the comparison with the version at index `existing` had a counterpart before the branch, and
+    /// so can have old breaks. Comparisons with the baseline itself, or with later versions, have none.
     pub fn has_compared(&self, existing: Option<usize>) -> bool {
         self.baseline
             .is_none_or(|baseline| existing.is_some_and(|existing| existing < baseline))
@@ -67,7 +74,7 @@ impl HistoryBeforeBranch {
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
     pub kind: HistoryKind,
-    /// The name of the history, if the arguments stand for several.
+    /// The name of the history, if the arguments expand to several histories.
     pub title: Option<String>,
     /// The latest commit in which the checked path was looked up. `None` if a later version came
     /// from a different source.
@@ -83,11 +90,11 @@ pub struct Provenance {
 /// Who chose the versions of a history, and whether they can stand for those in a registry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum HistoryKind {
-    /// The user named none, so only the breaks that the branch adds count.
+    /// The user named no existing versions, so only the breaks that the branch adds count.
     #[default]
     Found,
-    /// The user named commits or tags. A registry also holds hotfixes, release candidates and
-    /// rolled-back versions, so these do not tell what it accepts.
+    /// The user named commits or tags. These cannot predict what a registry accepts, because a registry
+    /// also holds hotfixes, release candidates and rolled-back versions.
     Commits,
     /// The user named a registry, a saved response or files. Only these have a registry's verdict.
     Explicit,
@@ -96,16 +103,17 @@ pub enum HistoryKind {
 /// Why a history lacks some of its earlier versions.
 #[derive(Clone, Debug)]
 pub enum HistoryGap {
-    /// They do not load.
+    /// Some versions were skipped because they fail to load.
     LeftOut,
-    /// A transitive strategy needs them, but the clone is shallow or partial.
+    /// A transitive strategy needs older commits, but the clone is shallow or partial.
     NotFetched(Incomplete),
-    /// A transitive strategy needs them, but they exceed a limit.
+    /// A transitive strategy needs older commits, but reading them would exceed a limit.
     TooLong,
 }
 
 impl HistoryGap {
-    /// Returns `None` if the versions may be `missing` for another reason.
+    /// Returns a gap if versions are `missing` because the clone is shallow, and `None` for any other
+    /// cause.
     pub fn of_shallow_clone(missing: &Incomplete) -> Option<Self> {
         let is_shallow = matches!(missing.why, IncompleteCause::ShallowClone(_));
         is_shallow.then(|| Self::NotFetched(missing.clone()))
@@ -193,7 +201,8 @@ impl History {
             .partition_point(|version| version.found.is_some())]
     }
 
-    /// Returns the other versions, which are compared as if those did not exist.
+    /// Returns the versions after the [found](Self::found_versions) ones. The baseline and the root are
+    /// chosen among these alone.
     pub fn full_versions(&self) -> &[LoadedVersion] {
         &self.versions[self.found_versions().len()..]
     }
@@ -207,7 +216,8 @@ impl History {
         }
     }
 
-    /// Returns the history before the branch, if the breaks that it had should not be reported.
+    /// Returns the history as it was before the branch, to identify old breaks. Returns `None` if all
+    /// breaks count.
     pub fn before_branch(&self) -> Option<HistoryBeforeBranch> {
         let mut history = self.clone();
         let (last, existing) = history.versions.split_last_mut()?;
@@ -226,7 +236,8 @@ impl History {
         Some(HistoryBeforeBranch { history, baseline })
     }
 
-    /// Whether the versions can stand for those in a registry, so that it has a verdict.
+    /// Whether the versions can stand for the contents of a registry, so that the check can report whether
+    /// the registry would accept the proposed version.
     pub fn has_verdict(&self) -> bool {
         self.provenance.kind == HistoryKind::Explicit
     }
@@ -263,6 +274,7 @@ impl History {
         self.restarts = true;
     }
 
+    /// Appends the versions from a later source, and merges its notes and registry answers.
     pub fn append(&mut self, newer: Self) {
         if newer.restarts {
             self.restart();

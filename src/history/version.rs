@@ -27,7 +27,8 @@ pub struct LoadedVersion {
     pub commit: Option<Snapshot>,
     /// The tree that the version was read from, if any.
     pub tree: Option<FileTree>,
-    /// Set if a transitive strategy found the version in git, before the baseline.
+    /// The types to compare, if this is an older commit that a transitive strategy found before the
+    /// baseline.
     pub found: Option<FoundTypes>,
 }
 
@@ -106,7 +107,7 @@ impl LoadedVersion {
         sets.map(SetContents::estimated_bytes).sum()
     }
 
-    /// Whether there is at least one schema and all are in test or vendor directories.
+    /// Whether there is at least one schema, and all schemas are in test or vendor directories.
     pub fn has_only_tests(&self) -> bool {
         if let Some(directory) = self
             .schemas()
@@ -271,7 +272,8 @@ impl LoadedVersion {
         let root = files.root(root, &version.origin)?;
         let pool = files.pool();
         let is_input_error = if files.has_sources() {
-            // Nobody can repair an old commit, so only the files that the root needs matter there.
+            // Errors in sources are normally fatal. But nobody can repair an old commit, so in a found
+            // version, they only matter if they affect a type that the root uses.
             self.found.is_none()
                 || pool
                     .reachable_types([root])
@@ -279,7 +281,9 @@ impl LoadedVersion {
                     .filter_map(Target::message)
                     .any(|id| pool.is_incomplete(id))
         } else {
-            // Clients send their imports, so a set without them says nothing about the broker.
+            // A Pulsar client always sends the imported files too. A descriptor set that lacks them, as
+            // from `protoc` without `--include_imports`, is a bad input and not a schema that the broker
+            // would see.
             let names: HashSet<&str> = pool.files.iter().map(|file| &*file.name).collect();
             let mut imports = pool.files.iter().flat_map(|file| &file.imports);
             pool.is_incomplete(root) && imports.any(|import| !names.contains(&*import.path))

@@ -55,12 +55,14 @@ pub struct InvalidFile {
 pub struct EngineOptions {
     /// The versions in the history, oldest first.
     pub versions: Vec<Arc<Version>>,
-    /// What to compare in each of the first versions, which a transitive strategy found in git.
+    /// The types to compare in each found version. Found versions are the commits that a transitive
+    /// strategy found in git, and come first in `versions`.
     pub found: Vec<FoundTypes>,
     pub levels: LevelPolicy,
     pub strategy: Strategy,
     pub mode: Mode,
-    /// Whether the versions can stand for those in a registry. If not, only its rules apply.
+    /// Whether the versions can stand for those in a registry. Commits and tags cannot: the registry's
+    /// rules still apply to them, but do not predict whether it accepts the schema.
     pub has_verdict: bool,
     pub exclusions: Arc<Exclusions>,
     /// Whether harmless additions can be counted instead of listed.
@@ -89,12 +91,14 @@ impl EngineOptions {
         }
     }
 
+    /// Whether a version is a commit that a transitive strategy found in git, and may be loaded only in
+    /// part.
     pub fn is_found(&self, index: usize) -> bool {
         index < self.found.len()
     }
 
-    /// Returns the indices before `index`, without those of found versions. These must not affect how
-    /// the other versions are compared with each other.
+    /// Returns the indices of the versions before `index`, except the found versions. Those are loaded
+    /// only in part, and must not affect how the other versions are compared with each other.
     pub fn full_versions_before(&self, index: usize) -> Range<usize> {
         self.found.len().min(index)..index
     }

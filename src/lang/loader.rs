@@ -59,17 +59,24 @@ pub enum SearchScope {
     Repository,
 }
 
-/// The types in new versions of a history that may have a counterpart outside it, by file. Paths are
-/// relative to the directory. The history reports on the other types in these files, and on all additions.
+/// The types in a history directory that the comparison with git must see too, by file. Paths are
+/// relative to the loaded directory.
+///
+/// Suppose that a branch adds the version `v3/`, and moves `Money` into it from `common.proto`. The
+/// history only compares `v3/` with earlier versions, so only the comparison with git can follow `Money`.
+/// The other types in these files, and all additions, are left to the history.
 #[derive(Clone, Debug, Default)]
 pub struct SharedTypes(pub BTreeMap<PathBuf, BTreeSet<String>>);
 
 impl SharedTypes {
+    /// Whether `file` belongs to a version in a history directory, and is only loaded for its shared
+    /// types.
     pub fn is_in_version(&self, file: impl AsRef<Path>) -> bool {
         self.0.contains_key(file.as_ref())
     }
 
-    /// Whether only the history compares a type. A nested name follows its parent.
+    /// Whether the comparison with git must skip a type, because only the history compares it. A nested
+    /// type is shared if its parent is.
     pub fn leaves_out(&self, file: impl AsRef<Path>, name: &str) -> bool {
         self.0.get(file.as_ref()).is_some_and(|shared| {
             let parents = name.match_indices('.').map(|(dot, _)| &name[..dot]);

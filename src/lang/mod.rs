@@ -3,6 +3,10 @@
 //! Each language loads a version's files into a [`SchemaSet`] and provides an [`Engine`] to compare
 //! two sets. Violations point at a `Node`, which exposes everything the pipeline needs to apply its
 //! policies. This file defines the enums that dispatch on the language.
+//!
+//! `loader` and `schemas` have the input and output of loading, and `request` and `result` those of a
+//! comparison. Both languages use `copies` for names that several files declare, and `found` for commits
+//! that are loaded only in part.
 
 mod node;
 mod result;
@@ -101,7 +105,8 @@ impl Language {
         }
     }
 
-    /// Like [`Self::scan_type_names`], but includes extensions and nested types that can move to another file on their own.
+    /// Like [`Self::scan_type_names`], but includes the other declarations that can move to another file
+    /// on their own: Protobuf extensions and nested Avro types.
     pub fn scan_movable_names(self, path: &Path, text: &[u8]) -> Vec<String> {
         match self {
             Self::Protobuf => [
@@ -244,7 +249,8 @@ pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.
     pub move_candidates: Vec<PathBuf>,
-    /// Files that are checked separately or not at all, relative to the directory. They can still be imported.
+    /// Files that are checked separately or not at all, relative to the directory. They can still be
+    /// imported.
     pub omitted: BTreeSet<PathBuf>,
     pub shared_types: SharedTypes,
     /// The files not covered by `affected`, if the directory has already been listed.
@@ -256,8 +262,8 @@ pub struct LoadSelection {
 }
 
 impl LoadSelection {
-    /// Selects the files that a change between two directories can affect.
-    /// `None` if all files must be loaded. Their `diff` saves reading unchanged files twice.
+    /// Selects the files that a change between two directories can affect. Returns `None` if all files
+    /// must be loaded. With a `diff` of the directories, unchanged files need not be read twice.
     pub fn affected(
         loader: &Loader,
         directories: OldNew<TreePath>,

@@ -20,22 +20,24 @@ pub trait Node: Any + Send + Sync {
     /// Returns the message and help text for this node's violation.
     fn describe(&self, violation: &AnyViolation) -> Description;
 
-    /// Returns an alternative to the help that only lets new readers read old data, such as adding
-    /// an alias.
+    /// Returns an edit that repairs only the backward direction, so that new readers can read old data.
+    /// An example is adding an Avro alias.
     fn backward_repair(&self) -> Option<String> {
         None
     }
 
     fn element(&self) -> Element;
 
-    /// Returns names for the element that do not depend on the proposed version. If two versions break
-    /// the same element of an existing one, they have one of these in common, even across a rename.
+    /// Returns keys that identify the element across proposed versions, to recognize old breaks.
+    ///
+    /// If the baseline and the branch both break the same field of an earlier version, their violations
+    /// have a key in common, even if the branch renames the field.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         vec![violation.element.clone()]
     }
 
-    /// Returns the replacement of a field that leads to the violation, if it happened between a version
-    /// that was found in git and the baseline.
+    /// Returns the field replacement behind the violation, if it happened before the branch: between a
+    /// version that was found in git and the baseline.
     fn field_replacement(&self) -> Option<FieldReplacement> {
         None
     }
@@ -101,7 +103,8 @@ pub trait Node: Any + Send + Sync {
     }
 }
 
-/// A field whose number now belongs to a field with another name. That may be a rename.
+/// A field whose number later belongs to a field with another name. This is either a rename or a reuse of
+/// the number.
 pub struct FieldReplacement {
     /// The full name of the old field or, for a violation inside its type, of that type.
     pub old_name: String,

@@ -27,7 +27,7 @@ impl ComparisonRequest<'_> {
         self.indices.old + 1 == self.indices.new
     }
 
-    /// Whether to run a JSON or edit rule. All other rules always run.
+    /// Whether to run an optional rule, such as a JSON or edit rule. Readability rules always run.
     pub fn is_wanted(&self, rule: &Rule) -> bool {
         let level = self.levels.highest_level(rule);
         if matches!(rule.class, RuleClass::Json | RuleClass::Loss) {

@@ -13,8 +13,11 @@ use crate::wording;
 /// The `--exclude` pattern that matches alpha, beta and test packages.
 pub const UNSTABLE: &str = "@unstable";
 
-/// A set of gitignore-style globs. A glob that matches a directory also matches every file below
-/// it.
+/// A set of globs for relative paths, which use `/` on every platform.
+///
+/// A glob that matches a directory also matches every file below it. Unlike in `.gitignore`, a glob always
+/// matches from the start of the path: `gen` matches `gen/a.proto`, but only `**/gen` matches
+/// `api/gen/a.proto`.
 #[derive(Clone, Debug, Default)]
 pub struct PathPatterns(GlobSet);
 
@@ -58,6 +61,7 @@ fn parse_glob(pattern: &str) -> Result<Glob, InvalidValue> {
         .map_err(|error| InvalidValue(error.to_string()))
 }
 
+/// Returns `a`, `a/b` and `a/b/c.proto` for `a/b/c.proto`.
 fn with_parents(path: &str) -> impl Iterator<Item = &str> {
     let parents = path.match_indices('/').map(|(slash, _)| &path[..slash]);
     parents.chain([path])
@@ -90,10 +94,12 @@ impl Exclusions {
         Ok(Self { paths, namespaces })
     }
 
+    /// Whether any pattern is for paths.
     pub fn has_paths(&self) -> bool {
         !self.paths.0.is_empty()
     }
 
+    /// Whether any pattern is for packages or namespaces.
     pub fn has_namespaces(&self) -> bool {
         !self.namespaces.is_empty()
     }

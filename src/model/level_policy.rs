@@ -8,6 +8,7 @@ pub struct LevelPolicy {
     pub profile: Profile,
     /// Per-rule level overrides. The last entry for a rule wins.
     pub overrides: Vec<(&'static Rule, Level)>,
+    /// Whether warnings are raised to errors.
     pub denies_warnings: bool,
     /// Whether the check gates a deployment, in which case no setting can override a registry
     /// rejection.
@@ -33,7 +34,7 @@ impl LevelPolicy {
         self.level_for(violation, &Direction::BOTH)
     }
 
-    /// Returns the level of a violation that applies to the checked directions.
+    /// Returns the level of a violation when the strategy checks the `asked` directions.
     pub fn level_for<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {
         // No setting can lower the level of an incomplete comparison or a violation that blocks a
         // deployment.
@@ -53,13 +54,18 @@ impl LevelPolicy {
         violation.is_undecided || self.level_in_profile(violation, asked) == Level::Error
     }
 
-    /// Returns the highest level that the violations of a rule can have.
+    /// Returns the level of a rule's own class, with the user's settings applied.
+    ///
+    /// A single violation can have another class, and so a higher level, as `NUMBER_REUSED` does under a
+    /// transitive strategy.
     pub fn highest_level(&self, rule: &Rule) -> Level {
         self.apply_settings(rule, rule.class.in_profile(self.profile))
     }
 
-    /// Whether the profile or the user makes a rule an error. Denied warnings do not count, because
-    /// denying them must not create findings.
+    /// Whether the profile or the user makes a rule an error.
+    ///
+    /// This ignores `denies_warnings`. Rules use the answer to decide what to report, and denying warnings
+    /// must only raise the level of findings, not create new ones.
     pub fn enforces(&self, rule: &Rule) -> bool {
         let in_profile = rule.class.in_profile(self.profile);
         self.level_of(rule).unwrap_or(in_profile) == Level::Error
@@ -86,8 +92,10 @@ impl LevelPolicy {
     }
 }
 
-/// Whether a registry rejects a violation. Pulsar's broker has no concept of responses, so it
-/// ignores violations that apply only through a response.
+/// Whether a registry rejects the schema because of this violation.
+///
+/// An RPC response travels in the opposite direction to its request, so a forward violation in a response
+/// also matters under `BACKWARD`. Pulsar's broker knows nothing about RPCs, and does not reject it.
 fn is_rejected<S>(violation: &Violation<S>, asked: &[Direction]) -> bool {
     violation.confluent_rejection.is_some()
         || (violation.pulsar_rejection.is_some() && violation.is_asked_directly(asked))

@@ -280,10 +280,11 @@ fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
     let worst_cell = worst_pair.map(|pair| matrix.cells[pair.writer][pair.reader]);
     let verdict = worst_cell.map_or(Verdict::Compatible, |cell| cell.verdict);
     let rule = worst_cell.and_then(|cell| cell.rule);
+    let has_pairs = matrix.versions.len() > 1;
 
     object! {
         strategy: strategy.to_string(),
-        satisfied: is_compatible(verdict).filter(|_| matrix.versions.len() > 1),
+        satisfied: if has_pairs { is_compatible(verdict) } else { None },
         writer: worst_pair.map(|pair| pair.writer),
         reader: worst_pair.map(|pair| pair.reader),
         rule: rule.map(|rule| rule.id),

@@ -15,9 +15,11 @@ pub struct CheckRequest {
     pub strategy: Strategy,
     /// The requested operation and the broker's configuration.
     pub broker: Broker,
-    /// Whether to apply the edit rules as well as the readability rules.
+    /// Whether to apply the rules that judge the edit itself, such as `NOT_RESERVED`, as well as the rules
+    /// that ask whether one version can read the other's data. False for a consumer, which edits nothing.
     pub applies_edit_rules: bool,
-    /// Whether to assume the proposed bytes differ from every registered version.
+    /// Whether to assume that the client serializes the proposed schema differently from every registered
+    /// version, as a client in another language might. The broker then cannot reuse a version.
     pub assumes_different_bytes: bool,
 }
 
@@ -87,7 +89,8 @@ pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) 
     match (strategy, operation) {
         (Strategy::AlwaysCompatible | Strategy::Undefined, _)
         | (Strategy::AlwaysIncompatible, None) => 0,
-        // The broker treats these two strategies differently for a consumer (contract, section 8).
+        // The broker treats these two strategies differently for a consumer. See section 8 of
+        // `docs/contributing/contract.md`.
         (Strategy::AlwaysIncompatible, Some(Operation::Consume)) => ALL,
         (Strategy::ForwardTransitive, Some(Operation::Consume)) => 1,
         _ if strategy.is_transitive() => ALL,
@@ -99,6 +102,7 @@ pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) 
 #[derive(Default)]
 pub struct SelectedComparisons {
     pub results: Vec<ComparisonResult>,
-    /// The index of the existing version that the topic reuses, if any.
+    /// The index of the existing version that equals the proposed schema, if the registry returns that
+    /// version instead of adding a new one.
     pub reused: Option<usize>,
 }

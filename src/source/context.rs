@@ -99,7 +99,7 @@ impl<'a> LoadContext<'a> {
         Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
     }
 
-    /// Selects the schemas at a path in git that are not excluded.
+    /// Pairs a path in git with the exclusions, which together select the checked schemas.
     pub fn checked<'p>(&'p self, path: &'p Path) -> CheckedPath<'p> {
         CheckedPath::new(path, self.exclusions())
     }

@@ -15,16 +15,19 @@ use crate::model::{ErrorKind, InputError, Result};
 
 const ENCODING: &str = "working-tree-encoding";
 
-/// Whether the attributes in `directory` may rewrite files. Does not run git.
+/// Whether the `.gitattributes` file in `directory` may rewrite files. This is a text search that avoids
+/// running git, so it can have false positives.
 pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
     let path = directory.join(".gitattributes");
     match disk::file_type(&path)? {
         Some(file_type) if file_type.is_file() => {}
-        // During a checkout, git reads the text of a symlink as attributes.
+        // During a checkout, git reads the text of a symlink as attributes, so assume that anything but a
+        // regular file rewrites files.
         other => return Ok(other.is_some()),
     }
 
-    // The attributes can also apply to the file that sets them.
+    // `.gitattributes` can rewrite itself, and so hide its attributes from the search. Invalid UTF-8, NUL
+    // bytes and `$Id` are signs of that.
     let Ok(text) = String::from_utf8(disk::read(&path, MaxSize::default())?) else {
         return Ok(true);
     };
@@ -33,8 +36,8 @@ pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
         .any(|word| text.contains(word)))
 }
 
-/// Returns the contents of a file as they would be committed, given those on disk. Fails if git has
-/// re-encoded them.
+/// Returns the contents of a file as they would be committed, given its contents `on_disk`. Fails if
+/// `working-tree-encoding` applies to the file, and the file differs from its staged version.
 pub(super) fn undo_rewrites(
     repositories: &Repositories,
     path: &Path,
@@ -55,6 +58,7 @@ pub(super) fn undo_rewrites(
     };
 
     if normalize(&staged) == normalize(&on_disk) {
+        // The file is unedited, but `ident` may have replaced the text after `$Id:` on disk.
         let has_lost_text = memmem::find(&staged, b"$Id:").is_some();
         return Ok(if has_lost_text { staged } else { on_disk });
     }

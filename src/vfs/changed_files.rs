@@ -22,13 +22,14 @@ pub enum FileChange {
     Deleted,
 }
 
-/// The only paths that can differ, relative to the repository or directory.
+/// The paths that may differ between two versions, relative to the repository or directory. All other files
+/// are the same in both.
 #[derive(Clone, Debug, Default)]
 pub struct ChangedFiles {
     paths: BTreeMap<PathBuf, FileChange>,
-    /// Those paths that only repeat, through a symlink, the change at another one.
+    /// The subset of `paths` that is only listed because a symlink leads to another changed file.
     mirrored: BTreeSet<PathBuf>,
-    /// Details for those paths that are a symlink or submodule in either version.
+    /// Details for the changed paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }
 
@@ -66,7 +67,7 @@ impl ChangedFiles {
         Ok(changes)
     }
 
-    /// Compares two sorted listings. `is_unchanged` is asked about the files that both have.
+    /// Compares two sorted listings. Calls `is_unchanged`, in parallel, for each file that is in both.
     pub(super) fn between(
         names: &OldNew<Vec<String>>,
         is_unchanged: impl Fn(&str) -> bool + Sync,
@@ -84,7 +85,10 @@ impl ChangedFiles {
         }
     }
 
-    /// Adds the schemas that changed behind symlinks. Git only lists a symlink whose own text changed.
+    /// Returns a copy that also lists the schemas that changed behind symlinks.
+    ///
+    /// If `api/a.proto` points to `lib/a.proto`, an edit changes the schema at both paths, but git only
+    /// lists `lib/a.proto`.
     pub(super) fn through_symlinks(&self, indexes: OldNew<&FileIndex>) -> Self {
         let mut changes = self.clone();
         for symlink in indexes.old.symlinks().iter().chain(indexes.new.symlinks()) {
@@ -114,7 +118,8 @@ impl ChangedFiles {
         self.mirrored.contains(path)
     }
 
-    /// Records a file of the new version, which may have counted as deleted so far.
+    /// Records an untracked file. After `git rm --cached`, git lists a file as both deleted and untracked,
+    /// which makes it an edit.
     fn add_new(&mut self, path: PathBuf) {
         self.paths
             .entry(path)
@@ -130,7 +135,8 @@ impl ChangedFiles {
         self.paths.get(path) == Some(&FileChange::Deleted)
     }
 
-    /// Returns the old paths of the files that were renamed only in case.
+    /// Returns the old paths of the files that were renamed only in case, such as `Order.proto` to
+    /// `order.proto`.
     pub fn renamed_in_case(&self) -> BTreeSet<&Path> {
         let lowercase = |file: &Path| file.to_string_lossy().to_lowercase();
         let with = |wanted| {

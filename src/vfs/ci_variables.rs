@@ -1,4 +1,5 @@
-//! The environment variables of all CI systems. `baseline/ci.rs` interprets them, and GitHub's events.
+//! The environment variables of the supported CI systems. `baseline/ci.rs` uses them, along with GitHub's
+//! event payloads, to choose the baseline.
 
 use CiFact::{
     CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, ReusesClone, Tag, TargetBranch,
@@ -7,9 +8,11 @@ use CiFact::{
 /// What a variable holds.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum CiFact {
-    /// Any value but `false` or `0`. Not all systems set `CI`, and some builds turn it off.
+    /// Marks a CI run, with any value but `false` or `0`. `CI` alone is not enough, because not all systems
+    /// set it, and some builds turn it off.
     IsCi,
-    /// Any value. By default, the runner keeps its clone, and fetches only the commit that it builds.
+    /// Marks a CI system whose runners, by default, keep their clone and fetch only the commit that they
+    /// build. Other branches in that clone may be out of date.
     ReusesClone,
     /// The target branch of a pull request.
     TargetBranch,
@@ -37,7 +40,7 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("GITLAB_CI", ReusesClone),
     ("CI_MERGE_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
     ("CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME", TargetBranch),
-    // Only set for merged results.
+    // Only set in merged results pipelines.
     ("CI_MERGE_REQUEST_TARGET_BRANCH_SHA", MergeBase),
     ("CI_MERGE_REQUEST_DIFF_BASE_SHA", MergeBase),
     ("CI_DEFAULT_BRANCH", DefaultBranch),

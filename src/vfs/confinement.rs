@@ -40,8 +40,8 @@ impl Repositories {
         Ok(())
     }
 
-    /// Fails if `path` traverses any tracked symlink, even within the repository. Writing through it
-    /// would let a pull request choose which file to overwrite.
+    /// Fails if `path` traverses any tracked symlink, even within the repository. Writing through such a
+    /// symlink would let a pull request choose which file to overwrite.
     pub fn reject_tracked_symlinks(&self, path: &Path) -> Result<()> {
         self.reject_escaping_symlinks(path)?;
         for symlink in ResolvedPath::new(path)?.symlinks {
@@ -163,7 +163,8 @@ pub fn conceal(file: &Origin) -> InputError {
     InputError::new(ErrorKind::InvalidSchema, file, message).help(help)
 }
 
-/// A resolved path, which need not exist.
+/// Like the result of [`std::fs::canonicalize`], but the path need not exist, and the symlinks are
+/// recorded.
 struct ResolvedPath {
     /// The absolute path with symlinks resolved.
     real: PathBuf,

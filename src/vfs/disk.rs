@@ -14,7 +14,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 /// Other pipes, devices and directories are rejected without opening them, because reading them
 /// could block.
 pub fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-    let metadata = fs::metadata(path).map_err(|why| failure(&why, path))?;
+    let metadata = fs::metadata(path).map_err(|why| io_error(&why, path))?;
     read_with_metadata(path, &metadata, max_size)
 }
 
@@ -33,10 +33,10 @@ pub(super) fn read_with_metadata(
 
     // Allocate exactly the file size, because many files stay in memory.
     let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
-    let file = fs::File::open(path).map_err(|why| failure(&why, path))?;
+    let file = fs::File::open(path).map_err(|why| io_error(&why, path))?;
     file.take(max_size.bytes() + 1)
         .read_to_end(&mut bytes)
-        .map_err(|why| failure(&why, path))?;
+        .map_err(|why| io_error(&why, path))?;
 
     // Check the size again after reading, because a pipe reports no size and a file may have grown.
     max_size.check(bytes.len() as u64, &origin)?;
@@ -75,7 +75,7 @@ pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
 
 /// Lists a directory in arbitrary order.
 pub fn list(directory: &Path) -> Result<Vec<Child>> {
-    let failed = |why| failure(&why, directory);
+    let failed = |why| io_error(&why, directory);
 
     let mut children = Vec::new();
     for entry in fs::read_dir(directory).map_err(failed)? {
@@ -91,11 +91,11 @@ pub fn list(directory: &Path) -> Result<Vec<Child>> {
 }
 
 pub fn exists(path: &Path) -> Result<bool> {
-    Ok(found(fs::metadata(path), path)?.is_some())
+    Ok(if_exists(fs::metadata(path), path)?.is_some())
 }
 
 pub fn is_dir(path: &Path) -> Result<bool> {
-    Ok(found(fs::metadata(path), path)?.is_some_and(|metadata| metadata.is_dir()))
+    Ok(if_exists(fs::metadata(path), path)?.is_some_and(|metadata| metadata.is_dir()))
 }
 
 /// Returns the file type of `path` without following symlinks, or `None` if it does not exist.
@@ -103,9 +103,9 @@ pub fn file_type(path: &Path) -> Result<Option<FileType>> {
     Ok(symlink_metadata(path)?.map(|metadata| metadata.file_type()))
 }
 
-/// Returns `None` if `path` does not exist.
+/// Like [`fs::symlink_metadata`], but returns `None` if `path` does not exist.
 pub(super) fn symlink_metadata(path: &Path) -> Result<Option<fs::Metadata>> {
-    found(fs::symlink_metadata(path), path)
+    if_exists(fs::symlink_metadata(path), path)
 }
 
 /// Returns the unresolved target of a symlink, or `None` if `path` is not a symlink.
@@ -113,11 +113,12 @@ pub fn symlink_target(path: &Path) -> Result<Option<PathBuf>> {
     if !file_type(path)?.is_some_and(|found| found.is_symlink()) {
         return Ok(None);
     }
-    found(fs::read_link(path), path)
+    if_exists(fs::read_link(path), path)
 }
 
-/// Returns the unresolved target of what git tracks as a symlink. Without `core.symlinks`, that is the text
-/// of a regular file. Returns `None` if `path` is neither.
+/// Returns the unresolved target of a path that git tracks as a symlink. With `core.symlinks=false`, git
+/// writes the target into a regular file instead. Returns `None` if `path` is neither a symlink nor a
+/// regular file.
 pub(super) fn symlink_text(path: &Path) -> Result<Option<Vec<u8>>> {
     if file_type(path)?.is_some_and(|found| found.is_file()) {
         return read(path, MaxSize::default()).map(Some);
@@ -127,30 +128,31 @@ pub(super) fn symlink_text(path: &Path) -> Result<Option<Vec<u8>>> {
 
 /// Returns the canonical path, or `None` if it does not exist.
 pub fn real(path: &Path) -> Result<Option<PathBuf>> {
-    found(dunce::canonicalize(path), path)
+    if_exists(dunce::canonicalize(path), path)
 }
 
-/// Returns the error for a path that leads nowhere, with the reason that the system gives.
+/// Returns the error for a path that cannot be resolved, with the reason that the operating system gives.
 pub fn missing(path: &Path) -> InputError {
     let why = fs::metadata(path).err();
-    failure(&why.unwrap_or(io::ErrorKind::NotFound.into()), path)
+    io_error(&why.unwrap_or(io::ErrorKind::NotFound.into()), path)
 }
 
 /// Maps errors for nonexistent paths to `None` and propagates the rest.
-fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
+fn if_exists<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
     use io::ErrorKind::{InvalidFilename, NotADirectory, NotFound, PermissionDenied};
     match result {
         Ok(found) => Ok(Some(found)),
         Err(why) if matches!(why.kind(), NotFound | NotADirectory | InvalidFilename) => Ok(None),
-        // Stable Rust has no `ErrorKind` for symlink loops.
+        // Treat a symlink loop as a missing file. Stable Rust has no `ErrorKind` for it, so assume a loop
+        // if the path has a symlink.
         Err(why) if why.kind() != PermissionDenied && path.ancestors().any(Path::is_symlink) => {
             Ok(None)
         }
-        Err(why) => Err(failure(&why, path)),
+        Err(why) => Err(io_error(&why, path)),
     }
 }
 
-fn failure(why: &io::Error, path: &Path) -> InputError {
+fn io_error(why: &io::Error, path: &Path) -> InputError {
     let origin = Origin::from(path);
     match why.kind() {
         io::ErrorKind::NotFound if origin.path().contains(char::REPLACEMENT_CHARACTER) => {

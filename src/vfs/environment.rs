@@ -50,7 +50,7 @@ impl Environment {
             .any(|value| value != "false" && value != "0")
     }
 
-    /// Whether the program is running under pre-commit.
+    /// Whether the program is running under the [pre-commit](https://pre-commit.com) framework.
     pub fn is_hook(&self) -> bool {
         self.get_os("PRE_COMMIT").is_some()
     }
@@ -61,7 +61,8 @@ impl Environment {
         self.get("GIT_INDEX_FILE").is_some() && !self.is_ci() && self.end_of_range().is_none()
     }
 
-    /// Whether a hook sees an index that git drops if the commit fails, as for `git commit -a`.
+    /// Whether a hook sees a temporary index, as during `git commit -a`. Git discards that index if the
+    /// commit fails.
     pub(crate) fn has_temporary_index(&self) -> bool {
         self.index_name().is_some_and(|name| name.contains(".lock"))
     }
@@ -83,7 +84,7 @@ impl Environment {
             .filter_map(|name| name.to_str()?.strip_prefix("GITHEAD_"))
     }
 
-    /// Returns the end of the range of commits that pre-commit passes, if any.
+    /// Returns the last commit to check, if pre-commit runs on a range of commits, as with `--to-ref`.
     pub(crate) fn end_of_range(&self) -> Option<&str> {
         self.get("PRE_COMMIT_TO_REF")
     }

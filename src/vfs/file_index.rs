@@ -1,5 +1,7 @@
 //! Indexes the schema files of a repository or directory, to list them and to resolve imports.
-//! A symlink is a copy of its target.
+//!
+//! An import such as `common/money.proto` is relative to an include directory that only the build knows, so
+//! the index looks for files whose path ends with the import. A symlink counts as a copy of its target.
 
 use std::cmp::Ordering;
 use std::sync::OnceLock;
@@ -16,7 +18,8 @@ use crate::parallel::lock;
 pub struct FileIndex {
     /// The regular files, sorted by path.
     files: Vec<String>,
-    /// Indices for [`Self::entry`], sorted by reversed lowercase path so that files with the same name are adjacent.
+    /// Indices for [`Self::entry`], sorted by reversed lowercase path so that files with the same name are
+    /// adjacent.
     by_ending: OnceLock<Vec<usize>>,
     /// The symlinks to files, and the files behind symlinks to directories. Sorted by path.
     symlinks: Vec<IndexedSymlink>,
@@ -41,7 +44,8 @@ pub struct IndexedSymlink {
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct IndexedFile<'i> {
-    /// The path relative to the listed directory.
+    /// The path under which the file is listed, relative to the listed directory. It may lead through a
+    /// symlink.
     pub name: &'i str,
     /// The real path, with symlinks resolved.
     pub path: &'i str,
@@ -60,7 +64,9 @@ pub struct ImportMatch<'i> {
 /// How a match ranks against the other candidates.
 #[derive(Clone, Copy)]
 pub enum MatchCertainty {
+    /// No other file matches.
     Only,
+    /// Other files match too, but rank lower.
     Nearest,
     /// A different matching file is equally close to the importer.
     Tied,
@@ -107,12 +113,12 @@ impl FileIndex {
         self.symlinks.iter().chain(&self.directory_symlinks)
     }
 
-    /// Whether a path is a source or a symlink to one.
+    /// Whether `path` is an indexed file, or a symlink that is listed as one.
     pub fn contains(&self, path: &str) -> bool {
         self.file(path).is_some() || self.symlink_to_file(path).is_some()
     }
 
-    /// Returns the real path of a source, or of a symlink to one.
+    /// Returns the real path of an indexed file, or of the target of a symlink to one.
     pub fn real_file(&self, path: &str) -> Option<&str> {
         self.file(path)
             .or_else(|| self.symlink_to_file(path)?.target.as_deref())
@@ -132,7 +138,7 @@ impl FileIndex {
         find_symlink(&self.directory_symlinks, path).or_else(|| self.symlink_to_file(path))
     }
 
-    /// Returns the files under `directory`, sorted by name. A symlink is a copy of its target.
+    /// Returns the files under `directory`, sorted by name. Includes the symlinks whose target is known.
     pub fn below(&self, directory: &str) -> Vec<IndexedFile<'_>> {
         let mut found = Vec::new();
         for (name, path) in sorted_below(&self.files, String::as_str, directory) {
@@ -196,7 +202,8 @@ impl FileIndex {
         None
     }
 
-    /// Resolves an import that starts with directories above the repository root, by dropping them.
+    /// Resolves an import that starts with directories above the repository root, by dropping them. For
+    /// example, `github.com/acme/shop/api/order.proto` resolves to `api/order.proto`.
     fn find_above_root(&self, import: &str, importer: &str) -> Option<&str> {
         import
             .match_indices('/')
@@ -270,7 +277,8 @@ impl FileIndex {
         nearest
     }
 
-    /// Numbers the files, and then the symlinks. A symlink without a target has an empty real path.
+    /// Returns the entry at `index`, which counts the regular files first and then the symlinks. A symlink
+    /// without a target has an empty real path.
     fn entry(&self, index: usize) -> IndexedFile<'_> {
         if let Some(path) = self.files.get(index) {
             return IndexedFile { name: path, path };
@@ -291,7 +299,8 @@ fn find_symlink<'s>(sorted: &'s [IndexedSymlink], path: &str) -> Option<&'s Inde
     Some(&sorted[index.ok()?])
 }
 
-/// Returns the `items` under `directory`, each with its path from there. They must be sorted by `path_of`.
+/// Returns the `items` under `directory`, each with its path relative to `directory`. The items must be
+/// sorted by `path_of`.
 fn sorted_below<'i, T>(
     items: &'i [T],
     path_of: fn(&T) -> &str,
@@ -319,10 +328,13 @@ fn rank(path: &str, import: &str) -> (bool, usize) {
     (is_fixture(path, import), directories(path).count())
 }
 
+/// Whether the part of `path` before `import` has a test directory, as in `testdata/common/money.proto` for
+/// the import `common/money.proto`.
 fn is_fixture(path: &str, import: &str) -> bool {
     path.strip_suffix(import).is_some_and(is_for_tests)
 }
 
+/// Compares two paths from their last byte to their first, ignoring ASCII case.
 fn compare_ends(one: &str, other: &str) -> Ordering {
     let lowercase = |byte: u8| byte.to_ascii_lowercase();
     let one = one.bytes().rev().map(lowercase);

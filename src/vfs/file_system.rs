@@ -2,8 +2,8 @@
 //!
 //! A checkout can differ from its commit in three ways. A sparse checkout omits files. With
 //! `core.symlinks=false`, the default on Windows, a symlink becomes a text file that contains its
-//! target. And attributes can rewrite a file. This module undoes all three, and confines every
-//! read. Git only runs if something on disk suggests that it is needed.
+//! target. And attributes can rewrite a file. This module undoes all three, and applies the checks of
+//! `confinement` to every read. Git only runs if something on disk suggests that it is needed.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -29,6 +29,7 @@ pub(super) struct FileSystem {
 /// What all files in an existing directory have in common.
 #[derive(Clone, Debug, Default)]
 struct DirectoryFacts {
+    /// The path of the directory, with symlinks resolved.
     real: PathBuf,
     is_behind_symlink: bool,
     /// `None` outside a working tree.
@@ -41,7 +42,7 @@ struct CheckoutFacts {
     may_rewrite_files: bool,
 }
 
-/// Where the contents of a path are, if not at that path.
+/// Where to find the contents of a path that the checkout does not have as git would commit it.
 enum StandIn {
     /// The target of a symlink that was checked out as text.
     Target(PathBuf),
@@ -66,7 +67,7 @@ impl FileSystem {
                 .map_or_else(|| disk::read(path, max_size), Ok);
         };
 
-        let directory = self.facts_around(path)?;
+        let directory = self.facts_of_parent(path)?;
         if metadata.is_symlink() || directory.is_behind_symlink {
             self.repositories.reject_escaping_symlinks(path)?;
             self.repositories.reject_symlinks_to_secrets(path)?;
@@ -82,7 +83,7 @@ impl FileSystem {
             return Ok(target);
         }
 
-        // The attributes of a symlink's target are not among the facts.
+        // A symlink's target can be in another directory with other attributes, so always check it.
         if directory
             .checkout
             .is_some_and(|checkout| checkout.may_rewrite_files || metadata.is_symlink())
@@ -123,6 +124,7 @@ impl FileSystem {
         Ok(children)
     }
 
+    /// Lists the entries of `directory` that a sparse checkout omits.
     fn left_out_children(&self, directory: &Path) -> Result<Vec<Child>> {
         let Some(LocatedPath { repository, path }) = self.repositories.try_locate(directory)?
         else {
@@ -166,12 +168,14 @@ impl FileSystem {
         match (disk::file_type(path)?, path.file_name()) {
             (None, _) => Ok(None),
             (Some(file_type), Some(name)) if file_type.is_file() => {
-                Ok(Some(self.facts_around(path)?.real.join(name)))
+                Ok(Some(self.facts_of_parent(path)?.real.join(name)))
             }
             _ => disk::real(path),
         }
     }
 
+    /// Returns the replacement for `path`, if a sparse checkout omits it, or if it is or leads through a
+    /// symlink that was checked out as text.
     fn stand_in(&self, path: &Path) -> Result<Option<StandIn>> {
         let path: PathBuf = self.working_directory.join(path).components().collect();
         let nearest = path
@@ -183,7 +187,7 @@ impl FileSystem {
 
         if metadata.is_file() {
             let may_be_symlink = metadata.len() <= MAX_TARGET_BYTES
-                && self.facts_around(existing)?.checkout.is_some()
+                && self.facts_of_parent(existing)?.checkout.is_some()
                 && disk::read(existing, MaxSize::default())
                     .is_ok_and(|text| may_be_symlink_text(&text));
             return if may_be_symlink {
@@ -209,7 +213,8 @@ impl FileSystem {
         Ok(None)
     }
 
-    /// Only the index records which text files are symlinks.
+    /// Resolves `path` through symlinks that were checked out as text. Only git's index records which files
+    /// those are.
     fn text_symlink_target(&self, path: &Path) -> Result<Option<StandIn>> {
         if let Some(LocatedPath { repository, path }) = self.repositories.try_locate(path)?
             && !repository.supports_symlinks()?
@@ -221,11 +226,12 @@ impl FileSystem {
         Ok(None)
     }
 
-    fn facts_around(&self, file: &Path) -> Result<Arc<DirectoryFacts>> {
+    fn facts_of_parent(&self, file: &Path) -> Result<Arc<DirectoryFacts>> {
         self.facts(&self.working_directory.join(file.parent().unwrap_or(file)))
     }
 
-    /// Returns the facts about an absolute path. The system limits its depth, and so the recursion.
+    /// Returns the facts about an absolute `directory`, which are derived from those of its parent. The
+    /// operating system limits the depth of a path, and therefore the recursion.
     fn facts(&self, directory: &Path) -> Result<Arc<DirectoryFacts>> {
         cached(&self.directories, directory, || {
             let directory: PathBuf = directory.components().collect();
@@ -247,6 +253,7 @@ impl FileSystem {
 
             let git = directory.join(".git");
             if git.exists() {
+                // In a submodule or linked worktree, `.git` is a file, and the settings are elsewhere.
                 let may_be_sparse = !git.is_dir() || git.join("info/sparse-checkout").exists();
                 facts.checkout = Some(CheckoutFacts {
                     may_be_sparse,
@@ -273,7 +280,8 @@ impl FileSystem {
     }
 }
 
-/// Whether a text is a single path. This rules out nearly all files without running git.
+/// Whether a file could be a symlink that was checked out as text. Nearly every schema has a newline, `{`
+/// or `;`, which rules it out without running git.
 fn may_be_symlink_text(text: &[u8]) -> bool {
     text.len() as u64 <= MAX_TARGET_BYTES && !text.iter().any(|byte| b"\n{;".contains(byte))
 }

@@ -1,10 +1,11 @@
 //! Lists the files behind symlinks to directories.
 //!
-//! Git stores such a symlink as one entry. A compiler sees a copy of the directory, and so must a check:
-//! a new target changes every schema behind the symlink, although no file changed.
+//! Git stores such a symlink as one entry, but a compiler sees a copy of the directory, and so must a
+//! check. Pointing `current` at `v2` instead of `v1` changes every schema under `current/`, although git
+//! lists no changed schema file.
 //!
-//! A symlink to a directory is not followed behind another one, because directories that link to each
-//! other would have exponentially many paths.
+//! At most one symlink to a directory is followed per path, because directories that link to each other
+//! would have exponentially many paths.
 
 use std::path::Path;
 
@@ -14,7 +15,8 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 /// The maximum total length of the paths behind symlinks, in bytes.
 const MAX_PATH_BYTES: usize = 32 << 20;
 
-/// Adds the files that `symlinks` give another path. Fails with an error at `origin` if there are too many.
+/// Adds the files behind `symlinks` to `index`: `current/a.proto` for `v2/a.proto`, if `current` points to
+/// `v2`. Fails with an error at `origin` if there are too many.
 pub(super) fn add_to(
     mut index: FileIndex,
     mut symlinks: Vec<IndexedSymlink>,
@@ -46,8 +48,8 @@ pub(super) fn add_to(
     Ok(index)
 }
 
-/// Whether a package manager made `symlink`. It links every package to its dependencies, so following
-/// these would list each of them thousands of times.
+/// Whether `symlink` is in `node_modules`. Package managers such as pnpm link every package to its
+/// dependencies, so following these symlinks could list each package thousands of times.
 pub(super) fn is_installed(symlink: &Path) -> bool {
     symlink.iter().any(|part| part == "node_modules")
 }

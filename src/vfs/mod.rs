@@ -1,9 +1,18 @@
 //! File trees on disk, in memory and in git, behind one interface: [`FileTree`].
 //!
+//! Start with `tree`, which defines that interface. The other modules fall into four groups:
+//!
+//! - Storage: `file_system` (on top of `disk` and `attributes`), `memory` and `git` hold the files.
+//! - Listings: `file_index` and `linked_files` list the schemas of a tree, and `changed_files` lists the
+//!   paths that differ between two trees.
+//! - Git history: `revision` parses `git:REF:PATH`, `baseline` chooses the default commit to compare with,
+//!   and `history_search` follows declarations through older commits.
+//! - Protection from an untrusted checkout: `confinement` and `max_size`.
+//!
 //! This module is independent of any schema language. Callers pass the [`FileTypes`] that they support.
 //!
-//! A failed git command or unreadable directory is never reported as a missing file or an empty
-//! list, because an empty check would pass. As a result, even existence checks can fail.
+//! A failed git command or unreadable directory is never reported as a missing file or an empty list,
+//! because an empty check would pass. As a result, even existence checks can fail.
 
 mod max_size;
 mod cache;

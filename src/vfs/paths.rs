@@ -92,7 +92,7 @@ fn gitlab_address(environment: &Environment) -> Option<String> {
 /// Selects files by their paths.
 pub type FileFilter = fn(&Path) -> bool;
 
-/// The file names that the caller supports.
+/// The file types that the caller supports.
 #[derive(Clone, Copy, Debug)]
 pub struct FileTypes {
     /// The suffixes of schema sources, each with its dot.
@@ -109,8 +109,8 @@ impl FileTypes {
     }
 }
 
-/// Whether a file has the type that `suffix` stands for, ignoring ASCII case. This runs for every file
-/// of a repository, and is much faster than [`Path::extension`].
+/// Whether `path` ends with `suffix`, ignoring ASCII case, and is not [macOS metadata](is_macos_metadata).
+/// This runs for every file of a repository, and is much faster than [`Path::extension`].
 pub fn is_file_of_type(path: &Path, suffix: &str) -> bool {
     let bytes = path.as_os_str().as_encoded_bytes();
     bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())

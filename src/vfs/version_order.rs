@@ -1,8 +1,8 @@
-//! The order of versions, which tags and file names share.
+//! Sorts git tags and versioned file names by their version.
 //!
-//! It is that of [Semantic Versioning](https://semver.org/#spec-item-11), but few projects follow that
-//! exactly. So case and separators are ignored, and `2.0.Final` is a release, as in
-//! [Maven](https://maven.apache.org/pom.html#version-order-specification).
+//! The order is that of [Semantic Versioning](https://semver.org/#spec-item-11), but few projects follow
+//! the specification exactly. Case and separators are therefore ignored, and `2.0.Final` is a release, as
+//! in [Maven](https://maven.apache.org/pom.html#version-order-specification).
 
 use itertools::Itertools;
 
@@ -13,7 +13,8 @@ const PRERELEASE_WORDS: [&str; 7] = ["alpha", "beta", "dev", "pre", "preview", "
 /// Words that only mark a pre-release if a number follows, as in `M1`.
 const NUMBERED_PRERELEASE_WORDS: [&str; 5] = ["a", "b", "cr", "m", "milestone"];
 
-/// The sort key of a version: `1.9`, `1.10-M1`, `1.10-rc2`, `1.10-RC10`, `1.10`, `1.10+2`, `1.10.1`.
+/// The sort key of a version. These are in ascending order: `1.9`, `1.10-M1`, `1.10-rc2`, `1.10-RC10`,
+/// `1.10`, `1.10+2`, `1.10.1`.
 ///
 /// Field order matters for the derived ordering.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,7 +22,8 @@ pub struct VersionOrder {
     /// The numbers without trailing zeros, so that `2.0.0-rc1` precedes `2.0`.
     numbers: Vec<u64>,
     stage: Stage,
-    /// How many numbers were written. `2` may be an alias that has moved on from `2.0`.
+    /// How many numbers were written, including trailing zeros. This keeps `2` distinct from `2.0`, because
+    /// a tag such as `v2` is often moved to each new 2.x release.
     precision: usize,
     /// The text after a `+`.
     build: Vec<Identifier>,
@@ -42,13 +44,14 @@ enum Identifier {
 }
 
 impl VersionOrder {
-    /// Orders a tag, in which even an unknown `suffix` after the `numbers` marks a pre-release.
+    /// Returns the key of a tag. Even an unknown `suffix`, as in `1.2-nightly`, marks a pre-release.
     pub fn of_tag(numbers: &[u64], suffix: &str) -> Self {
         let (label, build) = suffix.split_once('+').unwrap_or((suffix, ""));
         Self::new(numbers, identifiers(label), build)
     }
 
-    /// Orders a file or directory, whose `suffix` can also be a description, as in `3-add-note`.
+    /// Returns the key of a file or directory. Only known words mark a pre-release, because the `suffix`
+    /// can also be a description, as in `3-add-note`.
     pub fn of_file(numbers: &[u64], suffix: &str) -> Self {
         let (label, build) = suffix.split_once('+').unwrap_or((suffix, ""));
         Self::new(
@@ -64,7 +67,7 @@ impl VersionOrder {
             numbers = leading;
         }
 
-        // Alphabetically, a candidate release would precede the milestones.
+        // `CR1` (candidate release) means `RC1`, but would sort alphabetically before the milestone `M1`.
         for identifier in &mut label {
             if matches!(identifier, Identifier::Word(word) if word == "cr") {
                 *identifier = Identifier::Word("rc".to_owned());

@@ -244,7 +244,8 @@ impl Generator<'_> {
         depth: Option<usize>,
         body: impl FnOnce(&mut Self, Option<usize>),
     ) {
-        let inner = depth.filter(|_| !self.one_in(4));
+        let is_inline = depth.is_none() || self.one_in(4);
+        let inner = if is_inline { None } else { depth };
         self.add(depth, [&format!("{head} {{"); 2]);
         body(self, inner.map(|depth| depth + 1));
         self.add(inner, ["}"; 2]);

@@ -95,22 +95,18 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     out.extend(compare_services(expect, &mut found));
     out.extend(compare_findings(list(&expect["findings"]), &mut found));
     // The broker does not detect these.
-    for (key, rule) in [
-        ("renumbered", "ENUM_VALUE_RENUMBERED"),
-        ("without_field", "ENUM_VALUE_NOT_READABLE"),
-        ("in_routes", "JSON_FORM_CHANGED"),
-    ] {
-        for name in texts(&expect[key])
-            .into_iter()
-            .filter(|_| subject["profile"] != "pulsar")
-        {
-            let change = (rule.to_owned(), name);
-            out.extend(
-                found
-                    .remove(&change)
-                    .is_none()
-                    .then(|| format!("missing {change:?}")),
-            );
+    if subject["profile"] != "pulsar" {
+        for (key, rule) in [
+            ("renumbered", "ENUM_VALUE_RENUMBERED"),
+            ("without_field", "ENUM_VALUE_NOT_READABLE"),
+            ("in_routes", "JSON_FORM_CHANGED"),
+        ] {
+            for name in texts(&expect[key]) {
+                let change = (rule.to_owned(), name);
+                if found.remove(&change).is_none() {
+                    out.push(format!("missing {change:?}"));
+                }
+            }
         }
     }
     out.extend(found.keys().map(|change| format!("unexpected {change:?}")));

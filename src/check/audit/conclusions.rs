@@ -1,10 +1,12 @@
-//! What an audit concludes from its findings, apart from the verdict.
+//! Derives the advice at the end of an audit: a command to accept a break, and the clients that the
+//! broker rejects.
 
 use crate::check::context::CheckContext;
 use crate::model::rules::number_reused;
 use crate::model::{Finding, Matrix, Origin, RejectedClients};
 
-/// Returns the command that accepts the latest break between two files of a history.
+/// Returns the `protoward accept` command for the latest break. `None` if there is no break, or if its
+/// two versions are not separate paths on disk.
 pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Option<String> {
     let latest = findings.iter().rfind(|finding| finding.fails())?;
     let closest = latest
@@ -25,7 +27,8 @@ pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Optio
         return None;
     }
 
-    // Without the version that left a number free, its reuse would look like a rename.
+    // Also pass the version just before `new`. If `v2` removes a field of `v1` and `v3` reuses its
+    // number, a comparison of `v3` with `v1` alone would take the reuse for a rename.
     let mut arguments = vec!["accept", new, "--against", old];
     if *latest.rule == number_reused::RULE {
         let origins = context

@@ -23,7 +23,7 @@ const READABLE: Cell = Cell {
     rule: None,
     is_about_calls: false,
 };
-const UNREAD: Cell = Cell {
+const UNREADABLE: Cell = Cell {
     verdict: Verdict::Invalid,
     impact: None,
     rule: None,
@@ -93,14 +93,15 @@ impl MatrixRow {
 
     /// Appends placeholder cells for two versions that cannot be compared because one failed to
     /// load.
-    pub fn add_unread(&mut self) {
+    pub fn add_unreadable(&mut self) {
         self.cells.push(BothWays {
-            backward: UNREAD,
-            forward: UNREAD,
+            backward: UNREADABLE,
+            forward: UNREADABLE,
         });
     }
 }
 
+/// Builds the square matrix, indexed by writer and then reader, from one row per version.
 pub fn assemble(context: &CheckContext<'_>, rows: Vec<MatrixRow>) -> Matrix {
     let indices = 0..rows.len();
     let undecided: Vec<Option<Cell>> = indices
@@ -140,7 +141,7 @@ fn cell(
         Ordering::Less => rows[writer].cells[reader - writer - 1].backward,
         Ordering::Greater => rows[reader].cells[writer - reader - 1].forward,
         Ordering::Equal if context.is_readable(writer) => READABLE,
-        Ordering::Equal => UNREAD,
+        Ordering::Equal => UNREADABLE,
     };
     if compared.verdict != Verdict::Compatible {
         return compared;

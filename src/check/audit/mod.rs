@@ -5,6 +5,9 @@
 //!
 //! The number of pairs is quadratic, but most releases change no schema. So the history is split into
 //! *runs* of identical versions, and the pairs from two runs share their comparisons.
+//!
+//! `row` compares one version with all later ones, and `matrix` turns the rows into the compatibility
+//! matrix. `rejections` deduplicates the registry's rejections, and `conclusions` derives the closing advice.
 
 mod conclusions;
 mod matrix;
@@ -32,8 +35,8 @@ const MANY_RUNS: usize = 3;
 pub struct Audit {
     /// For each version, the results selected by the strategy, with only the violations that the
     /// version introduced.
-    pub rounds: Vec<Vec<ComparisonResult>>,
-    /// Summaries of the results in `rounds`, including violations introduced by earlier versions.
+    pub results_by_version: Vec<Vec<ComparisonResult>>,
+    /// Summaries of those results, including violations introduced by earlier versions.
     pub comparisons: Vec<Comparison>,
     /// The compatibility matrix, or `None` if the history is too large.
     pub matrix: Option<Matrix>,
@@ -46,7 +49,7 @@ impl Audit {
         let has_matrix = matrix::is_affordable(context);
 
         let runs = runs(context);
-        // Neighbors are in the same run, or in the next one.
+        // If only adjacent versions are compared, they are in the same run or in adjacent runs.
         let needs_all_pairs = has_matrix || context.options.strategy.is_transitive();
         let reach = if needs_all_pairs { runs.len() } else { 2 };
         let rows = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
@@ -61,24 +64,24 @@ impl Audit {
             rows
         });
 
-        let mut rounds: Vec<Vec<ComparisonResult>> = (0..count).map(|_| Vec::new()).collect();
+        let mut results_by_version: Vec<Vec<_>> = (0..count).map(|_| Vec::new()).collect();
         let mut comparisons = Vec::new();
         let mut matrix_rows = Vec::new();
         for row in rows.into_iter().flatten() {
             for result in row.results {
-                rounds[result.proposed].push(result);
+                results_by_version[result.proposed].push(result);
             }
             comparisons.extend(row.comparisons);
             matrix_rows.extend(row.matrix_row);
         }
 
         // Put the nearest version first, since it shows a change most clearly.
-        for round in &mut rounds {
-            round.sort_by_key(|result| Reverse(result.existing));
+        for results in &mut results_by_version {
+            results.sort_by_key(|result| Reverse(result.existing));
         }
 
         Self {
-            rounds,
+            results_by_version,
             comparisons,
             matrix: has_matrix.then(|| matrix::assemble(context, matrix_rows)),
         }

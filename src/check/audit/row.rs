@@ -6,18 +6,18 @@ use std::ops::Range;
 
 use foldhash::HashSet;
 
-use super::super::compare::compare;
-use super::super::context::CheckContext;
 use super::matrix::MatrixRow;
-use crate::check::compare::summarize;
-use crate::check::violation_key::ViolationKey;
+use crate::check::compare::{compare, summarize};
+use crate::check::context::CheckContext;
+use crate::check::violation_key::{ViolationKey, keys_of};
 use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Direction, OldNew, Strategy};
 use crate::registry::CheckRequest;
 
+/// The comparisons of one existing version with all later versions.
 pub struct AuditRow {
     existing: usize,
-    /// The violations against the last readable version that was compared.
+    /// The violations of the latest readable version that this row has compared so far.
     known: HashSet<ViolationKey>,
     /// The results selected by the strategy, with only newly introduced violations.
     pub results: Vec<ComparisonResult>,
@@ -29,9 +29,11 @@ pub struct AuditRow {
 
 /// Results that hold for all pairs of versions from two runs.
 ///
-/// Their violations point into the pair that was compared, so they are never reported.
+/// The locations of their violations are in the one pair that was really compared. For other pairs, they
+/// can therefore supply verdicts, but not findings.
 #[derive(Default)]
 pub struct SharedResults {
+    /// The results in the strategy's directions.
     selected: Option<Vec<ComparisonResult>>,
     /// The results in both directions, if the selected ones are not enough for the matrix.
     for_matrix: Option<Vec<ComparisonResult>>,
@@ -62,7 +64,7 @@ impl AuditRow {
                 new: proposed,
             };
             if proposed == self.existing + 1 {
-                // More rules apply to neighbors, so they share nothing with other pairs.
+                // More rules apply to adjacent versions, so their results do not hold for other pairs.
                 self.compare_pair(context, indices, &mut SharedResults::default());
             } else {
                 self.compare_pair(context, indices, shared);
@@ -76,8 +78,9 @@ impl AuditRow {
         indices: OldNew<usize>,
         shared: &mut SharedResults,
     ) {
-        let is_nothing_new = |results: &mut Vec<_>| keys(context, results).is_subset(&self.known);
-        let results = match shared.selected.take_if(is_nothing_new) {
+        // A new violation is reported, so it needs a real comparison that locates it in this pair.
+        let is_known = |results: &mut Vec<_>| keys_of(context, results).is_subset(&self.known);
+        let results = match shared.selected.take_if(is_known) {
             Some(results) => relabel(results, indices),
             None => selected_results(context, indices),
         };
@@ -91,7 +94,7 @@ impl AuditRow {
         // Keep `known` unchanged across an unreadable version, so that its changes are not
         // reported again afterwards.
         let made_earlier = if context.are_readable(indices) {
-            mem::replace(&mut self.known, keys(context, &results))
+            mem::replace(&mut self.known, keys_of(context, &results))
         } else {
             HashSet::default()
         };
@@ -127,23 +130,14 @@ impl AuditRow {
     }
 }
 
-fn keys(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
-    let mut keys = HashSet::default();
-    for result in results {
-        for violation in &result.violations {
-            keys.insert(ViolationKey::new(context, result, violation));
-        }
-    }
-    keys
-}
-
 /// Whether the results of one pair also hold for other pairs with the same schemas.
 fn can_share(
     context: &CheckContext<'_>,
     indices: OldNew<usize>,
     results: &[ComparisonResult],
 ) -> bool {
-    // A violation about a whole version has its name as the element.
+    // A violation about a whole version has the version's name as its element, which would be wrong for
+    // any other pair.
     let names = [indices.old, indices.new].map(|index| context.version(index).origin.to_string());
     let mut violations = results.iter().flat_map(|result| &result.violations);
 
@@ -172,7 +166,7 @@ fn add_to_matrix(
     shared: &mut SharedResults,
 ) {
     if !context.are_readable(indices) {
-        row.add_unread();
+        row.add_unreadable();
         return;
     }
     if is_selected(context, indices) && context.options.strategy.directions() == Direction::BOTH {
@@ -186,7 +180,7 @@ fn add_to_matrix(
         ..context.request(indices.new).only_against(indices.old)
     };
     let results = shared.for_matrix.take();
-    let results = results.unwrap_or_else(|| answer(context, &request));
+    let results = results.unwrap_or_else(|| compare(context, &request).results);
     row.add(context, indices, &results);
     if can_share(context, indices, &results) {
         shared.for_matrix = Some(results);
@@ -198,14 +192,8 @@ fn selected_results(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<C
     if !is_selected(context, indices) {
         return Vec::new();
     }
-    answer(
-        context,
-        &context.request(indices.new).only_against(indices.old),
-    )
-}
-
-fn answer(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<ComparisonResult> {
-    compare(context, request).results
+    let request = context.request(indices.new).only_against(indices.old);
+    compare(context, &request).results
 }
 
 /// Whether the strategy compares two versions.

@@ -143,7 +143,8 @@ fn how_to_pass(
     Some("accept the change".to_owned())
 }
 
-/// Completes an `edit` that only lets new readers read old data, if the strategy asks for more.
+/// Completes the help for an `edit` that only lets new readers read old data, such as adding an Avro
+/// alias. Unless the strategy only checks that direction, the user must also change the strategy.
 pub fn with_backward_strategy(context: &CheckContext<'_>, edit: String) -> String {
     if context.options.strategy.directions() == [Direction::Backward] {
         return edit;

@@ -1,6 +1,7 @@
 //! Builds findings from groups of violations: their locations, messages, fixes and status.
 //!
-//! This is expensive, so it only runs for findings that are reported.
+//! This is expensive, so it only runs for findings that are reported. `advice` adds a safe upgrade
+//! order to the help, where there is one.
 
 mod advice;
 
@@ -16,7 +17,7 @@ use super::compare::compare_with_rejections;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
-use super::violation_key::ViolationKey;
+use super::violation_key::{ViolationKey, keys_of};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
     Description, ElementKind, Finding, Fix, FixEffect, Level, Occurrence, OldNew, RuleClass,
@@ -30,7 +31,6 @@ const MANY_MESSAGES: usize = 1_000;
 /// Builds the findings of one history.
 pub struct Describer<'a> {
     context: &'a CheckContext<'a>,
-
     suppressor: Suppressor<'a>,
     /// The violations between two existing versions, for the pairs that were needed so far.
     earlier_breaks: HashMap<OldNew<usize>, HashSet<ViolationKey>>,
@@ -176,8 +176,8 @@ impl<'a> Describer<'a> {
         description
     }
 
-    /// Returns the help text. The rule's own help explains how to fix the proposed version, which
-    /// is no use if an existing version is at fault or the branch is merely out of date.
+    /// Replaces or extends the rule's help where it would mislead. That help explains how to fix the
+    /// proposed version, which is no use if an existing version is at fault or the branch is out of date.
     fn adapt_help(&mut self, group: &ViolationGroup<'_>, description: Description) -> Description {
         let affects_latest = group
             .shown_violations()
@@ -231,19 +231,20 @@ impl<'a> Describer<'a> {
         }
         match self.introduced_in(main) {
             Some(index) => {
-                help_for_old_break(group, description, &self.context.version(index).name())
+                help_for_past_break(group, description, &self.context.version(index).name())
             }
             None => description,
         }
     }
 
-    /// Returns the version that added this violation, unless that is the proposed one.
+    /// Returns the index of the existing version that first had this violation. `None` if the proposed
+    /// version introduced it.
     fn introduced_in(&mut self, leveled: LeveledViolation<'_>) -> Option<usize> {
         let context = self.context;
         let LeveledViolation {
             result, violation, ..
         } = leveled;
-        // The old breaks with a found version were already left out.
+        // Against a found version, old breaks were already left out, so the branch added this violation.
         let old = result
             .existing
             .filter(|&index| !context.options.is_found(index))?;
@@ -259,7 +260,8 @@ impl<'a> Describer<'a> {
         let later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
         let later: Vec<_> = later.collect();
         let (&latest, between) = later.split_last()?;
-        // Each step is a comparison. If the break was added more than once, any of those versions is acceptable.
+        // Use a binary search, because each probe is a full comparison. If the break was added, undone
+        // and added again, either of the versions that added it will do.
         has_break(latest).then(|| later[between.partition_point(|&index| !has_break(index))])
     }
 
@@ -310,7 +312,8 @@ impl<'a> Describer<'a> {
             return None;
         }
 
-        // Readers still need the value of a closed enum, so the help says to keep it.
+        // Readers still need a value that was removed from a closed enum. The help says to keep the
+        // value, so do not offer to reserve it.
         let loses_enum_value = group.errors_and_warnings().any(|leveled| {
             leveled.violation.class == RuleClass::Break
                 && leveled.violation.node.element().kind == Some(ElementKind::Value)
@@ -328,18 +331,15 @@ impl<'a> Describer<'a> {
 
 fn violations_between(context: &CheckContext<'_>, indices: OldNew<usize>) -> HashSet<ViolationKey> {
     let request = context.request(indices.new).only_against(indices.old);
-    let mut keys = HashSet::default();
-    for result in compare_with_rejections(context, &request) {
-        for violation in &result.violations {
-            keys.insert(ViolationKey::new(context, &result, violation));
-        }
-    }
-    keys
+    keys_of(context, &compare_with_rejections(context, &request))
 }
 
-/// Replaces the help for a break that the latest version has too, because undoing it would break
-/// that version. Only an automatic fix is known to be safe.
-fn help_for_old_break(
+/// Replaces the help for a break that an existing version, named `since`, introduced.
+///
+/// If `v2` changed a type of `v1` and the proposed `v3` keeps it, the usual advice to change the type
+/// back would break `v2`. The rule's help is only kept if there is an automatic fix, which is known to be
+/// safe.
+fn help_for_past_break(
     group: &ViolationGroup<'_>,
     description: Description,
     since: &str,
@@ -391,7 +391,7 @@ fn affected_methods<'u>(group: &ViolationGroup<'_>, usage: &'u Usage) -> &'u Use
     }
 }
 
-/// Sort key for findings: by level, then by source location.
+/// Orders findings by descending level, and then by location.
 fn sort_key(finding: &Finding) -> impl Ord {
     (Reverse(finding.level), &finding.location, &finding.element)
 }

@@ -105,9 +105,11 @@ fn notes_on_unstaged(
 fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> {
     let environment = args.comparison.reading.inputs().environment;
     let checked: Option<Vec<_>> = args.proposed.iter().map(Source::path).collect();
-    let Some(checked) =
-        checked.filter(|_| (args.staged && !environment.is_ci()) || environment.is_commit_hook())
-    else {
+    let is_committing = (args.staged && !environment.is_ci()) || environment.is_commit_hook();
+    if !is_committing {
+        return Ok(None);
+    }
+    let Some(checked) = checked else {
         return Ok(None);
     };
     let others: Vec<_> = args
@@ -161,9 +163,8 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         .report
         .findings()
         .any(|finding| *finding.rule == settings_changed::RULE && finding.fails());
-    let accept_arguments = args
-        .for_accept()
-        .filter(|_| run.accept_directories.len() == 1 && !is_denied);
+    let can_accept = run.accept_directories.len() == 1 && !is_denied;
+    let accept_arguments = if can_accept { args.for_accept() } else { None };
     let report = CheckReport {
         accept_arguments,
         ..run.report

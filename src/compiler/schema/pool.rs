@@ -57,7 +57,10 @@ pub struct Pool {
     pub services: Vec<Service>,
     /// A copy of each extended message, with its extension fields. Sorted by the original's id.
     pub extended: Vec<ExtendedMessage>,
-    /// A message for each declaration of an extension. Their ids follow those of `extended`.
+    /// For each declared extension field, a copy of the extended message whose only member is that field.
+    ///
+    /// Several files can declare the same extension, but `extended` keeps only one declaration. These copies
+    /// let each declaration be compared on its own. Their ids follow those of `extended`.
     pub isolated: Vec<ExtendedMessage>,
 }
 
@@ -84,7 +87,8 @@ impl Pool {
         messages.chain(enums)
     }
 
-    /// The fields of a type, each with its message. A map counts as a field of its value type.
+    /// The fields whose type is `target`, each with the message that declares it. For a map, the value
+    /// type counts.
     pub fn fields_using(&self, target: Target) -> impl Iterator<Item = (&Message, &Field)> {
         let messages = self.messages.iter().filter(|message| !message.map_entry);
         messages
@@ -203,7 +207,8 @@ impl Pool {
         self.nearest_types(starts, usize::MAX)
     }
 
-    /// Like [`Self::reachable_types`], but stops searching after `limit` types.
+    /// Like [`Self::reachable_types`], but stops searching once it has `limit` types. The result can be
+    /// longer, because the fields of a message are always visited together.
     pub fn nearest_types(
         &self,
         starts: impl IntoIterator<Item = MessageId>,
@@ -269,7 +274,7 @@ impl Pool {
         })
     }
 
-    /// Returns a message for each declaration of an extension, which is its only field.
+    /// Returns the ids of the messages in [`Self::isolated`]. Each has one extension as its only field.
     pub fn isolated_extensions(&self) -> impl Iterator<Item = MessageId> {
         let start = self.messages.len() + self.extended.len();
         (to_u32(start)..to_u32(start + self.isolated.len())).map(MessageId)

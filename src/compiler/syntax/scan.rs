@@ -1,4 +1,8 @@
-//! Summarizes a file from its tokens, without parsing it. This also works if it has syntax errors.
+//! Summarizes a `.proto` file from its tokens, without parsing it.
+//!
+//! The summary has a digest of each top-level type, and the names that the type uses. That is enough to tell
+//! which types a commit changed, so that only those need to be parsed. Scanning never fails: a file with
+//! syntax errors yields the declarations that can still be recognized.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 use std::mem;
@@ -13,10 +17,11 @@ use super::lexer::{Lexer, TokenKind, integer_value};
 use super::statements::kind_of_keyword;
 use crate::model::{FullName, ScannedExtension, ScannedFile, ScannedType, TypeUse};
 
+/// Seeded randomly, so digests can only be compared within one process.
 static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::default);
 
-/// The maximum number of words kept of one statement. This bounds the memory for a hostile file, and no
-/// valid declaration has that many.
+/// The maximum number of tokens to keep for one statement. This bounds the memory for a hostile file, and
+/// no valid declaration has that many.
 const MAX_WORDS_PER_STATEMENT: usize = 10_000;
 
 /// The maximum number of open blocks, which is far more than the parser accepts.
@@ -77,13 +82,17 @@ pub fn scan_file(text: &[u8]) -> ScannedFile {
 
 #[derive(Default)]
 struct TopLevelStatement {
-    /// Empty unless it declares a message, an enum or a service.
+    /// Empty unless the statement declares a message, an enum or a service.
     name: EcoString,
+    /// A hash of the tokens, so comments and formatting do not affect it.
     digest: u64,
     uses: Vec<TypeUse>,
+    /// The messages named by `extend` blocks, at any depth.
     extended: Vec<EcoString>,
-    /// Whether it applies to all types of the file, as the syntax and the features do.
+    /// Whether the statement affects every type in the file, as `syntax` and `option features` do. It then
+    /// becomes part of the digest of each type.
     is_setting: bool,
+    /// Whether the statement has an unmatched `{` or `}`.
     is_unbalanced: bool,
 }
 
@@ -92,7 +101,8 @@ impl TopLevelStatement {
     fn read(lexer: &mut Lexer<'_>) -> Option<Self> {
         let mut statement = Self::default();
         let mut hasher = DIGEST_KEY.build_hasher();
-        // For each open block, a hash of the nested message that it is in.
+        // The scope of each open block: a hash of the names of the nested messages that lead to it, or 0 if
+        // there are none. Scopes tell apart fields that have the same number in different nested messages.
         let mut scopes: Vec<u64> = Vec::new();
         // The tokens since the last `;`, `{` or `}`.
         let mut words: Vec<&[u8]> = Vec::new();
@@ -127,7 +137,8 @@ impl TopLevelStatement {
     /// `scope` is `None` at the top level.
     fn add(&mut self, words: &[&[u8]], scope: Option<u64>) -> u64 {
         match (words, scope) {
-            // The value of an option, as in `Money total = 1 [(validate.rules).message = {`.
+            // A `{` after `=` opens the value of an option, not a message named `=`. The words can still
+            // declare a field, as in `Money total = 1 [(validate.rules).message = {`.
             ([.., b"="], Some(scope)) => self.add_field(words, scope),
             ([.., b"message" | b"enum" | b"service", b"="], None) => {}
             // Before the keyword, there can be `export` or `local`, or a statement that lacks its `;`.

@@ -1,5 +1,8 @@
-//! Compares copies under every reading. A break fails the check if it exists under all of them, and
-//! is a `COPY_CONFLICT` otherwise.
+//! Compares copies of a name when it is unknown which old copy became which new one.
+//!
+//! A *reading* is one possible answer. If `a/order.proto` and `b/order.proto` declare different versions
+//! of `Order` and are merged into one file, there are two readings. A break fails the check if it exists
+//! under all readings, and is a `COPY_CONFLICT` otherwise.
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -14,13 +17,14 @@ use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
 /// The limit on the [cost](CopyComparer::cost) of all comparisons of copies in two versions.
 const MAX_COST: usize = 50_000_000;
 
-/// The cost of a comparison of the smallest schemas.
+/// The minimum cost of a comparison, which also limits the number of comparisons of tiny schemas.
 const MIN_COST: usize = 2_500;
 
-/// The number of uncertain renames that are compared. They only add detail to a removal.
+/// The maximum number of uncertain renames to compare. Skipping the rest hides no removal, since their
+/// comparisons only add warnings.
 const MAX_UNCERTAIN_RENAMES: usize = 200;
 
-/// The differing copies of one name, of which only the user knows the live ones.
+/// Differing old and new copies of one name. The files do not say which of them programs use.
 #[derive(Debug)]
 pub struct Ambiguity<D> {
     pub kind: AmbiguityKind,
@@ -28,11 +32,12 @@ pub struct Ambiguity<D> {
     pub(super) is_service: bool,
 }
 
+/// How the new variants may relate to the old ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AmbiguityKind {
     /// Each new variant replaces one of the old ones.
     Replaced,
-    /// The users of the old variants may now use the new ones, which already existed.
+    /// The old variants were deleted. Their users may now use the new ones, which already existed.
     Deleted,
     /// The new variants may supersede the old ones, which still exist.
     Added,
@@ -40,7 +45,7 @@ pub enum AmbiguityKind {
     Renamed,
 }
 
-/// A definition that stands for all identical ones.
+/// One definition that represents a group of `count` identical copies.
 #[derive(Debug)]
 pub struct Variant<D> {
     pub definition: D,
@@ -91,7 +96,9 @@ impl<D> Ambiguity<D> {
         }
     }
 
-    /// Drops added and deleted types that equal another copy. Returns `None` if nothing is left.
+    /// Drops each added or deleted variant that equals a copy on the other side, since switching between
+    /// identical copies is harmless. Deleted services are kept, because they are always reported. Returns
+    /// `None` if nothing is left to compare.
     pub(super) fn without_known_copies(mut self) -> Option<Self> {
         let counts = self.counts();
         let OldNew { old, new } = &mut self.variants;
@@ -105,6 +112,7 @@ impl<D> Ambiguity<D> {
         (!old.is_empty() && !new.is_empty()).then_some(self)
     }
 
+    /// Maps each variant's digest to its number of copies.
     fn counts(&self) -> OldNew<HashMap<u64, usize>> {
         self.variants.as_ref().map(|side| {
             side.iter()
@@ -124,9 +132,11 @@ pub trait CopyComparer: Sized {
     /// Estimates the work of [`Self::compare`], in declarations.
     fn cost(&self, definitions: OldNew<&Self::Definition>) -> usize;
 
+    /// Returns the name and location of a definition, for messages.
     fn site(&self, definition: &Self::Definition) -> CopySite;
 
-    /// Adds the findings about `ambiguities` to the comparison of everything else.
+    /// Compares the `ambiguities` under every reading, and adds the violations to `certain`, the result
+    /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`].
     fn settle(
         &self,
         ambiguities: &[Ambiguity<Self::Definition>],
@@ -166,12 +176,14 @@ pub trait CopyComparer: Sized {
 
 struct LimitExceeded;
 
+/// The state of [`CopyComparer::settle`].
 struct Readings<'a, C> {
     comparer: &'a C,
     request: &'a ComparisonRequest<'a>,
     cost: usize,
     /// The elements that already fail the check.
     broken_elements: HashSet<String>,
+    /// The pairs of files that already have a `COPY_CONFLICT`. Each pair is reported once.
     conflicting_files: HashSet<OldNew<String>>,
     results: Vec<ComparisonResult>,
 }
@@ -191,7 +203,8 @@ impl<C: CopyComparer> Readings<'_, C> {
             let variants = OldNew { old, new };
             let reading = self.compare(variants)?;
             self.report_conflict(variants, &reading);
-            // Whoever switches to the other copy sees its differences.
+            // A program that switches to the other copy sees all of its differences. So they restrict the
+            // upgrade order, and the summary must not say that nothing changed.
             self.results.push(ComparisonResult {
                 rollout: reading.rollout,
                 skips_changes: true,
@@ -209,9 +222,10 @@ impl<C: CopyComparer> Readings<'_, C> {
 
     /// Warns if the members of a removed type would break, had it been renamed.
     fn try_rename(&mut self, ambiguity: &Ambiguity<C::Definition>) -> Result<(), LimitExceeded> {
-        let variants = ambiguity.variants.as_ref().map(|side| side.first()).both();
-        let Some(variants) = variants.filter(|_| self.request.is_wanted(&message_removed::RULE))
-        else {
+        if !self.request.is_wanted(&message_removed::RULE) {
+            return Ok(());
+        }
+        let Some(variants) = ambiguity.variants.as_ref().map(|side| side.first()).both() else {
             return Ok(());
         };
 
@@ -233,7 +247,8 @@ impl<C: CopyComparer> Readings<'_, C> {
         Ok(())
     }
 
-    /// Compares each new variant with all old ones, and reports the most favorable reading.
+    /// Compares each new variant with all old ones, and reports the reading with the fewest breaks. If
+    /// that has none, the readings that do break are reported as conflicts.
     fn try_predecessors(
         &mut self,
         ambiguity: &Ambiguity<C::Definition>,
@@ -246,7 +261,8 @@ impl<C: CopyComparer> Readings<'_, C> {
         for new in &ambiguity.variants.new {
             let mut readings = Vec::new();
             for old in &ambiguity.variants.old {
-                // Two definitions that both moved unchanged conflicted just as much before.
+                // Skip two differing copies that both moved unchanged, as when their parent directory is
+                // renamed. The move adds no conflict between them.
                 if old.digest == new.digest || !has_only_moved(old) || !has_only_moved(new) {
                     readings.push((old, self.compare(OldNew { old, new })?));
                 }
@@ -281,7 +297,10 @@ impl<C: CopyComparer> Readings<'_, C> {
         Ok(())
     }
 
-    /// Whether two copies are incompatible in either order, as where many programs have their own `Request`.
+    /// Whether two of the `copies` break each other, whichever is taken as the old one.
+    ///
+    /// The name then stands for unrelated types, as when each program in a repository declares its own
+    /// `Request`. One more copy is not worth a warning.
     fn already_conflict(
         &mut self,
         copies: &[Variant<C::Definition>],
@@ -313,7 +332,8 @@ impl<C: CopyComparer> Readings<'_, C> {
         Ok(self.comparer.compare(definitions))
     }
 
-    /// Returns the first break, apart from the fact that the copies are in different files.
+    /// Returns the first break in an element that does not fail the check yet. Ignores violations about
+    /// the files themselves, since copies are always in different files.
     fn first_break<'p>(&self, reading: &'p ComparisonResult) -> Option<&'p AnyViolation> {
         reading.violations.iter().find(|violation| {
             let is_about_file = violation
@@ -345,7 +365,8 @@ impl<C: CopyComparer> Readings<'_, C> {
         }
     }
 
-    /// Returns where two variants are, unless their files already have a conflict.
+    /// Returns the sites of two variants, and marks their pair of files as reported. `None` if it already
+    /// was.
     fn unreported(
         &mut self,
         variants: OldNew<&Variant<C::Definition>>,

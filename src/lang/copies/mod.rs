@@ -1,7 +1,8 @@
 //! Pairs the definitions that share a full name, for all languages.
 //!
-//! A repository can define a name several times, and nothing says which copy is live. Paths are
-//! therefore never ranked. For each name:
+//! A repository can define `shop.Order` in several files, such as one per service and a test fixture.
+//! Each definition is a *copy*. Nothing says which copies programs use, so no path is preferred over
+//! another. For each name:
 //!
 //! 1. Definitions at the same path are compared. The other old ones are *gone*, and the other new
 //!    ones have *appeared*.
@@ -10,9 +11,12 @@
 //!    compared with the remaining copies.
 //! 4. If some only appeared, they are compared with the old copies.
 //!
-//! Production files go through all four steps first, and only their leftovers pair with other
-//! files. `pairing` runs the steps. Where it cannot tell which reading is right, it returns an
-//! [`Ambiguity`], which `ambiguity` settles by trying all readings. `renames` chooses among the
+//! Production files go through all four steps first, and only their unpaired definitions are paired
+//! with *auxiliary* files: test, vendored and excluded ones. Otherwise, saving the old schema as a
+//! fixture could hide a break.
+//!
+//! `pairing` runs the steps. Where it cannot tell which old copy became which new one, it returns an
+//! [`Ambiguity`], which `ambiguity` settles by comparing every possibility. `renames` chooses among the
 //! candidates of step 3.
 
 mod ambiguity;

@@ -1,4 +1,5 @@
-//! Pairs definitions by path and contents, without comparing them.
+//! Pairs definitions by path and digest, without comparing them. The steps are numbered as in the [parent
+//! module](super).
 
 use std::cell::LazyCell;
 use std::hash::Hash;
@@ -23,16 +24,18 @@ pub trait Definition: Copy {
 
     fn role(self) -> FileRole;
 
-    /// Whether the file is among the checked ones. A pair matters if either side is.
+    /// Whether the file is among the checked ones. A pair is only reported if at least one side is.
     fn is_selected(self) -> bool;
 
-    /// Whether programs call it, so that an unused copy cannot stand in for it.
+    /// Whether the definition is an RPC service. Clients lose a service that is removed, even if another
+    /// file still has a copy.
     fn is_service(self) -> bool;
 
     /// Hashes the definition and the types that it uses. Only called if there are several copies.
     fn digest(self) -> u64;
 
-    /// Hashes the properties of the file that a move preserves. This tells identical copies apart.
+    /// Hashes the properties of the file that a move preserves. When identical copies move, this tells
+    /// which old file became which new one.
     fn file_digest(self) -> u64;
 }
 
@@ -46,7 +49,7 @@ pub enum FileRole {
 
 /// The outcome for the definitions of one or more names.
 pub struct Pairing<D> {
-    /// Versions of the same definition, under every reading.
+    /// The old and new definitions that certainly correspond.
     pub pairs: Vec<OldNew<D>>,
     pub ambiguities: Vec<Ambiguity<D>>,
     /// The definitions without a counterpart.
@@ -90,8 +93,10 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Compares the moved `copies` of one name with those that stayed. In a change that
-    /// [merges](Self::has_merges) other copies, those may just have been left behind.
+    /// Adds an ambiguity between the `copies` of one name that moved and those that stayed in place.
+    ///
+    /// Only call this for a change that [merges](Self::has_merges) copies. If `a/` and `b/` are merged
+    /// into `common/`, the users of a copy that stays in `c/` may be meant to switch to `common/`, too.
     pub fn add_left_behind(&mut self, copies: &OldNew<Vec<D>>) {
         let live = copies.as_ref().map(|side| {
             side.iter()
@@ -113,22 +118,24 @@ impl<D: Definition> Pairing<D> {
 
     /// Runs steps 3 and 4 for the definitions of one name that are `left` after the search for renames.
     ///
-    /// `copies` has all definitions of that name. `is_deleted` tells whether the whole file of an old one is gone.
+    /// `copies` has all definitions of that name. `is_deleted` tells whether the whole file of an old
+    /// definition is gone.
     pub fn add_leftovers(
         &mut self,
         mut left: OldNew<Vec<D>>,
         copies: &OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
-        let namesakes = Namesakes::new(copies);
-        let is_deleted = |old| is_deleted(old) || !namesakes.backups.0.is_empty();
+        let others = OtherCopies::new(copies);
+        // A definition that was moved to an archive counts as deleted with its file.
+        let is_deleted = |old| is_deleted(old) || !others.backups.0.is_empty();
         let production = left
             .as_ref()
-            .map(|side| namesakes.backups.with_role(side, FileRole::Production));
-        self.add_gone(production.old, &namesakes, &mut left, is_deleted);
-        self.add_appeared(production.new, &namesakes, &mut left);
+            .map(|side| others.backups.with_role(side, FileRole::Production));
+        self.add_gone(production.old, &others, &mut left, is_deleted);
+        self.add_appeared(production.new, &others, &mut left);
 
-        // Any copy can stand in for a deleted auxiliary file.
+        // Deleting a test or vendored file is no removal if a checked file still declares the name.
         if copies.new.iter().any(|new| new.is_selected()) {
             left.old
                 .retain(|old| old.role() == FileRole::Production || !is_deleted(*old));
@@ -137,18 +144,20 @@ impl<D: Definition> Pairing<D> {
         self.unpaired.new.extend(left.new);
     }
 
-    /// Step 3: relates `gone` production definitions to the remaining copies or, without any, to new
-    /// auxiliary ones. Removes from `left` what that accounts for.
+    /// Step 3: pairs the `gone` production definitions with the production copies that remain or, if
+    /// there are none, with auxiliary copies that appeared. Removes the definitions that this explains
+    /// from `left`.
     fn add_gone(
         &mut self,
         mut gone: Vec<D>,
-        Namesakes {
+        OtherCopies {
             live, auxiliary, ..
-        }: &Namesakes<D>,
+        }: &OtherCopies<D>,
         left: &mut OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
-        // A service that is taken out of its file is lost to its clients, whatever other files say.
+        // If a service is removed from a file that still exists, its clients lose it. That stays a
+        // removal, even if another file has a copy.
         let is_lost = |old: &D| old.is_service() && !is_deleted(*old);
         gone.retain(|old| !is_lost(old));
         if gone.is_empty() {
@@ -168,14 +177,15 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Step 4: relates production definitions that `appeared` to the old copies or, without any, to
-    /// auxiliary ones that are gone. Removes from `left` what that accounts for.
+    /// Step 4: pairs the production definitions that `appeared` with the old production copies or, if
+    /// there are none, with auxiliary copies that are gone. Removes the definitions that this explains
+    /// from `left`.
     fn add_appeared(
         &mut self,
         mut appeared: Vec<D>,
-        Namesakes {
+        OtherCopies {
             live, auxiliary, ..
-        }: &Namesakes<D>,
+        }: &OtherCopies<D>,
         left: &mut OldNew<Vec<D>>,
     ) {
         if appeared.is_empty() {
@@ -192,7 +202,8 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Step 2, which also applies to the copies of a renamed definition. Neither list is empty.
+    /// Step 2: pairs the definitions that are `gone` with those that `appeared`, or adds an ambiguity if
+    /// the choice matters. Also used for the copies of a renamed definition. Neither list may be empty.
     pub fn add_successors(&mut self, gone: &[D], appeared: &[D]) {
         if let [old] = *gone {
             self.pairs
@@ -221,13 +232,14 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Pairs identical `gone` definitions with those that `appeared`.
+    /// Pairs `gone` definitions, which are all identical, with those that `appeared`.
     fn add_interchangeable(&mut self, gone: &[D], appeared: &[D]) {
         // Copies that move together keep their order, so the findings name the expected files.
         let (gone, appeared) = (sorted_by_path(gone), sorted_by_path(appeared));
         self.add_each_once(&gone, &appeared);
 
-        // A selected definition can have become any of the new ones, even if another is paired with them.
+        // A pair of two unchecked files is not reported. But the checked definition may be the one that
+        // became the unchecked new copy, so compare those two as well.
         if let Some(&old) = gone.iter().find(|old| old.is_selected())
             && gone.iter().any(|old| !old.is_selected())
         {
@@ -293,8 +305,8 @@ impl<D: Definition> Pairing<D> {
     }
 }
 
-/// The copies that the leftovers of one name can be related to.
-struct Namesakes<D: Definition> {
+/// The copies that steps 3 and 4 can pair with the unpaired definitions of one name.
+struct OtherCopies<D: Definition> {
     /// The selected production copies.
     live: OldNew<Vec<D>>,
     /// The auxiliary copies that are gone or appeared.
@@ -302,7 +314,7 @@ struct Namesakes<D: Definition> {
     backups: Backups<D>,
 }
 
-impl<D: Definition> Namesakes<D> {
+impl<D: Definition> OtherCopies<D> {
     fn new(copies: &OldNew<Vec<D>>) -> Self {
         let displaced = displaced(copies);
         let backups = Backups::among(&displaced);
@@ -351,8 +363,11 @@ pub fn version_of(package: &str) -> Option<&str> {
     matches!(last.as_bytes(), [b'v', b'0'..=b'9', ..]).then_some(last)
 }
 
-/// The paths at which a gone definition appeared unchanged, in an archive. Like a fixture, such a
-/// copy must not end the search for what became of the original.
+/// The paths in [archive directories](ARCHIVES) at which a gone definition appeared unchanged.
+///
+/// These copies count as auxiliary. Suppose that a branch renames `Order` to `Purchase`, changes a
+/// field's type, and saves the old file in `archive/`. If `Order` were paired with its backup, the rename
+/// would never be found, and neither would the break.
 struct Backups<D: Definition>(HashSet<D::Path>);
 
 impl<D: Definition> Backups<D> {
@@ -371,6 +386,7 @@ impl<D: Definition> Backups<D> {
         )
     }
 
+    /// Returns the `definitions` that have `role`, where a backup is always auxiliary.
     fn with_role(&self, definitions: &[D], role: FileRole) -> Vec<D> {
         let role_of = |copy: D| {
             if self.0.contains(&copy.path()) {

@@ -1,7 +1,9 @@
 //! Chooses among the candidates for a rename, by their contents alone.
 //!
-//! No order of paths or names picks one. Rivals that the evidence cannot tell apart stay unmatched, so
-//! that a break between them only warns.
+//! Two candidates are *rivals* if they have the same old name or the same new name. Suppose that `Order`
+//! is removed, and `Purchase` and `Sale` are added with similar fields. If the evidence for both is
+//! equal, choosing by name or path would make the verdict arbitrary. Both stay *uncertain* instead, so
+//! that a break in either only warns.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -11,14 +13,14 @@ use itertools::Itertools;
 
 use crate::model::OldNew;
 
-/// The evidence for a possible rename. Greater is stronger.
+/// The evidence for a possible rename. Greater is stronger, and earlier fields outweigh later ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RenameEvidence {
-    /// False if the package [gains a version](super::gains_version), which by convention starts as a copy.
+    /// False if the package [gains a version](super::gains_version), as from `shop` to `shop.v2`.
     pub is_same_series: bool,
     /// Whether the members are the same.
     pub is_identical: bool,
-    /// How much else the two have in common, in a unit that the caller chooses.
+    /// Breaks ties, in a unit that the caller chooses, such as the number of types that two files share.
     pub support: usize,
     pub likeness: Likeness,
 }
@@ -26,15 +28,19 @@ pub struct RenameEvidence {
 /// How much the names of the members say about a rename.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likeness {
-    /// Too little to settle it, even without a rival.
+    /// The rename stays uncertain, even without a rival.
     Weak,
+    /// The rename is settled, unless a rival has equal evidence.
     Convincing,
     /// See [`stands_out`].
     StandsOut,
 }
 
 /// Whether a `candidate` for a rename keeps all of the `old` field names, including one that none of its
-/// `rivals` has. That tells apart sibling events, which share most of their fields.
+/// `rivals` has. `has` tells whether a candidate has a field.
+///
+/// Sibling events share most of their fields. If `Paid` and `Shipped` both have `id`, `time` and `user`,
+/// and both are renamed, only a field such as `amount` shows which new type was `Paid`.
 pub fn stands_out<F, C>(
     old: &[F],
     candidate: &C,
@@ -49,13 +55,18 @@ pub fn stands_out<F, C>(
 
 /// The possible renames that no better one rules out.
 pub struct RenameChoice<T> {
+    /// The renames that are treated as facts.
     pub settled: Vec<T>,
+    /// The renames that are reported as a removal and an addition, and in which a break only warns.
     pub uncertain: Vec<T>,
 }
 
 impl<T> RenameChoice<T> {
-    /// Settles each convincing rename that has no rival with as much `evidence`. Copies have the same
-    /// `names`, and so are no rivals.
+    /// Goes through the `possible` renames from the strongest `evidence` to the weakest, and settles each
+    /// convincing one that has no equally strong rival.
+    ///
+    /// `names` returns the old and the new name of a rename. Renames with the same two names are copies
+    /// of each other, and not rivals.
     pub fn among<N: Copy + Eq + Hash>(
         possible: Vec<T>,
         names: impl Fn(&T) -> OldNew<N>,
@@ -65,7 +76,7 @@ impl<T> RenameChoice<T> {
             settled: Vec::new(),
             uncertain: Vec::new(),
         };
-        let mut decided: OldNew<HashSet<N>> = OldNew::default();
+        let mut claimed: OldNew<HashSet<N>> = OldNew::default();
         let mut by_evidence: BTreeMap<_, Vec<T>> = BTreeMap::new();
         for rename in possible {
             by_evidence
@@ -75,7 +86,7 @@ impl<T> RenameChoice<T> {
         }
 
         for (evidence, mut rivals) in by_evidence.into_iter().rev() {
-            rivals.retain(|rename| is_open(&decided, names(rename)));
+            rivals.retain(|rename| is_free(&claimed, names(rename)));
             let distinct = rivals.iter().map(&names).unique().collect_vec();
             let successors = distinct.iter().counts_by(|names| names.old);
             let predecessors = distinct.iter().counts_by(|names| names.new);
@@ -84,7 +95,7 @@ impl<T> RenameChoice<T> {
                 let names = names(&rename);
                 let has_rival = successors[&names.old] > 1 || predecessors[&names.new] > 1;
                 // Identical rivals are interchangeable, so the first one wins.
-                if has_rival && evidence.is_identical && !is_open(&decided, names) {
+                if has_rival && evidence.is_identical && !is_free(&claimed, names) {
                     continue;
                 }
                 if evidence.likeness > Likeness::Weak && (evidence.is_identical || !has_rival) {
@@ -92,8 +103,8 @@ impl<T> RenameChoice<T> {
                 } else {
                     choice.uncertain.push(rename);
                 }
-                decided.old.insert(names.old);
-                decided.new.insert(names.new);
+                claimed.old.insert(names.old);
+                claimed.new.insert(names.new);
             }
         }
         choice
@@ -108,6 +119,7 @@ impl<T> RenameChoice<T> {
     }
 }
 
-fn is_open<N: Copy + Eq + Hash>(decided: &OldNew<HashSet<N>>, names: OldNew<N>) -> bool {
-    !decided.old.contains(&names.old) && !decided.new.contains(&names.new)
+/// Whether no other rename has claimed either of the two `names`.
+fn is_free<N: Copy + Eq + Hash>(claimed: &OldNew<HashSet<N>>, names: OldNew<N>) -> bool {
+    !claimed.old.contains(&names.old) && !claimed.new.contains(&names.new)
 }

@@ -17,8 +17,8 @@ use crate::model::{Rule, Version};
 pub struct RejectedClients {
     /// The versions that consumers cannot connect with, oldest first.
     pub rejected_consumers: Vec<Rejection>,
-    /// Set if even the latest version would be rejected as a new schema, for example when a client
-    /// serializes it differently. In that case, no similar schema can be registered.
+    /// Set if the broker would reject even the latest version, were it proposed as a new schema. This
+    /// affects a producer that serializes the schema differently, and any small edit of the schema.
     pub blocked: Option<Rejection>,
 }
 
@@ -36,8 +36,8 @@ pub struct Rejection {
     pub broker_line: String,
     /// Whether the rejection is new with PIP-246: the older root-name checker accepts the version.
     pub needs_pip_246: bool,
-    /// The effect on the audit's verdict. Compatible if the settings accept the break or lower its
-    /// level.
+    /// The effect on the audit's verdict. This is [`Verdict::Compatible`] if the user has accepted the
+    /// break or lowered its level.
     pub verdict: Verdict,
 }
 

@@ -240,9 +240,10 @@ fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> Ver
 fn describe_broker(result: ResultView<'_>) -> Option<String> {
     let check = result.as_check()?;
     let subject = &check.subject;
-    let accepts = subject
-        .registry_accepts
-        .filter(|_| subject.profile.mirrors_broker())?;
+    if !subject.profile.mirrors_broker() {
+        return None;
+    }
+    let accepts = subject.registry_accepts?;
     let verb = if accepts { "accepts" } else { "rejects" };
     let object = match &subject.root {
         Some(_) => "it",
@@ -342,7 +343,10 @@ fn has_exceptions(result: ResultView<'_>) -> bool {
 
 /// Continues the summary of an audit whose strategy holds, although two versions conflict.
 fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
-    let matrix = result.matrix().filter(|_| !has_exceptions(result))?;
+    let matrix = result.matrix()?;
+    if has_exceptions(result) {
+        return None;
+    }
     let pair = matrix.latest_conflict(result.subject().strategy)?;
     let [reader, writer] = [pair.reader, pair.writer].map(|index| matrix.versions[index].name());
     Some(format!(

@@ -1,4 +1,8 @@
 //! Finds clients that the broker rejects even though their schemas are registered or accepted.
+//!
+//! The broker checks a consumer whenever it connects, even if its schema is registered. It also recognizes
+//! a registered Protobuf schema only by its bytes, so a producer that serializes the same schema differently
+//! is checked as if it proposed a new version.
 
 use std::sync::Arc;
 
@@ -22,7 +26,6 @@ pub(super) fn advice(
     request: &CheckRequest,
     compared: &SelectedComparisons,
 ) -> (Diagnostics, Option<Rejection>) {
-    let rejected = rejections(compared);
     let mut notes = Diagnostics::default();
     if needs_pip_246(topic, request, compared) {
         notes.note(match topic {
@@ -30,8 +33,9 @@ pub(super) fn advice(
             None => ASSUMES_PIP_246.to_owned(),
         });
     }
-    let Some(topic) = topic.filter(|_| rejected.is_empty()) else {
-        return (notes, None);
+    let topic = match topic {
+        Some(topic) if rejections(compared).is_empty() => topic,
+        _ => return (notes, None),
     };
 
     if compared.reused.is_some() {
@@ -62,7 +66,8 @@ struct RejectedViolation {
 /// Finds the clients that the broker would reject on this topic: consumers using any registered
 /// version, and producers that serialize the latest schema differently.
 ///
-/// Returns `None` if any version is unreadable. `matrix` is only an optimization.
+/// Returns `None` if any version is unreadable. The audit's `matrix` only saves time: pairs that it shows
+/// as compatible are not compared again. The audit's `findings` tell which breaks the user has accepted.
 pub fn rejected_clients(
     topic: &TopicHistory,
     matrix: Option<&Matrix>,
@@ -113,11 +118,13 @@ pub(super) fn needs_pip_246(
 ) -> bool {
     let rejected = rejections(compared);
     let has_line_in = |form: LineForm| rejected.iter().any(|facts| facts.form == form);
+    // PIP-246 only affects native Protobuf schemas. Any broker rejects an incompatible Avro key or value.
     if !has_line_in(LineForm::Native) || has_line_in(LineForm::Avro) {
         return false;
     }
 
-    // The root-name checker does not compare declarations, so the plan contains all its rejections.
+    // The root-name checker does not compare declarations, so its plan already has every rejection and
+    // does not need to be run.
     topic.is_none_or(|topic| {
         !topic
             .plan(&request.with_checker(Checker::RootName))
@@ -281,13 +288,13 @@ fn verdict(topic: &TopicHistory, violation: &AnyViolation, findings: &[Finding])
     }
 }
 
-/// Whether every break in the violation's declaration has been accepted.
+/// Whether the violation's declaration has an accepted break, and no finding that still fails.
 ///
 /// The violation itself does not have to match an accepted break, since a consumer with an old
 /// version effectively proposes the reverse change.
 fn is_accepted(violation: &AnyViolation, findings: &[Finding]) -> bool {
-    let mut about_it = findings
+    let mut related = findings
         .iter()
         .filter(|finding| finding.element == violation.element);
-    about_it.clone().any(|finding| finding.accepted().is_some()) && !about_it.any(Finding::fails)
+    related.clone().any(|finding| finding.accepted().is_some()) && !related.any(Finding::fails)
 }

@@ -87,11 +87,13 @@ impl Registry for Pulsar {
         matrix: Option<&Matrix>,
         findings: &[Finding],
     ) -> Option<RejectedClients> {
-        let topic = versions
-            .topic()
-            .filter(|_| versions.options().has_verdict)?;
+        let topic = versions.topic()?;
+        if !versions.options().has_verdict {
+            return None;
+        }
         // Clients are checked under PIP-246, so results from a different checker do not apply.
-        let matrix = matrix.filter(|_| self.broker.checker == Checker::Advanced);
+        let uses_pip_246 = self.broker.checker == Checker::Advanced;
+        let matrix = if uses_pip_246 { matrix } else { None };
         clients::rejected_clients(topic, matrix, findings)
     }
 }

@@ -55,7 +55,8 @@ pub fn correction(argument: &str) -> Option<String> {
     Some(format!("buf input syntax is not supported: {advice}"))
 }
 
-/// Returns the source for a URL that points to a registry rather than to a file.
+/// Returns the source for a URL that points to a registry rather than to a file. For example,
+/// `http://host/subjects/orders/versions` becomes `confluent:orders`.
 fn registry_source(url: &str) -> Option<String> {
     let (_, address) = url
         .split_once("://")

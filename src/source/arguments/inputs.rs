@@ -35,7 +35,8 @@ pub struct Inputs {
     pub(crate) covers_branch: bool,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
-    /// Whether `against` stands for a registry, which can already have the proposed version and later ones.
+    /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions
+    /// ends before the proposed one. A registry can already hold that version and later ones, so all count.
     pub(crate) is_deployment: bool,
     /// Patterns for packages and paths to treat as import-only.
     pub exclude: Vec<String>,
@@ -69,7 +70,7 @@ impl Inputs {
         self.proposed.iter().chain(&self.against)
     }
 
-    /// Spells a command with the options of this run.
+    /// Returns a command line to suggest to the user: `arguments`, followed by the options of this run.
     pub(crate) fn suggest(&self, arguments: &[&str]) -> String {
         let words = arguments
             .iter()

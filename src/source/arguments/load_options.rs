@@ -1,4 +1,4 @@
-//! Options for loading.
+//! The settings that loading needs. A subject is defined in `check/`, which this module cannot depend on.
 
 use crate::model::{Profile, Rule, Strategy, UnknownName};
 
@@ -13,7 +13,8 @@ pub struct LoadOptions<'a> {
     pub strategy: Option<Strategy>,
     /// The explicitly configured profile.
     pub profile: Option<Profile>,
-    /// The options in use that need the registered versions, such as `--as`, quoted for a message.
+    /// The options in use that only make sense with the versions of a registry, such as `--as`. The text is
+    /// ready for the error that reports a baseline of another kind.
     pub options_for_registry: Option<&'static str>,
     /// Resolves rule IDs in accept files. Supplied by the caller, which has the full rule list.
     pub find_rule: RuleLookup,

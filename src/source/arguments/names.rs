@@ -85,6 +85,7 @@ impl<'a> NameResolver<'a> {
         Ok(())
     }
 
+    /// Returns the repository of the first proposed path, or else that of the working directory.
     fn repository(&self) -> Result<Option<Arc<Repository>>> {
         if let Some(path) = self.proposed.iter().find_map(Source::path)
             && let Some(tracked) = self.workspace.try_track(&self.directory.join(path))?

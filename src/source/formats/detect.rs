@@ -22,7 +22,8 @@ const RESPONSE_KEYS: [&str; 6] = [
     "type",
 ];
 
-/// JSON Schema keywords that never appear in a registry response. Other formats also use them.
+/// JSON Schema keywords that never appear in a registry response. They do not prove that a file is a JSON
+/// Schema: many configuration files have a `$schema` key, too.
 const JSON_SCHEMA_KEYS: [&str; 12] = [
     "$schema",
     "$id",
@@ -63,7 +64,7 @@ impl InputType {
         }
 
         // An invalid source can start with `[` or `{`, and a template with `{{`. A `.proto` file is
-        // therefore only treated as JSON if its second character also matches.
+        // therefore only treated as JSON if its second character also looks like JSON, as in `{"`.
         let is_named_source = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
@@ -144,8 +145,10 @@ fn first_characters(bytes: &[u8]) -> Vec<u8> {
 enum JsonEvidence {
     Nothing,
     Response,
+    /// One of [`JSON_SCHEMA_KEYS`], so the file is JSON Schema or some unrelated format.
     OtherFormat,
     JsonSchema,
+    /// A descriptor set in JSON (`file`), or an error from Pulsar (`reason`) or Confluent (`error_code`).
     Unsupported,
     Avro,
     Native,

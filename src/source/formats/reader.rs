@@ -52,9 +52,9 @@ impl<'a> Reader<'a> {
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
 
-        // Errors in source files quote whole lines, so require a source extension before showing
-        // them. Any input extension would not do, because secrets such as `key.json` are named like
-        // registry responses.
+        // Errors in source files quote whole lines, so an untracked file needs a schema extension before
+        // they are shown. Accepting any input extension would expose a secret such as `key.json`, which is
+        // named like a registry response.
         let is_named_like_input = match input_type.language() {
             Some(_) => is_schema,
             None => is_input_name,
@@ -111,8 +111,8 @@ impl Reader<'_> {
 
 /// Methods for reading a directory that holds a single version.
 impl Reader<'_> {
-    /// Reads the sources in a directory. If there are files beside it, the path can
-    /// also be a file or missing.
+    /// Reads the sources in a directory. If the selection has move candidates, `path` can also be a single
+    /// file or missing, because the types that moved must still be compared.
     pub fn directory(&self, path: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref()) {
             return self.load_languages(listing, version);

@@ -1,7 +1,8 @@
 //! Reads the files in `.protoward/` that apply to a history.
 //!
-//! A file applies unless the baseline already contains it. It therefore covers its own branch and
-//! the next release, and later branches never read it. Files are identified by name.
+//! An accept file applies unless the baseline already contains a file of that name. It therefore covers the
+//! branch that adds it, and the check of the next release against the previous one. Later branches have it
+//! in their baseline, so it cannot hide a break of theirs.
 
 use std::mem;
 use std::path::{Path, PathBuf};
@@ -26,7 +27,7 @@ struct AcceptDirectory<'a> {
     path: PathBuf,
     files: Vec<Child>,
     /// Parsed files by name. `None` marks a malformed file.
-    read: HashMap<String, Option<Arc<AcceptFile>>>,
+    parsed: HashMap<String, Option<Arc<AcceptFile>>>,
     /// The accept files that apply to each baseline commit seen so far.
     applying: AcceptFiles,
     /// Errors from malformed files.
@@ -90,7 +91,7 @@ impl<'a> AcceptDirectory<'a> {
             tree,
             path,
             files,
-            read: HashMap::default(),
+            parsed: HashMap::default(),
             applying: AcceptFiles::default(),
             errors: Vec::new(),
         }))
@@ -159,7 +160,7 @@ impl<'a> AcceptDirectory<'a> {
     /// Returns the file at `index`, or `None` if it is malformed. Results are cached.
     fn accept_file(&mut self, index: usize) -> Option<Arc<AcceptFile>> {
         let file = &self.files[index];
-        if let Some(known) = self.read.get(&file.name) {
+        if let Some(known) = self.parsed.get(&file.name) {
             return known.clone();
         }
 
@@ -170,7 +171,7 @@ impl<'a> AcceptDirectory<'a> {
                 None
             }
         };
-        self.read.insert(file.name.clone(), accept_file.clone());
+        self.parsed.insert(file.name.clone(), accept_file.clone());
         accept_file
     }
 

@@ -1,4 +1,7 @@
-//! Turns a job into a history.
+//! Reads the versions that a [`Job`] plans, and returns them as a [`History`].
+//!
+//! When two directories are compared, only the files that the change can affect are parsed. A version that
+//! cannot be read stays in the history with its errors, unless its [`VersionRole`] allows skipping it.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -54,7 +57,7 @@ impl<'a> JobLoader<'a> {
             read(self.context, planned, &selection.new, RegistryQuery::ALL)
                 .into_only(&planned.version.origin)
         };
-        // A live registry is asked about the proposed schema, so that comes first.
+        // The query to a live registry includes the proposed schema, which must then be loaded first.
         let (mut history, proposed) =
             if is_large(planned, &selection.new) && self.context.inputs.live().is_none() {
                 parallel::join(
@@ -97,7 +100,7 @@ impl<'a> JobLoader<'a> {
             {
                 return;
             }
-            // Without the baseline, nothing tells the breaks of the branch from older ones.
+            // Without a usable baseline, the breaks that the branch adds cannot be told from old breaks.
             Baseline::New(NewSchema::Skipped) | Baseline::Missing => return,
             Baseline::New(_) => None,
             Baseline::Versions(existing) => existing.last().map(|last| last.version.origin.clone()),
@@ -116,7 +119,7 @@ impl<'a> JobLoader<'a> {
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
         let mut omitted = job.omitted.clone();
         if let Some(changes) = job.changes() {
-            // The search for uncompared links reports the same error.
+            // An error can be ignored here, because `links::uncompared` reports it later.
             omitted
                 .old
                 .extend(links::replaced_files(self.context, &changes).unwrap_or_default());
@@ -145,13 +148,17 @@ impl<'a> JobLoader<'a> {
         selection
     }
 
+    /// Returns `None` if all files must be loaded, as in any job that does not compare exactly two
+    /// directories.
     fn affected_files(
         &self,
         job: &Job,
         omitted: &OldNew<BTreeSet<PathBuf>>,
     ) -> Result<Option<OldNew<LoadSelection>>> {
-        let compares_two = job.versions.len() == 2 && self.options.extent == Extent::Files;
-        let Some(directories) = job.directories().filter(|_| compares_two) else {
+        if job.versions.len() != 2 || self.options.extent != Extent::Files {
+            return Ok(None);
+        }
+        let Some(directories) = job.directories() else {
             return Ok(None);
         };
 
@@ -228,8 +235,11 @@ impl<'a> JobLoader<'a> {
         history
     }
 
-    /// Reads the existing versions, and returns them oldest first. Each has its own copy of the files
-    /// that it imports, so a small directory could otherwise exhaust the memory.
+    /// Reads the existing versions, and returns them oldest first.
+    ///
+    /// Each version holds its own copy of the files that it imports, so many tiny versions that import one
+    /// large file could exhaust the memory. Reading therefore starts with the newest, and stops with an
+    /// error once the total exceeds the size limit. The two newest versions are always read.
     fn read_within_limit<'j>(
         &self,
         job: &'j Job,
@@ -274,6 +284,7 @@ impl<'a> JobLoader<'a> {
         versions
     }
 
+    /// Reads an existing version, using a cache if the result is the same for every job.
     fn read_shared(
         &self,
         planned: &PlannedVersion,
@@ -431,13 +442,13 @@ fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {
 }
 
 /// Describes the first pair of adjacent versions whose numbers don't increase, if any.
-fn out_of_order(inputs: &[LoadedVersion]) -> Option<String> {
+fn out_of_order(versions: &[LoadedVersion]) -> Option<String> {
     let mut previous: Option<(u64, &Origin)> = None;
-    for input in inputs.iter().filter(|input| input.content.is_ok()) {
-        let Some(number) = input.version.number else {
+    for loaded in versions.iter().filter(|loaded| loaded.content.is_ok()) {
+        let Some(number) = loaded.version.number else {
             continue;
         };
-        let origin = &input.version.origin;
+        let origin = &loaded.version.origin;
 
         if let Some((previous_number, previous_origin)) = previous
             && previous_number >= number

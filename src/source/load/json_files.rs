@@ -45,13 +45,14 @@ pub(super) fn skipped(
 
     let mut violations = Vec::new();
     for name in candidates(context, &scope) {
-        // Skip deleted and otherwise unreadable files.
+        // Skip the files that are deleted, unreadable, or unchanged apart from line endings.
         let files = directories.as_ref().map(|directory| directory.join(&name));
         let texts = files
             .as_ref()
             .map(|file| file.read(context.inputs.max_size).ok().map(with_lf));
-        let Some(text) = texts.new.as_ref().filter(|_| texts.old != texts.new) else {
-            continue;
+        let text = match &texts.new {
+            Some(text) if texts.old != texts.new => text,
+            _ => continue,
         };
 
         let TreePath { tree, path } = &files.new;

@@ -12,7 +12,8 @@ pub struct Loaded {
     /// One history per proposed schema. Can be empty without an error when a hook runs in a
     /// repository without schemas.
     pub histories: Vec<History>,
-    /// A history without schemas, for the violations that belong to no job.
+    /// The violations that belong to no job, such as a changed file that no subject checks. They are
+    /// wrapped in a history without schemas, so that they pass through the same pipeline as the others.
     pub uncompared_files: Option<History>,
     /// The files in `.protoward/` that apply to the histories.
     pub accept_files: AcceptFiles,

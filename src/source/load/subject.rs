@@ -51,7 +51,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     if mode == Mode::Check {
         loaded.uncompared_files = uncompared_files(plan, index, &context);
     }
-    // Jobs can share their existing versions.
+    // Jobs that share an existing version each log it.
     loaded.log = loaded.log.into_iter().unique().collect();
 
     if let Err(error) = accept_files::load(
@@ -65,7 +65,8 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     loaded
 }
 
-/// Collects what a subject reports besides its jobs. The first one also reports on the whole branch.
+/// Collects the violations and diagnostics that belong to none of a subject's jobs. Those about the whole
+/// branch go to the first subject, so that they are reported only once.
 fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<History> {
     let subject = &plan.subjects[index];
     let no_schemas = LoadedVersion::empty(Path::new(".").into());

@@ -24,6 +24,8 @@ use crate::source::context::LoadContext;
 use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath, shell_quote};
 use crate::wording;
 
+/// Plans one job per history in a directory, one for the commits of a single file, or otherwise one in
+/// which the arguments are the versions.
 pub(super) fn audit_jobs(
     context: &LoadContext<'_>,
     options: LoadOptions<'_>,
@@ -59,8 +61,9 @@ pub(super) fn audit_jobs(
     Ok([job].into_iter().chain(added).collect())
 }
 
-/// Returns the directory of `h/*`, if it has a document or several histories. Its entries then are no
-/// list of versions.
+/// Returns the directory `h` if `sources` look like the shell's expansion of `h/*`, and `h` contains a
+/// document such as `README.md`, or several histories. The arguments are then not the versions of one
+/// schema, so the directory is audited instead.
 fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Option<TreePath>> {
     let Ok(Some(parent)) = sources
         .iter()
@@ -117,7 +120,8 @@ fn of_directory(
     Ok(histories.iter().map(plan).collect())
 }
 
-/// Whether the entries of several `series` could be one history, if their packages or types did not differ.
+/// Whether the names of all entries form one sequence: they have the same prefix, and no version occurs
+/// twice. `v1/` to `v4/` do, even if a change of package splits them into two series.
 fn is_one_sequence(series: &[Series]) -> bool {
     let names = || {
         series
@@ -149,7 +153,8 @@ fn notes_on_split(series: &[Series]) -> Result<Vec<String>> {
     Ok(notes)
 }
 
-/// Spells the entries of several `series` in one directory, with a glob if there is nothing else.
+/// Formats the entries of several `series` in one directory as arguments. Uses `DIR/*` if the directory is
+/// on disk and contains nothing else.
 fn arguments(series: &[Series]) -> Result<String> {
     let directory = &series[0].directory;
     let children = directory.tree.list(&directory.path)?;
@@ -161,6 +166,8 @@ fn arguments(series: &[Series]) -> Result<String> {
     Ok(series.iter().map(Series::arguments).join(" "))
 }
 
+/// For a directory without a history, explains why there is nothing to audit. Succeeds only if the
+/// directory holds the first version of a new history.
 fn ensure_first_version(
     context: &LoadContext<'_>,
     directory: &TreePath,
@@ -257,8 +264,8 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     Ok(Some(job))
 }
 
-/// Returns the paths in git that decide the contents of `file`: itself, or else its target and the symlinks
-/// on the way there.
+/// Returns the paths in git that determine the contents of `file`. That is `file` itself or, if it is
+/// reached through symlinks, its target and the symlinks in its path.
 fn paths_that_change(file: &TrackedPath) -> Result<Vec<PathBuf>> {
     let Some(target) = file.symlink_target()? else {
         return Ok(vec![file.path.clone()]);
@@ -274,6 +281,9 @@ fn paths_that_change(file: &TrackedPath) -> Result<Vec<PathBuf>> {
 }
 
 /// Plans the versions that the `releases` add to history directories, each as it was first released.
+///
+/// If one release adds `h/v2.proto` and the next adds `h/v3.proto`, a single job compares `v1`, `v2` and
+/// `v3`.
 fn of_added_versions(
     context: &LoadContext<'_>,
     releases: &Job,
@@ -288,8 +298,8 @@ fn of_added_versions(
         });
 
     let mut jobs: Vec<Job> = Vec::new();
-    // Maps the latest version of each job to its index.
-    let mut continued = BTreeMap::new();
+    // Maps the path of each job's latest version to the index of the job.
+    let mut job_by_latest = BTreeMap::new();
     for (old, new) in directories.tuple_windows() {
         let top = new.location();
         let scope = ChangeScope {
@@ -300,12 +310,10 @@ fn of_added_versions(
             let VersionChange::Added(added) = change else {
                 continue;
             };
-            let Some(previous) = added.history.entries[..added.index]
-                .last()
-                .filter(|_| added.history.declares(options.roots))
-            else {
+            if added.index == 0 || !added.history.declares(options.roots) {
                 continue;
-            };
+            }
+            let previous = &added.history.entries[added.index - 1];
             let first = if options.is_transitive() {
                 0
             } else {
@@ -316,7 +324,7 @@ fn of_added_versions(
                 .location()
                 .strip_prefix(&top)
                 .ok()
-                .and_then(|path| continued.remove(path));
+                .and_then(|path| job_by_latest.remove(path));
             let index = known.unwrap_or_else(|| {
                 jobs.push(Job {
                     provenance: Provenance {
@@ -332,7 +340,7 @@ fn of_added_versions(
                 jobs.len() - 1
             });
             jobs[index].versions.push(plan_entry(added.entry()));
-            continued.insert(added.path, index);
+            job_by_latest.insert(added.path, index);
         }
     }
     Ok(jobs)

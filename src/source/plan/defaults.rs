@@ -89,7 +89,8 @@ impl Operands {
         for source in &mut self.proposed {
             match source.path() {
                 Some(path) if is_hook && is_never_staged(path, workspace)? => {}
-                // The index only has a submodule's commit, which says nothing against other baselines.
+                // The index records a submodule's commit, but not its files. That can only be compared
+                // with another commit, so for other baselines the files are read from disk.
                 Some(path) if !compares_commits && is_in_submodule(path, workspace)? => {}
                 None if !is_hook => {
                     return Err(usage(
@@ -114,7 +115,8 @@ impl Operands {
         Ok(())
     }
 
-    /// Returns the baselines of a proposed source. Only an ambiguous default yields more than one.
+    /// Returns the baselines of a proposed source. There are several only if the default is ambiguous, as
+    /// when neither the merge base nor the latest release contains the other.
     pub fn baselines(
         &self,
         context: &LoadContext<'_>,
@@ -187,7 +189,8 @@ fn is_never_staged(path: &Path, workspace: &Workspace) -> Result<bool> {
         && repository.ignored_files(&path)?.paths().next().is_some())
 }
 
-/// Advises naming the schema to compare with `baseline`. For a path in git, that is likely the same path.
+/// Returns the help for a check that has a `baseline`, but no proposed schema. For `git:REF:PATH`,
+/// suggests checking `PATH` if it exists.
 fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
     if let Source::Git {
         path: Some(path), ..
@@ -215,16 +218,17 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
         }
     }
 
-    let home = home(context);
-    let repository = context.workspace().repositories().open(&home)?;
+    let directory = directory_in_repository(context);
+    let repository = context.workspace().repositories().open(&directory)?;
     let Some(top) = repository.display_path(Path::new("")) else {
-        return Err(bare_repository_error(&Source::Path(home)));
+        return Err(bare_repository_error(&Source::Path(directory)));
     };
     Ok(Source::Path(top))
 }
 
-/// Fails in an ignored directory with schemas, such as a second workspace. A report on the enclosing
-/// checkout would seem to be about them.
+/// Fails if the working directory is ignored by git and contains schemas, such as a scratch copy of a
+/// project. The check would cover the enclosing repository, and the user would take its result for a
+/// verdict on the ignored schemas.
 fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
     let here = Path::new(".");
     if repository_top(here).is_none_or(|top| Some(top) == absolute_path(here)) {
@@ -254,7 +258,7 @@ fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
 
 /// Returns a directory in the repository to check. Prefers the working directory, since several
 /// repositories can share settings.
-fn home(context: &LoadContext<'_>) -> PathBuf {
+fn directory_in_repository(context: &LoadContext<'_>) -> PathBuf {
     let here = PathBuf::from(".");
     if repository_top(&here).is_some() {
         here

@@ -36,7 +36,8 @@ impl BaselinePlanner<'_> {
         if sources.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
-        // A glob can also match the proposed version, and later ones.
+        // In `check h/v2.proto --against h/*.proto`, the glob also matches `v2.proto` and later versions,
+        // which are dropped. A deployment keeps them, because a registry can already have them.
         let sorted = in_version_order(sources);
         let earlier = sorted.as_ref().and_then(|sorted| {
             sorted
@@ -56,7 +57,7 @@ impl BaselinePlanner<'_> {
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
         self.job.provenance.compared_with = Some(base.description.clone());
-        // Notes suggest this argument, but it is never resolved.
+        // This source only appears in suggested commands. The commit itself is `base.snapshot`.
         let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
         let source = Source::Git {
             revision,
@@ -163,7 +164,8 @@ impl BaselinePlanner<'_> {
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
-        // `--staged` reads the files that the user named from the index.
+        // A single commit is not what a registry holds, with two exceptions: files that the user named and
+        // `--staged` reads from the index, and a saved response that is stored in git.
         if let [only] = &snapshots[..]
             && !(only.is_index() && self.context.inputs.staged)
             && !is_saved_response(&tracked.in_snapshot(only).place(), self.context.inputs)

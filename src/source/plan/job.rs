@@ -18,22 +18,27 @@ use crate::wording;
 pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
-    /// Set if the breaks that predate the branch are left out.
+    /// What the history looked like before the branch. If set, breaks that already existed then are not
+    /// reported.
     pub former_state: Option<FormerState<PlannedVersion>>,
-    /// Whether the commits before the baseline are versions, too. Only loading can tell which matter.
+    /// Whether loading must add the commits before the baseline as versions. The plan cannot list those
+    /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
-    /// The files of the existing and the last version that are accounted for as versions of a history,
-    /// relative to the directory.
+    /// The files that this job leaves out on each side, relative to the compared directory. They are
+    /// versions in a history directory, so another job or a violation accounts for them.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
-    /// The files whose contents may differ, if the job compares two directories other than a path and its past.
+    /// The files whose contents may differ, if the job compares two directories and git provides no diff,
+    /// as in `check new --against old`.
     pub directory_diff: Option<TreeDiff>,
     pub scope: SearchScope,
     /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
     pub move_candidates: Vec<PathBuf>,
-    /// The paths that moved here in part. They need jobs of their own for their other changes.
+    /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
+    /// its remaining changes would go unchecked.
     pub former_paths: BTreeSet<PathBuf>,
-    /// The history directory whose names must agree with the version numbers inside its files.
+    /// The history directory whose file names determined the order of `versions`. Saved registry responses
+    /// contain version numbers, and loading reports those that contradict this order.
     pub ordered_by: Option<Origin>,
     pub provenance: Provenance,
     pub notes: Notes,
@@ -47,7 +52,8 @@ pub struct PlannedVersion {
     pub role: VersionRole,
     /// The commit, if this is an earlier state of the checked path.
     pub commit: Option<Snapshot>,
-    /// The changes to the repository since the preceding version, if they are needed.
+    /// The changes to the repository since the preceding version. Set for a proposed path that is compared
+    /// with its own git history, and for a commit in which a submodule or symlink may have changed.
     pub changes: Option<ChangeScope>,
 }
 
@@ -61,7 +67,8 @@ pub enum VersionSource {
     Emptied(TreePath),
     Stdin,
     Registry(Locator),
-    /// The version stays in the job, so that an older one is never mistaken for the latest.
+    /// A version that cannot be read. It stays in the job, so that an older version is never mistaken for
+    /// the latest.
     Unavailable(Box<InputError>),
 }
 
@@ -97,8 +104,8 @@ impl ChangeScope {
             .filter_map(|(file, _)| Some(file.strip_prefix(&self.checked).ok()?.to_owned()))
     }
 
-    /// Whether a link or an input changed, other than `files`. Sources outside the checked path count,
-    /// because it may import them.
+    /// Whether a submodule, a symlink or an input changed, other than `files`, which are relative to the
+    /// checked path. Schemas outside the checked path count too, because they may be imported.
     pub fn has_changes_besides(&self, files: &BTreeSet<PathBuf>) -> bool {
         let counts = |file: &Path| match file.strip_prefix(&self.checked) {
             Ok(inside) => (is_input_name(file) || file == self.checked) && !files.contains(inside),
@@ -145,8 +152,10 @@ impl Job {
         }
     }
 
-    /// Plans a version of the checked path. With move candidates, even a path without
-    /// schemas has types to match.
+    /// Plans a version of the checked path.
+    ///
+    /// If there are move candidates, the path counts as a directory even if it has no schemas in this
+    /// version, because its types may be in one of the candidates.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
         let version = PlannedVersion::named_by(source, place);
         // A single Avro file is one schema, in which types cannot be matched separately.
@@ -226,7 +235,7 @@ impl PlannedVersion {
     pub fn missing_error(&self, context: &LoadContext<'_>) -> Option<InputError> {
         let error = match &self.source {
             VersionSource::Unavailable(error) => (**error).clone(),
-            // A directory's only input can be a file such as `package.json`.
+            // The only input in a directory can be an unrelated JSON file, such as `package.json`.
             VersionSource::File(file)
                 if InputType::of_name(&file.path) == Some(InputType::Native)
                     && context.inputs.input_type.is_none() =>
@@ -241,7 +250,8 @@ impl PlannedVersion {
 }
 
 impl VersionSource {
-    /// Looks at a path. A directory must contain either sources or exactly one other input.
+    /// Determines how to read `place`. A directory must contain either source files or exactly one other
+    /// input, such as a descriptor set.
     fn find(place: &TreePath) -> Result<Self> {
         let TreePath { tree, path } = place;
         if !tree.contains(path)? {

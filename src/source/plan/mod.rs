@@ -1,5 +1,8 @@
-//! Decides what to compare. A plan lists and scans files, but compares nothing and queries no
-//! registry. Start at `planner`.
+//! Decides what to compare.
+//!
+//! The result is a [`Plan`]: for each subject, a list of [`Job`]s, each of which names the versions of one
+//! comparison. Planning lists and scans files, but compares no schemas and queries no registry. Start
+//! reading at `planner`.
 //!
 //! | module | purpose |
 //! |---|---|

@@ -38,14 +38,16 @@ use crate::wording;
 pub struct SubjectPlan {
     pub inputs: Inputs,
     pub exclusions: Arc<Exclusions>,
-    /// Can be empty without an error when a hook runs in a repository without schemas.
+    /// Can be empty without an error, as when a hook runs in a repository without schemas.
     pub jobs: Vec<Job>,
     /// The violations that belong to no job, such as an edit to an old version of a history.
     pub violations: Vec<FileViolation>,
-    /// For each checked symlink that leads into a submodule, the changes of the repository that has it.
+    /// For each checked symlink that leads into a submodule, the changes in the repository that contains
+    /// the symlink.
     pub outer_changes: Vec<ChangeScope>,
     pub diagnostics: Diagnostics,
-    /// The latest commit that any proposed schema is compared with.
+    /// The baseline commit of the last comparison that was planned, if that compares a path with its git
+    /// history.
     pub base: Option<Snapshot>,
     /// The changes that the jobs must account for.
     pub(super) changes: Vec<ChangeScope>,
@@ -56,7 +58,7 @@ pub struct SubjectPlan {
 impl SubjectPlan {
     /// Plans the check of each proposed source. An error in one does not affect the others.
     pub fn for_check(inputs: Inputs, options: LoadOptions<'_>) -> Self {
-        Self::with(inputs, |context, plan| {
+        Self::build(inputs, |context, plan| {
             let operands = Operands::new(context)?;
             let mut planner = Planner {
                 context,
@@ -78,14 +80,15 @@ impl SubjectPlan {
 
     /// Plans the audit of [`Inputs::against`], where `git:REF` means the whole repository.
     pub fn for_audit(inputs: Inputs, options: LoadOptions<'_>) -> Self {
-        Self::with(inputs, |context, plan| {
+        Self::build(inputs, |context, plan| {
             plan.jobs = audit_jobs(context, options, &mut plan.diagnostics)?;
             Ok(())
         })
     }
 
-    /// Runs `fill`. If it fails, the error accounts for all proposed sources.
-    fn with(
+    /// Creates a plan and lets `fill` add the jobs. If `fill` fails, all proposed sources are marked as
+    /// skipped, so that their changed files are not reported in addition to the error.
+    fn build(
         mut inputs: Inputs,
         fill: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
     ) -> Self {
@@ -127,8 +130,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Handles the `error` that git has no baseline for `source`. History directories can do without
-    /// one, because they contain their earlier versions.
+    /// Handles a `source` for which git has no baseline. History directories are still checked, because
+    /// they contain their own earlier versions. If `source` has none, returns `error`.
     fn add_without_baseline(&mut self, source: &Source, error: InputError) -> Result<()> {
         match error.kind {
             ErrorKind::NoRepository => match self.context.locate(source)? {
@@ -153,8 +156,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// If `source` is a symlink into a submodule, returns the changes of the repository that has
-    /// the link. Only that records where the link led before.
+    /// If `source` is a symlink into a submodule, returns the changes in the repository that contains the
+    /// symlink. The submodule's own history cannot show that the symlink used to point elsewhere.
     fn changes_around_link(
         &self,
         source: &Source,
@@ -216,7 +219,7 @@ impl Planner<'_> {
             }
             _ => HistoryJobs::default(),
         };
-        let needs_whole = histories.separate.is_none() && !histories.cover(&whole);
+        let needs_whole = histories.separate.is_none() && !histories.cover_all_changes(&whole);
         self.plan.jobs.extend(histories.jobs);
         self.add_notes(histories.notes);
 
@@ -248,10 +251,10 @@ impl Planner<'_> {
         self.push(part, job, followed.as_ref())
     }
 
-    /// Finds `source` in git. Returns `None` if its baseline is not its own history.
+    /// Finds `source` in git. Returns `None` unless `source` is compared with its own git history.
     fn follow(&self, source: &Source, against: &Against<'_>) -> Result<Option<FollowedPath>> {
         match FollowedPath::find(self.context, source, against) {
-            // The job attributes these errors to the version that they concern.
+            // Planning the job hits these errors again, and attaches them to the affected version.
             Err(error)
                 if matches!(
                     error.kind,
@@ -312,7 +315,10 @@ impl Planner<'_> {
         Ok(job)
     }
 
-    /// Adds the job of `source`. Fails if it only seems new, because git cannot know its path.
+    /// Adds the job of `source` to the plan.
+    ///
+    /// Fails if `source` only looks new because git ignores it or spells it in a different case. A new
+    /// schema always passes, so either mistake would disable the check.
     fn push(
         &mut self,
         source: &Source,
@@ -330,7 +336,8 @@ impl Planner<'_> {
             let diff = only.changes.as_ref().map(|changes| &changes.diff);
             match only.missing_error(self.context).map(|error| error.kind) {
                 None => followed.ensure_not_ignored()?,
-                // The schemas may all be behind links.
+                // The schemas may all be in a changed submodule, or behind a symlink that git cannot
+                // follow. Loading reports such links, so the job must not fail before that.
                 Some(ErrorKind::NoSchema) if diff.is_some_and(TreeDiff::changes_unknown_link) => {
                     only.source = VersionSource::Emptied(followed.new.place());
                 }
@@ -355,7 +362,8 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Fails, and drops all jobs, if the subject asks what a registry does, but compares with git.
+    /// Fails, and drops all jobs, if the subject needs a registry's verdict (it has a live registry, or an
+    /// option such as `--as`), but its versions come from git.
     fn ensure_registered_versions(&mut self, operands: &Operands) -> Result<()> {
         let jobs = &mut self.plan.jobs;
         let has_kind = |kind| jobs.iter().any(|job| job.provenance.kind == kind);
@@ -404,7 +412,8 @@ impl Planner<'_> {
     }
 }
 
-/// Whether git has neither an earlier state of a job's path nor any new files there, as if it is ignored.
+/// Whether git has neither an earlier version of the job's path nor any new files in it. This is the case
+/// for an ignored directory, for example.
 fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
     job.versions.len() == 1
         && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())

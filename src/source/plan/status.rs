@@ -53,7 +53,7 @@ pub enum FileStatus<'p> {
 pub struct PlannedFile<'p> {
     pub origin: Origin,
     pub change: FileChange,
-    /// `None` if the plan has lost the file.
+    /// `None` if no job checks the file and there is no reason to skip it. The check is then undecided.
     pub status: Option<FileStatus<'p>>,
 }
 
@@ -101,9 +101,11 @@ impl Plan {
         violations
     }
 
-    /// Reports the changed files for `pulsar-admin schemas upload`, which are compared only if the user
-    /// names them. In a directory, a `.json` file is not read, and an `.avsc` file is parsed as a reference
-    /// to a type.
+    /// Reports changed upload files (the JSON that `pulsar-admin schemas upload` takes) that no job
+    /// compares.
+    ///
+    /// Such a file is only compared if the user names it. When a directory is checked, a `.json` file is
+    /// not read, and an upload in an `.avsc` file is parsed as a mere reference to a type.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
         let mut uploads = Vec::new();
         for subject in &self.subjects {
@@ -124,7 +126,8 @@ impl Plan {
             .collect()
     }
 
-    /// Returns both paths of each schema that only moved, unless it left a subject and is no longer checked.
+    /// Returns the old and new path of each schema that moved without a change. A schema that a job
+    /// checked at its old path does not count, because the move may have taken it out of its subject.
     fn harmless_moves(&self, claims: &Claims<'_>) -> HashSet<&Path> {
         let Some(diff) = &self.branch.diff else {
             return HashSet::default();
@@ -138,8 +141,8 @@ impl Plan {
         diff.moved_files(|file| is_schema(file) && !was_checked.contains(file))
     }
 
-    /// Lists the matching files that may have changed: those of each subject since its own baseline, and
-    /// then the branch's other ones.
+    /// Lists the files that match `filter` and may have changed: first those of each subject since its own
+    /// baseline, and then those that the branch changed outside all subjects.
     fn candidates(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let inside = scopes
@@ -197,7 +200,8 @@ impl<'p> ChangedSchema<'p> {
         })
     }
 
-    /// A file that cannot be read is not one: a partial clone lacks many unrelated `.json` files.
+    /// Whether this is a Pulsar upload file whose contents changed. An unreadable file does not count,
+    /// because a partial clone lacks many unrelated `.json` files.
     fn is_changed_upload(&self) -> bool {
         let has_upload = |root: &TreePath| {
             let text = root.join(self.path).read(MaxSize::default());
@@ -221,7 +225,7 @@ impl<'p> ChangedSchema<'p> {
         )])
     }
 
-    /// Spells a check of just this file, against the same baseline.
+    /// Returns a command that checks just this file against the same baseline.
     fn check_command(&self, inputs: &Inputs) -> String {
         let old = self.diff.roots.old.join(self.path).origin();
         let baselines = if self.change == FileChange::Added {
@@ -250,7 +254,10 @@ impl<'p> ChangedSchema<'p> {
         Origin::from(&*relative_to_here(&self.location))
     }
 
-    /// Whether `subject` excludes the file. The old package counts, so that a file cannot exclude itself.
+    /// Whether `subject` excludes the file.
+    ///
+    /// An existing file is judged by its old package. Otherwise, a branch could hide a break by changing
+    /// the package to an excluded one, such as `shop.v1alpha1`.
     fn is_excluded_by(&self, subject: &SubjectPlan) -> bool {
         let SubjectPlan {
             exclusions, inputs, ..
@@ -292,7 +299,7 @@ fn may_be_upload(file: &Path) -> bool {
 struct Claim<'p> {
     subject: &'p SubjectPlan,
     job: &'p Job,
-    /// The only kind of change that the job would notice there, unless it notices all.
+    /// The only kind of change that the job would notice at this location. `None` if it notices all kinds.
     only: Option<FileChange>,
 }
 
@@ -326,9 +333,10 @@ impl<'p> Claims<'p> {
         for (age, version) in job.versions.iter().rev().enumerate() {
             let only = match age {
                 0 if job.proposed().is_some() => None,
-                // A history entry is compared with its predecessor, not with its own past.
+                // An entry of a history directory is compared with its predecessor. That covers adding the
+                // entry, but not editing it.
                 0 => Some(FileChange::Added),
-                // The checked path may have been moved from here.
+                // An earlier commit covers deleted files, even if the checked path had another name then.
                 _ if version.commit.is_some() => Some(FileChange::Deleted),
                 _ => continue,
             };
@@ -338,7 +346,8 @@ impl<'p> Claims<'p> {
                 .map(TreePath::locations)
                 .unwrap_or_default();
             if let (VersionSource::Directory(directory), None) = (&version.source, only) {
-                // After an error, the targets remain unclaimed.
+                // The job also reads the targets of symlinks in the directory. If listing them fails, they
+                // remain unclaimed.
                 locations.extend(directory.linked_files().unwrap_or_default());
             }
             for location in locations {
@@ -402,13 +411,13 @@ impl<'p> Claims<'p> {
 
     /// Whether a file is in the checked paths, but no job reads it directly.
     fn should_be_compared(&self, file: &ChangedSchema<'_>) -> bool {
-        let is_covered = match self.skip_reason(file) {
+        let is_selected = match self.skip_reason(file) {
             None | Some(SkipReason::InputError) => true,
-            // A schema file already gets that warning.
+            // A schema file without a subject already gets a `FILE_SKIPPED` warning.
             Some(SkipReason::NoSubject) => !is_schema(file.path),
             Some(_) => false,
         };
-        is_covered && !self.by_location.contains_key(&file.location) && !self.is_excluded(file)
+        is_selected && !self.by_location.contains_key(&file.location) && !self.is_excluded(file)
     }
 
     /// Returns the jobs that would notice the change to `file`, the most specific first.

@@ -1,6 +1,8 @@
-//! The branch being checked, and its edits to the settings.
+//! Finds the base of the current branch, and reports the branch's edits to the files that control a check:
+//! settings, accept files and baselines on disk.
 //!
-//! A branch controls its own settings, so its base never depends on them.
+//! A pull request could use such an edit to turn off the check that it would fail. For the same reason, the
+//! choice of the base commit never depends on the settings.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -22,7 +24,7 @@ use crate::wording;
 
 /// The working tree or index, paired with its base commit.
 pub struct Branch {
-    /// The directory of the settings, or else a checked path.
+    /// The path through which the repository was found. See [`place_in_repository`].
     project: TrackedPath,
     pub base: Snapshot,
     pub diff: TreeDiff,
@@ -109,8 +111,8 @@ impl Branch {
 
         // Always compare the active settings file, because it can have a different name or be a
         // symlink to the file that changed.
-        let followed = active.and_then(|file| repository.path_from_top(&file.path));
-        paths.extend(followed.as_deref());
+        let active_path = active.and_then(|file| repository.path_from_top(&file.path));
+        paths.extend(active_path.as_deref());
 
         let mut violations = Vec::new();
         let tracked = LazyCell::new(|| repository.tracked_paths());
@@ -125,7 +127,7 @@ impl Branch {
                 continue;
             }
             let (role, new) = match active {
-                Some(file) if followed.as_deref() == Some(path) => {
+                Some(file) if active_path.as_deref() == Some(path) => {
                     (SettingsRole::Followed, Some(file.bytes.clone()))
                 }
                 _ => (
@@ -151,7 +153,7 @@ impl Branch {
     /// Reports the accept files that the branch adds or edits in any `.protoward/` directory.
     pub fn changed_accept_files(&self) -> Result<Vec<FileViolation>> {
         let is_accept_file = |file: &Path, change| {
-            // Without an extension, it may be a symlink to a directory of them.
+            // A path without an extension may be a symlink to a directory of accept files.
             change != FileChange::Deleted
                 && file.extension().is_none_or(|end| end == "toml")
                 && !is_macos_metadata(file)
@@ -165,7 +167,9 @@ impl Branch {
         Ok(violations.collect())
     }
 
-    /// Reports a `baseline` on disk if it has a change that `counts`, other than to a `proposed` version in it.
+    /// Reports a `baseline` on disk that the branch edits, since the check would then compare with the
+    /// edited files. `counts` selects the kinds of change that matter. A `proposed` version inside the
+    /// baseline is exempt, such as `history/v3.proto` in `history/`.
     pub fn changed_baseline(
         &self,
         baseline: &Source,
@@ -203,14 +207,15 @@ impl Branch {
         )))
     }
 
-    /// Whether a changed `file` is the input at `path`, a link on the way to it, or a part of it.
+    /// Whether a changed `file` affects the input at `path`. That is so if `file` is `path` itself, a
+    /// symlink or submodule above it, or an input or link below it.
     fn affects(&self, file: &Path, path: &Path) -> bool {
         let mut links = self.diff.files.links.iter();
         let may_be_input = is_input_name(file) || links.any(|link| file == Path::new(&link.path));
         path.starts_with(file) || (may_be_input && file.starts_with(path))
     }
 
-    /// Returns the tracked files that differ and are wanted.
+    /// Returns the tracked files that `is_wanted` selects and whose [`fingerprint`] changed.
     fn tracked_edits(
         &self,
         is_wanted: impl Fn(&Path, FileChange) -> bool,
@@ -240,15 +245,16 @@ impl Branch {
     }
 }
 
-/// Identifies the contents of a file, or the target of a symlink that leads to none.
+/// Returns a hash of the contents of a file. For a symlink that leads to no file, hashes its target path.
 fn fingerprint(file: &TreePath) -> Result<String> {
     let mut contents = match read_settings(file) {
         // A partial clone lacks the old file, which is not needed to report the edit.
         Err(_) if file.tree.may_be_unfetched(&file.path)? => Some(Vec::new()),
         contents => contents?,
     };
-    // Comments in a `.proto` file do not count. An Avro file is taken as it is, because its summary
-    // is a hash with a random key, and an accept file must match in the next run.
+    // Ignore comments and formatting in a `.proto` file. Avro files are hashed as they are: their
+    // `scan_fingerprint` uses a random key, so an accept file that records it would not match in the next
+    // run.
     if Language::Protobuf.owns(&file.path) {
         contents = contents.map(|text| Language::Protobuf.scan_fingerprint(&file.path, &text));
     }
@@ -258,6 +264,7 @@ fn fingerprint(file: &TreePath) -> Result<String> {
     Ok(settings_changed::fingerprint(contents.as_deref()))
 }
 
+/// Returns the commit that the branch is compared with: the `named` revision, or else the default baseline.
 fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<Snapshot>> {
     let repository = &project.repository;
     if let Some(revision) = named {
@@ -271,14 +278,14 @@ fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<S
         .pop());
     }
     match project.bases(CheckedRevision::WorkTree)?.into_iter().next() {
-        // All commits of a release are already merged.
+        // The commits since the previous release are already merged, so only uncommitted edits count.
         Some(base) if base.is_for_release => repository.snapshot("HEAD").map(Some),
         base => Ok(base.and_then(|base| base.snapshot)),
     }
 }
 
-/// Reads a settings file, if it exists. One that must not be read counts as empty, so that it is
-/// still reported.
+/// Reads a settings file, if it exists. An unreadable file counts as empty, so that a change to it is still
+/// reported.
 fn read_settings(file: &TreePath) -> Result<Option<Vec<u8>>> {
     match file.read(MaxSize::default()) {
         Err(error) if error.kind == ErrorKind::NotFound || file.is_dir()? => Ok(None),

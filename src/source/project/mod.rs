@@ -1,6 +1,8 @@
 //! Operations on a whole project rather than a single schema.
 //!
-//! `settings_file` finds and reads the settings. `branch` finds the commit that they are compared with.
+//! `settings_file` finds and reads the settings, and `branch` reports how the current branch edits them.
+//! `next_commit` decides whether a hook needs to check a commit. `proto_files` lists the sources from which
+//! settings are generated.
 
 mod settings_file;
 mod proto_files;

@@ -92,7 +92,7 @@ impl<'a> NextCommit<'a> {
         let mut imported = BTreeSet::new();
         for change in self.repository.staged_changes()? {
             for import in self.imports_of(&change) {
-                // Avro IDL imports relative paths.
+                // The index is searched by path suffix, so drop the `../` that an Avro IDL import can have.
                 imported.extend(index.find(import.trim_start_matches(['.', '/']), &change.path));
             }
         }
@@ -101,7 +101,7 @@ impl<'a> NextCommit<'a> {
         Ok(imported.into_iter().map(origin).collect())
     }
 
-    /// A file that cannot be read has none. The check reports it.
+    /// Returns the imports of a staged file, or none if it is unreadable. The check reports that error.
     fn imports_of(&self, ChangedPath { path, kinds, ids }: &ChangedPath) -> Vec<String> {
         if let (Some(language), Some(_)) = (Language::of(path.as_ref()), kinds.new)
             && let Ok(text) = self.repository.content(&ids.new)

@@ -79,6 +79,7 @@ impl SettingsFile {
         Ok(files)
     }
 
+    /// Reads a settings file. With `--staged`, prefers the contents in the index.
     pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
         let staged = if inputs.staged {
             read_staged(path, inputs)?
@@ -109,8 +110,10 @@ pub fn place_of(source: &Source) -> Option<PathBuf> {
     }
 }
 
-/// Returns the path from which the settings of `source` are searched. Those in a submodule only apply to
-/// a check that runs inside it.
+/// Returns the path at which the search for the settings of `source` starts.
+///
+/// For a path in a submodule, that is the directory around the submodule. A submodule's own settings only
+/// apply to a check that runs inside it.
 pub fn settings_place(source: &Source, inputs: &Inputs) -> Result<Option<PathBuf>> {
     let Some(place) = place_of(source) else {
         return Ok(None);
@@ -128,8 +131,8 @@ pub fn settings_place(source: &Source, inputs: &Inputs) -> Result<Option<PathBuf
     Ok(Some(place))
 }
 
-/// Returns the nearest existing directory at or above `place`. Only the user's own symlinks are
-/// resolved, so that a pull request cannot borrow the settings of another project.
+/// Returns the nearest existing directory at or above `place`. Tracked symlinks are not followed.
+/// Otherwise, a pull request could turn `proto/` into a symlink to a project with laxer settings.
 fn real_directory_around(place: &Path, workspace: &Workspace) -> Result<Option<PathBuf>> {
     let Some(absolute) = absolute_path(place) else {
         return Ok(None);

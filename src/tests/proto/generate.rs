@@ -382,10 +382,10 @@ impl Writer {
         .clone();
         if self.one_in(6) {
             let key = ["int32", "string", "bool", "uint64", "sfixed32"][self.pick(5)];
-            let value = self
-                .message_name()
-                .filter(|_| self.serial.is_multiple_of(2))
-                .unwrap_or_else(|| "bytes".into());
+            let value = match self.message_name() {
+                Some(message) if self.serial.is_multiple_of(2) => message,
+                _ => "bytes".to_owned(),
+            };
             self.line(depth, &format!("map<{key}, {value}> {name} = {number};"));
             *number += 1;
             return;
@@ -487,10 +487,10 @@ impl Writer {
         self.line(depth, &format!("oneof choice_{} {{", letters(self.serial)));
         for _ in 0..=self.pick(3) {
             self.serial += 1;
-            let kind = self
-                .message_name()
-                .filter(|_| self.serial.is_multiple_of(3));
-            let kind = kind.unwrap_or_else(|| SCALARS[self.pick(SCALARS.len())].to_owned());
+            let kind = match self.message_name() {
+                Some(message) if self.serial.is_multiple_of(3) => message,
+                _ => SCALARS[self.pick(SCALARS.len())].to_owned(),
+            };
             self.line(
                 depth + 1,
                 &format!("{kind} pick_{} = {number};", letters(self.serial)),

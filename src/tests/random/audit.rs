@@ -50,6 +50,9 @@ fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> 
 /// The name and broker log line of each topic version that `check` rejects as a consumer.
 fn rejected_consumers(history: &Subject) -> Vec<(String, String)> {
     let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
+    if !is_topic {
+        return Vec::new();
+    }
     let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
     let rejection = |index| {
         let broker = Some(Broker {
@@ -65,10 +68,7 @@ fn rejected_consumers(history: &Subject) -> Vec<(String, String)> {
         .broker_line;
         Some((format!("v{index}"), line?))
     };
-    all.clone()
-        .filter(|_| is_topic)
-        .filter_map(rejection)
-        .collect()
+    all.clone().filter_map(rejection).collect()
 }
 
 #[test]

@@ -83,7 +83,7 @@ pub(crate) fn can_read(writer: &Side, reader: &Side) -> Reading {
     walk::walk(writer, reader, &mut budget, &mut findings);
     Reading {
         findings,
-        work: budget.figures().filter(|_| is_supported),
+        work: if is_supported { budget.figures() } else { None },
     }
 }
 

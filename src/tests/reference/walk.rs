@@ -217,11 +217,10 @@ impl Walk<'_> {
             .iter()
             .any(|field| kind(field.kind) == "ENUM");
         let parsed = |shown: &str| {
-            cut(shown, 64)
-                .parse()
-                .ok()
-                .map(f64::to_bits)
-                .filter(|_| !has_enum)
+            if has_enum {
+                return None;
+            }
+            cut(shown, 64).parse().ok().map(f64::to_bits)
         };
         if let (Some(old), Some(new)) = (&written.default, &read.default)
             && if has_same_type {

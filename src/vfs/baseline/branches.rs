@@ -16,7 +16,7 @@ pub enum CheckedRevision<'a> {
     WorkTree,
     /// A commit specified by the user.
     Named(&'a str),
-    /// The commit being pushed, as reported by pre-commit.
+    /// The commit being pushed, as reported by the pre-commit tool.
     Pushed(&'a str),
 }
 
@@ -38,7 +38,8 @@ impl Repository {
         head: &str,
         checked: CheckedRevision<'_>,
     ) -> Result<Option<String>> {
-        // During a merge, the files already contain the changes of the merged branches.
+        // During a merge, the working tree already contains the changes of the merged branches. Given
+        // extra commits, `git merge-base` acts as if they had been merged into `head`.
         let merged = if checked == CheckedRevision::WorkTree {
             self.merged_commits()?
         } else {
@@ -73,8 +74,9 @@ pub(super) struct Branches<'r> {
 }
 
 impl<'r> Branches<'r> {
-    /// Selects the main remote, or the local branches if nothing was ever pushed or fetched.
-    pub(super) fn main(repository: &'r Repository) -> Result<Self> {
+    /// Selects the branches of the main remote, usually `origin`. Selects the local branches if there
+    /// is no remote, or nothing was ever pushed or fetched.
+    pub(super) fn of_main_remote(repository: &'r Repository) -> Result<Self> {
         let remote = if repository
             .refs()?
             .below("refs/remotes/origin/")
@@ -90,13 +92,13 @@ impl<'r> Branches<'r> {
         Ok(Self { repository, remote })
     }
 
-    /// Returns the tips of the default branch on the main remote and on `upstream`, as far as the
-    /// clone has them.
+    /// Returns the tips of the default branch on the main remote and on `upstream`, omitting any that
+    /// the clone lacks.
     pub(super) fn default_tips(
         repository: &'r Repository,
         build: &CiBuild,
     ) -> Result<Vec<BranchTip>> {
-        let main = Self::main(repository)?;
+        let main = Self::of_main_remote(repository)?;
         let upstream = Self {
             repository,
             remote: Some(UPSTREAM.to_owned()),

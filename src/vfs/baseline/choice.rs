@@ -1,21 +1,28 @@
 //! Chooses the default baseline commit, or *base*.
 //!
-//! | checked | base |
+//! | what is checked | base |
 //! |---|---|
-//! | a pull request | where it left its target branch; the commit that CI names, if that is newer or a shallow clone cannot tell |
+//! | a pull request | its fork point from the target branch, or the base that CI reports |
 //! | a push to the default branch | the commit before the push |
 //! | a tag | the previous release |
-//! | anything else | the newest of: where it left the default branch of `origin`, the same for `upstream`, and the latest release that it contains |
+//! | any other branch | the newest of the candidates below |
 //!
-//! This module also finds the tips of the target and default branches, which may have advanced past
-//! the base.
+//! A *fork point* is the merge base of the checked commit and another branch. The candidates are:
+//!
+//! - The fork point from the default branch of `origin`.
+//! - The fork point from the default branch of `upstream`, because `origin` may be an outdated fork.
+//! - The latest release that the branch contains, because a branch such as `release/1.x` must stay
+//!   compatible with its own releases.
+//!
+//! This module also finds the tips of the target and default branches, which may have advanced past the
+//! base.
 
 use std::sync::Arc;
 
 use super::branches::{BranchTip, Branches, CheckedRevision};
 use super::ci::CiBuild;
 use super::release::Release;
-use super::reused_clone::{OutdatedTarget, may_be_left_over, outdated_tags, require_current};
+use super::reused_clone::{OutdatedTarget, may_be_left_over, outdated_tags, reject_if_outdated};
 use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
 use crate::vfs::git::{
@@ -52,9 +59,13 @@ impl BaseCommit {
         }
     }
 
-    /// Finds the base of `checked`. There are several if no candidate contains all others.
+    /// Finds the base of `checked`.
     ///
-    /// If the base is ambiguous or missing from the clone, the error explains how to specify or fetch it.
+    /// There are several bases if no candidate contains all the others, as on a release branch that
+    /// merged `main` after its latest release.
+    ///
+    /// If the base is ambiguous or missing from the clone, the error explains how to specify or fetch
+    /// it.
     pub fn find(
         repository: &Arc<Repository>,
         checked: CheckedRevision<'_>,
@@ -85,7 +96,7 @@ impl BaseCommit {
 
         let branch = CheckedBranch {
             repository,
-            branches: Branches::main(repository)?,
+            branches: Branches::of_main_remote(repository)?,
             build,
             revision: checked,
             head,
@@ -101,7 +112,7 @@ impl BaseCommit {
     ) -> Result<Option<Incomplete>> {
         let branch = CheckedBranch {
             repository,
-            branches: Branches::main(repository)?,
+            branches: Branches::of_main_remote(repository)?,
             build: CiBuild::new(&repository.environment),
             revision: CheckedRevision::WorkTree,
             head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
@@ -139,7 +150,7 @@ impl OtherBranches {
         };
         let branch = CheckedBranch {
             repository,
-            branches: Branches::main(repository)?,
+            branches: Branches::of_main_remote(repository)?,
             build: CiBuild::new(&repository.environment),
             revision: checked,
             head,
@@ -182,7 +193,7 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
         return Err(repository.revision_error(message).help(help));
     };
 
-    // A runner that has not fetched this tag can also lack the one before it.
+    // A reused clone that has not fetched this tag may also lack the previous release.
     if let Some(cause) = outdated_tags(repository)?
         && !repository.is_tag(tag)?
     {
@@ -244,9 +255,10 @@ fn find_default_branch_command(remote: &str) -> String {
     )
 }
 
+/// The branch being checked, with everything that is needed to choose its base.
 struct CheckedBranch<'r> {
     repository: &'r Arc<Repository>,
-    /// Where the target branch is.
+    /// The branches among which the target branch is looked up, usually those of `origin`.
     branches: Branches<'r>,
     build: CiBuild,
     revision: CheckedRevision<'r>,
@@ -261,7 +273,7 @@ struct PossibleBase {
 }
 
 enum BaseKind {
-    /// The merge base with this branch.
+    /// The merge base of the checked branch and the given branch.
     ForkPoint(BranchTip),
     /// The release with this tag.
     Release(String),
@@ -284,11 +296,13 @@ impl CheckedBranch<'_> {
             return Err(self.repository.missing_history_error(message)?);
         };
 
-        let is_settled = id == self.head
+        // Other candidates do not matter if none can be newer than the fork point, if CI or pre-commit
+        // names what to compare with, or if this is a push to the target branch.
+        let is_only_candidate = id == self.head
             || self.build.target_branch.is_some()
             || self.start_of_pre_commit_range().is_some()
             || self.build.pushed_branch == target_branch;
-        let others = if is_settled {
+        let others = if is_only_candidate {
             Vec::new()
         } else {
             self.other_candidates(&id, has_changes)?
@@ -307,8 +321,11 @@ impl CheckedBranch<'_> {
             .collect()
     }
 
-    /// Returns the base of a pull request according to CI, unless the merge base with the target branch is
-    /// at least as new. A runner that reuses its clone keeps an outdated target branch.
+    /// Returns the base that CI reports for a pull request, if it is better than the fork point.
+    ///
+    /// The reported base wins if the fork point is unknown, as in a shallow clone. It also wins if the
+    /// checked commit contains it and the fork point does not. That happens when a runner reuses its
+    /// clone, and `origin/main` is outdated.
     fn base_named_by_ci(&self) -> Result<Option<BaseCommit>> {
         let (Some(target), Some(named)) = (&self.build.target_branch, self.commit_named_by_ci()?)
         else {
@@ -361,14 +378,15 @@ impl CheckedBranch<'_> {
         Ok(candidates)
     }
 
-    /// Returns the latest release that the branch has made since `fork_point`.
+    /// Returns the latest release that was tagged on this branch after `fork_point`.
     fn latest_release(
         &self,
         fork_point: &str,
         has_changes: ChangeTest<'_>,
     ) -> Result<Option<PossibleBase>> {
         for release in self.repository.releases_between(fork_point, &self.head)? {
-            // Comparing a release with itself would always pass.
+            // Comparing a release with itself would always pass, so a tag at the checked commit only
+            // counts if there are uncommitted changes.
             let is_earlier = release.id != self.head
                 || (self.revision == CheckedRevision::WorkTree
                     && has_changes(&self.repository.snapshot("HEAD")?)?);
@@ -382,7 +400,10 @@ impl CheckedBranch<'_> {
         Ok(None)
     }
 
-    /// Adds the branch's own release to the `base` of a merge, which need not contain it.
+    /// Returns `base`, followed by the latest release on this branch, if any.
+    ///
+    /// While `main` is being merged into `release/1.x`, `base` is the tip of `main`. That commit does
+    /// not contain `v1.4.1`, so comparing with it alone would miss a break of that release.
     fn with_latest_release(
         &self,
         base: BaseCommit,
@@ -398,7 +419,7 @@ impl CheckedBranch<'_> {
         Ok(bases)
     }
 
-    /// Adds `candidate`, and drops each candidate that another one contains.
+    /// Adds `candidate` to `known`, and keeps only the commits that are not an ancestor of another one.
     fn keep_newest(
         &self,
         known: Vec<PossibleBase>,
@@ -420,6 +441,8 @@ impl CheckedBranch<'_> {
         Ok(newest)
     }
 
+    /// Turns a candidate into a base. A fork point that is the checked commit itself needs special
+    /// handling, because the branch then has no commits of its own.
     fn base_for(
         &self,
         PossibleBase { id, kind }: PossibleBase,
@@ -489,8 +512,8 @@ impl CheckedBranch<'_> {
 
         // A shallow clone can hide a newer common ancestor, unless the merge base is one of the two
         // tips.
-        let is_last_of_a_branch = commit == self.head || commit == tip.id;
-        if is_shallow && !is_last_of_a_branch {
+        let is_either_tip = commit == self.head || commit == tip.id;
+        if is_shallow && !is_either_tip {
             return Ok(None);
         }
         Ok(Some(commit))
@@ -574,7 +597,7 @@ impl CheckedBranch<'_> {
         self.base_at(&before, branch, &format!("{branch} before this push"))
     }
 
-    /// Creates the base at the full ID `commit`, which is named after `branch`.
+    /// Creates a base from the full ID `commit`. Reports show it under the name `branch`.
     fn base_at(&self, commit: &str, branch: &str, reason: &str) -> Result<BaseCommit> {
         let description =
             GitBaseline::on_branch(self.repository.abbreviate(commit)?, branch, reason);
@@ -614,7 +637,7 @@ impl CheckedBranch<'_> {
     /// if it is unknown, missing from the clone, or possibly outdated.
     fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
-            require_current(self.repository, start)?;
+            reject_if_outdated(self.repository, start)?;
             let id = self
                 .repository
                 .commit_id(start)?
@@ -629,7 +652,7 @@ impl CheckedBranch<'_> {
             return Err(self.no_default_branch_error());
         };
         if let Some(tip) = self.branches.tip(branch)? {
-            require_current(self.repository, &tip.name)?;
+            reject_if_outdated(self.repository, &tip.name)?;
             return Ok(tip);
         }
 

@@ -63,7 +63,7 @@ impl CiBuild {
         }
     }
 
-    /// Whether `commit` is the target branch that CI checks out by default instead of the pull
+    /// Whether `commit` is the tip of the target branch, which CI checked out instead of the pull
     /// request.
     pub(super) fn is_target_instead_of_pull_request(&self, commit: &str) -> bool {
         self.checked_out_target_commit.as_deref() == Some(commit)
@@ -131,11 +131,14 @@ impl<'e> CiContext<'e> {
     fn merge_commit(&self) -> Option<&str> {
         let name = self.environment.get("GITHUB_REF")?;
         let is_merge = name.starts_with("refs/pull/") && name.ends_with("/merge");
-        self.environment.get("GITHUB_SHA").filter(|_| is_merge)
+        if !is_merge {
+            return None;
+        }
+        self.environment.get("GITHUB_SHA")
     }
 
     fn may_keep_old_refs(&self) -> bool {
-        // Without a depth, GitLab fetches all branches.
+        // With `GIT_DEPTH=0`, GitLab fetches all branches, so none of them is outdated.
         let fetches_everything = self.environment.get("GIT_DEPTH") == Some("0");
         self.variable(CiFact::ReusesClone).is_some() && !fetches_everything
     }

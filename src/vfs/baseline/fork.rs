@@ -33,7 +33,8 @@ impl Repository {
         self.snapshot_named(&short_id(&fork_id), &fork_id).map(Some)
     }
 
-    /// Whether the commit `other` is known to have ancestors that `checked` lacks.
+    /// Whether the commit `other` has history that `checked` lacks. Returns false if the clone has no
+    /// common ancestor of the two. `other` must be a full ID.
     pub fn is_behind(&self, checked: CheckedRevision<'_>, other: &str) -> Result<bool> {
         let Some(head) = self.commit_id(checked.name())? else {
             return Ok(false);

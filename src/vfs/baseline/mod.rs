@@ -1,15 +1,20 @@
-//! Resolves revisions and default baselines to commits. Start at `choice`.
+//! Decides which commits the proposed schemas are compared with.
+//!
+//! There are two entry points. `choice` picks the default baseline, and `revision` resolves an explicit
+//! `git:REF`. Both must cope with CI clones, which are often shallow, lack branches and tags, or keep
+//! outdated refs from an earlier build. Nothing is fetched: errors suggest a `git fetch` command
+//! instead.
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `release` | finds the version in a tag |
-//! | `ci` | reads CI build metadata |
-//! | `branches` | finds the default branch |
-//! | `reused_clone` | detects a target branch or tags that date from an earlier build |
-//! | `tags` | resolves tag patterns to releases |
-//! | `revision` | resolves revisions to commits |
 //! | `choice` | chooses the default baseline |
-//! | `fork` | finds the fork point of two branches |
+//! | `revision` | resolves revisions to commits |
+//! | `tags` | resolves tag patterns to releases |
+//! | `release` | finds the version in a tag |
+//! | `branches` | finds the default branch |
+//! | `fork` | finds the fork point (merge base) of two branches |
+//! | `ci` | reads CI build metadata |
+//! | `reused_clone` | detects a target branch or tags that date from an earlier build |
 
 mod release;
 mod ci;

@@ -49,7 +49,7 @@ impl<'t> Release<'t> {
         self.version.is_prerelease()
     }
 
-    /// Whether the number is clearly a version, unlike those in `backup-1` and `20260211`.
+    /// Whether the tag clearly names a version, as `v1` and `1.2` do, unlike `backup-1` and `20260211`.
     pub(super) fn is_conventional(&self) -> bool {
         self.prefix.ends_with('v') || self.version.has_several_numbers()
     }

@@ -1,15 +1,18 @@
 //! Detects a target branch or tags that an earlier CI build may have left behind.
 //!
-//! Some runners keep their clone, and fetch only the commit that they build. Against an old `origin/main`
-//! or release, a change to a recent field looks like an addition. The clone cannot tell how old a ref is,
-//! so the job's last fetch must include it. A clone that has never fetched is fresh.
+//! GitLab and Buildkite runners keep their clone between builds, and fetch only the commit that they
+//! build. Comparing with an old `origin/main` or release hides breaks: if a field was added since then
+//! and the branch changes its type, the field merely looks new.
+//!
+//! Git does not record when a ref was last up to date. So a ref is trusted if the most recent
+//! `git fetch` included it, or if the clone has never fetched, which means that it was just created.
 
 use super::branches::{BranchTip, Branches};
 use super::ci::CiBuild;
 use crate::model::{IncompleteCause, Result};
 use crate::vfs::git::{ALL_TAGS, FetchDepth, Repository, fetch_branch_command, is_commit_id};
 
-/// The target branch of a build, if the real one may have advanced.
+/// The clone's copy of the target branch, when the branch may have advanced on the remote.
 pub(super) struct OutdatedTarget {
     /// The display name, such as `origin/main`.
     name: String,
@@ -23,7 +26,7 @@ impl OutdatedTarget {
             return Ok(None);
         }
 
-        let branches = Branches::main(repository)?;
+        let branches = Branches::of_main_remote(repository)?;
         let (Some(remote), Some(target)) = (&branches.remote, branches.target_name(&build)?) else {
             return Ok(None);
         };
@@ -38,7 +41,7 @@ impl OutdatedTarget {
 }
 
 /// Fails if the revision `name` is an [`OutdatedTarget`].
-pub(super) fn require_current(repository: &Repository, name: &str) -> Result<()> {
+pub(super) fn reject_if_outdated(repository: &Repository, name: &str) -> Result<()> {
     let name = name.strip_prefix("refs/remotes/").unwrap_or(name);
     match OutdatedTarget::find(repository)? {
         Some(target) if target.name == name => {
@@ -49,7 +52,8 @@ pub(super) fn require_current(repository: &Repository, name: &str) -> Result<()>
     }
 }
 
-/// Returns why the clone may lack recent tags, if it may. `git fetch origin main` does not fetch any.
+/// Returns the cause to report if this is a reused clone whose last fetch included no tags. For
+/// example, `git fetch origin main` does not fetch any.
 pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<IncompleteCause>> {
     let build = CiBuild::new(&repository.environment);
     if !build.may_keep_old_refs
@@ -63,8 +67,11 @@ pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<Incomplete
     Ok(Some(IncompleteCause::ReusedClone(command)))
 }
 
-/// Whether `tag` may be left over from an earlier build, so that a shallow clone can lack the releases
-/// between it and the `checked` revision.
+/// Whether `tag` may be left over from an earlier build in a shallow clone.
+///
+/// For example, a runner that once built `v1.2` now fetches only `v1.5`. It would take `v1.2` for the
+/// previous release, and miss `v1.4`. A tag is trusted if the last fetch included it, or if the clone
+/// has enough history to show that `checked` contains it.
 pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str) -> Result<bool> {
     if !repository.is_shallow()? {
         return Ok(false);
@@ -79,8 +86,11 @@ pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str
     Ok(!repository.is_ancestor(&release, &head)?)
 }
 
-/// Whether `tip` was just fetched, or already contains the base that CI names, or else the checked commit.
-/// Later commits then cannot move the fork point.
+/// Whether `tip` is recent enough to find the right fork point.
+///
+/// It is if the last fetch included it. It also is if it contains the merge base that CI reports, or
+/// `HEAD` if CI reports none, because newer commits on the target branch then cannot move the fork
+/// point.
 fn is_new_enough(repository: &Repository, build: &CiBuild, tip: &BranchTip) -> Result<bool> {
     let last_fetch = repository.last_fetch()?;
     if last_fetch.is_none_or(|fetch| fetch.commits.contains(&tip.id)) {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::reused_clone::{outdated_tags, require_current};
+use super::reused_clone::{outdated_tags, reject_if_outdated};
 use super::tags::{self, Releases};
 use crate::model::{
     ErrorKind, Exclusions, Incomplete, InputError, MissingData, OldNew, Result, with_slashes,
@@ -11,10 +11,11 @@ use crate::model::{
 use crate::vfs::git::{ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, short_id};
 use crate::vfs::revision::Revision;
 
-/// The maximum number of commits per revision.
+/// The maximum number of commits that one revision can resolve to.
 const MAX_VERSIONS: usize = 10_000;
 
-/// The schemas whose changes make a commit a version.
+/// The schemas being checked. In a range such as `A..B`, only the commits that change them become
+/// versions.
 #[derive(Clone, Copy)]
 pub struct CheckedPath<'a> {
     /// A file or directory, relative to the repository.
@@ -22,7 +23,9 @@ pub struct CheckedPath<'a> {
     pub exclusions: &'a Exclusions,
     /// Other files that the schemas use, relative to the repository.
     pub imports: &'a [String],
-    /// Whether a merged branch is one version, so that each version continues the preceding one.
+    /// Whether to follow only first parents, so that a merged branch counts as one version and each
+    /// version descends from the preceding one. Audits need this, because they compare neighboring
+    /// versions.
     pub is_linear: bool,
 }
 
@@ -36,13 +39,17 @@ impl<'a> CheckedPath<'a> {
         }
     }
 
-    /// Returns a test for the files that can hold these schemas, in `snapshot` or the commits of `log`.
+    /// Returns a predicate that tells whether a changed file can affect these schemas.
+    ///
+    /// `snapshot` and `log` are only used to find out whether there are schema sources, such as
+    /// `.proto` files.
     pub fn file_filter(
         self,
         snapshot: &Snapshot,
         log: &[LoggedCommit],
     ) -> Result<impl Fn(&ChangedFile) -> bool + use<'a>> {
-        // Beside sources, a file such as `package.json` is no input.
+        // A `.json` file can hold a schema. But if there are schema sources, ignore such files, or each
+        // edit of `package.json` would become a version.
         let types = snapshot.repository.file_types;
         let is_source = |file: &str| types.is_schema(file.as_ref());
         let mut changed = log.iter().flat_map(|commit| &commit.files);
@@ -87,7 +94,7 @@ impl NamedCommits {
         checked_commit: Option<&str>,
     ) -> Result<Self> {
         if let Revision::Commit(name) | Revision::MergeBase(name, _) = revision {
-            require_current(repository, name)?;
+            reject_if_outdated(repository, name)?;
         }
 
         let commits = match revision {
@@ -135,8 +142,10 @@ impl NamedCommits {
         Ok(commits)
     }
 
-    /// Returns the first-parent commits of `HEAD` that changed one of `paths`. Git can only follow the
-    /// renames of a single one.
+    /// Returns the first-parent commits of `HEAD` that changed one of `paths`, up to the latest
+    /// [`MAX_VERSIONS`].
+    ///
+    /// Renames are only followed if there is exactly one path, which is a limit of `git log --follow`.
     pub fn changing(repository: &Arc<Repository>, paths: &[PathBuf]) -> Result<Self> {
         if repository.is_unborn()? {
             return Ok(Self::default());
@@ -191,7 +200,7 @@ pub fn name_or_head(name: &str) -> &str {
     if name.is_empty() { "HEAD" } else { name }
 }
 
-/// There is no way to tell whether a shallow or reused clone has fetched all tags.
+/// Returns a diagnostic if the clone is shallow or reused, and so may lack some tags.
 fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
     let what = MissingData::Tags;
     if repository.is_shallow()? {
@@ -256,6 +265,9 @@ fn snapshots_in_range(
         if changed.peek().is_none() || commit.id == previous {
             continue;
         }
+        // A merge often has the same schemas as the last commit of the merged branch, and is then
+        // skipped. `files_changed_between` does not see symlinks and submodules, so a merge that
+        // changes one is kept.
         if commit.is_merge && !changed.any(ChangedFile::is_link) {
             let ids = OldNew {
                 old: &*previous,

@@ -19,7 +19,8 @@ use crate::wording;
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
 pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
-/// What to fetch for a pattern. While a clone is shallow, nothing shows that it has all releases.
+/// The depth to suggest when tags are missing. It is the whole history, because there is no way to tell
+/// whether a shallow clone has all releases.
 const PATTERN_DEPTH: FetchDepth = FetchDepth::WholeHistory;
 
 /// The releases matching a pattern.
@@ -27,7 +28,7 @@ pub(super) enum Releases {
     Found {
         /// At least one release, in version order.
         snapshots: Vec<Snapshot>,
-        /// Names the releases that were skipped.
+        /// A note for the user that lists the releases skipped for being newer than the checked branch.
         note: Option<String>,
     },
     /// No releases are expected yet, for the given reason.
@@ -88,8 +89,11 @@ pub(super) fn releases(
     }
 }
 
-/// Skips the releases that have work of the default branch which `branch` lacks. That work would seem to
-/// be removed. Fails if no release remains.
+/// Skips the releases that contain commits of the default branch which `branch` lacks. Fails if no
+/// release remains.
+///
+/// For example, `main` adds a field and is released as `v1.5` after `branch` forked from it. Compared
+/// with `v1.5`, the branch would seem to remove that field.
 fn without_newer_releases(
     repository: &Repository,
     mut snapshots: Vec<Snapshot>,
@@ -265,8 +269,11 @@ impl<'a> ReleaseSearch<'a> {
         Ok(tags)
     }
 
-    /// If the sorted `tags` belong to several series, as `shop-1.2` and `shop-web-0.1` do, keeps the one whose
-    /// version starts at the wildcard. Fails if there is none.
+    /// Narrows the sorted `tags` to one series, that is, to tags with the same text before the version.
+    ///
+    /// `shop-*` matches both `shop-1.2` and `shop-web-0.1`, which are releases of different products.
+    /// This keeps the series whose version starts at the wildcard, here `shop-`, and fails if there is
+    /// no such series.
     fn keep_one_series(&self, tags: &mut Vec<ListedTag<'_>>) -> Result<()> {
         let series = tags
             .iter()
@@ -463,8 +470,10 @@ pub(super) struct TaggedCommit {
 }
 
 impl Repository {
-    /// Returns the final releases that `head` contains and `start` does not, latest first. If the
-    /// repository has several series of tags, only `v*` and bare versions count.
+    /// Returns the final releases that `head` contains and `start` does not, highest version first.
+    ///
+    /// If the repository has several series of tags, such as `v1.2` and `sdk/v0.3`, only `v1.2` and
+    /// bare versions like `1.2` count.
     pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
         let refs = self.refs()?;
         let mut releases = Vec::new();
@@ -500,8 +509,11 @@ impl Repository {
             .collect())
     }
 
-    /// Returns the commits, among those of the tags matching `pattern`, that contain work on the
-    /// default branch which `checked` lacks. Merges are not work, so git-flow's tags are not ahead.
+    /// Returns the commits that are ahead of `checked`: the non-merge commits of the default branch
+    /// that `checked` lacks, and their descendants up to the tags matching `pattern`.
+    ///
+    /// A merge alone does not put a tag ahead. In git-flow, each release is a merge of `develop` into
+    /// `main` that `develop` never contains, so counting merges would skip every release.
     fn commits_ahead_of(&self, checked: &str, pattern: &str) -> Result<HashSet<String>> {
         let tips = Branches::default_tips(self, &CiBuild::new(&self.environment))?;
         let mut heads = Vec::from_iter(self.commit_id(checked)?);
@@ -523,7 +535,8 @@ impl Repository {
             return Ok(ahead);
         }
 
-        // Each line has a commit and its parents, which come in earlier lines.
+        // Add the descendants. Each line has a commit and its parents, and parents are listed before
+        // their children, so one pass is enough.
         let tags = format!("--tags={pattern}");
         let args = ["rev-list", "--parents", "--topo-order", "--reverse", &tags];
         for line in self

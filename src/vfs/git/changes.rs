@@ -143,8 +143,10 @@ impl Snapshot {
 }
 
 impl Repository {
-    /// Returns the staged changes. During a merge, these are the differences from each parent: keeping
-    /// one side undoes the changes of the other.
+    /// Returns the staged changes.
+    ///
+    /// During a merge, this includes the differences from every parent. A conflict that is resolved
+    /// with `--ours` leaves the file equal to `HEAD`, but undoes the changes of the merged branch.
     pub fn staged_changes(&self) -> Result<Vec<ChangedPath>> {
         let mut changes = self.staged_since(None)?;
         for commit in self.merged_commits()? {
@@ -153,7 +155,8 @@ impl Repository {
         Ok(changes)
     }
 
-    /// Compares the index with a commit. The default is `HEAD`, which may be unborn.
+    /// Compares the index with `commit`, or with `HEAD` if it is `None`. Unlike an explicit `HEAD`,
+    /// `None` also works before the first commit.
     fn staged_since(&self, commit: Option<&str>) -> Result<Vec<ChangedPath>> {
         self.raw_diff(&std::iter::once("--cached").chain(commit).collect_vec())
     }

@@ -8,7 +8,7 @@ use std::process::Command;
 use std::sync::Arc;
 
 use super::command::{failure_reason, git_command, shell_quote};
-use super::processes::{Commands, Reply};
+use super::processes::{CommandCache, Reply};
 use super::repository::{Repository, canonical};
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::cache::{Cache, cached};
@@ -24,7 +24,7 @@ use crate::vfs::revision::GitPath;
 pub struct Repositories {
     pub environment: Environment,
     pub file_types: FileTypes,
-    commands: Arc<Commands>,
+    commands: Arc<CommandCache>,
     by_directory: Cache<PathBuf, Arc<Repository>>,
     by_top: Cache<PathBuf, Arc<Repository>>,
 }
@@ -167,6 +167,8 @@ impl Repositories {
         };
 
         let from_top = directory.strip_prefix(&top).unwrap_or(Path::new(""));
+        // Look for a `HEAD` file between `directory` and the root. A tracked directory with one is part
+        // of the checkout. An untracked one may be a real bare repository.
         let mut may_be_bare = false;
         for candidate in from_top.ancestors() {
             let is_top = candidate.as_os_str().is_empty();
@@ -179,7 +181,8 @@ impl Repositories {
             may_be_bare = true;
         }
 
-        // Starting at the root lets all directories share one command.
+        // Starting at the root lets all directories share one cached command. That shortcut is only
+        // valid if git would find the same repository from `directory`.
         let has_ceiling = self.environment.get_os("GIT_CEILING_DIRECTORIES").is_some();
         if may_be_bare || has_ceiling || self.has_explicit_work_tree() {
             return Ok(directory);

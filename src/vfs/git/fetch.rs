@@ -1,6 +1,6 @@
-//! Reports missing commits and suggests the `git fetch` command to get them.
+//! Turns revisions into snapshots. For a missing commit, suggests the `git fetch` command to get it.
 //!
-//! CI clones often have a single branch, no tags and little history. The commands in this module
+//! CI clones often have a single branch, no tags and little history. The fetch commands in this module
 //! are only displayed, never run.
 
 use std::path::Path;
@@ -17,8 +17,10 @@ use crate::vfs::disk;
 use crate::vfs::max_size::MaxSize;
 use crate::wording;
 
-/// `git fetch` options for all tags. Without them, a clone would look complete while missing releases
-/// on other branches. Without `--force`, the fetch fails if a tag such as `nightly` has moved.
+/// The `git fetch` options that fetch all tags.
+///
+/// Without `--tags`, an unshallowed clone would look complete but lack the releases on other branches.
+/// Without `--force`, the fetch fails if a tag such as `nightly` has moved.
 pub const ALL_TAGS: &str = "--tags --force";
 
 /// How much history to fetch for a commit missing from a shallow clone.
@@ -32,14 +34,16 @@ pub enum FetchDepth {
 /// What the latest `git fetch` received, or found to be up to date.
 #[derive(Default)]
 pub struct LastFetch {
-    /// The full IDs of the branches and commits. Tags are left out, because git also fetches them unasked.
+    /// The full IDs of the fetched branch tips and commits. Tags are excluded, because git also fetches
+    /// tags that were not requested.
     pub commits: Vec<String>,
     /// The names of the tags.
     pub tags: Vec<String>,
 }
 
 impl Repository {
-    /// Returns `None` if the clone has never fetched. See `FETCH_HEAD` in <https://git-scm.com/docs/git-fetch>.
+    /// Reads `FETCH_HEAD`, which is described in <https://git-scm.com/docs/git-fetch>. Returns `None`
+    /// if the clone has never fetched.
     pub fn last_fetch(&self) -> Result<Option<LastFetch>> {
         let file = self.git_dir.join("FETCH_HEAD");
         if !disk::exists(&file)? {
@@ -91,7 +95,12 @@ impl Repository {
         }
     }
 
-    /// Whether `revision` starts from a known commit or a name likely to exist on the remote.
+    /// Whether `revision` starts from a known commit, or from a name that is likely to exist on the
+    /// remote.
+    ///
+    /// This tells revisions from paths on the command line. `main~2` is recognized even if a CI clone
+    /// lacks `main`, so that the error explains how to fetch the branch instead of reporting a missing
+    /// file.
     pub fn recognizes(&self, revision: &str) -> Result<bool> {
         let name = starting_name(revision);
         // A short number such as `2024` can match a commit ID by accident.
@@ -251,7 +260,7 @@ impl Repository {
 /// Returns a command that fetches `branch` with its history. Pass `*` for all branches.
 pub fn fetch_branch_command(remote: &str, branch: &str) -> String {
     let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
-    // Unlike `--unshallow`, this depth works in any clone.
+    // Git treats this depth as infinite. Unlike `--unshallow`, it is also accepted in a complete clone.
     format!(
         "git fetch --depth=2147483647 {ALL_TAGS} {} {}",
         shell_quote(remote),

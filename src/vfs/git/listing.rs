@@ -191,7 +191,9 @@ impl Repository {
         })
     }
 
-    /// Whether git has no schemas in a directory, and would ignore new ones. It need not exist.
+    /// Whether `directory` is ignored as far as schemas are concerned: git lists no schema in it, and
+    /// would ignore a new one. An example is a `third_party/` in `.gitignore` that a build step fills.
+    /// The directory need not exist.
     pub fn ignores_schemas_in(&self, directory: &Path) -> Result<bool> {
         let files = self.work_tree_files()?;
         // A listed path above the directory is a symlink or a submodule.
@@ -203,7 +205,8 @@ impl Repository {
             return Ok(false);
         }
 
-        // Git rejects a path behind a symlink.
+        // Ask git about a made-up schema in the directory. `check-ignore` rejects a path that leads
+        // through a symlink, so in that case ask about the outermost symlink instead.
         let sample = directory.join(format!("schema{}", self.file_types.schema_suffixes[0]));
         let symlinks = directory
             .ancestors()
@@ -251,7 +254,9 @@ impl Repository {
         let listing = self.work_tree_files()?;
         let left_out = self.left_out_files()?;
 
-        // The index still has the files of a directory until the symlink that replaced it is staged.
+        // If the directory `api` was replaced with a symlink and that change is not staged, the index
+        // still lists `api/order.proto`. Skip such entries, because the symlink provides those paths
+        // now.
         let directory_symlinks = self.directory_symlinks(&listing)?;
         let replaced: HashSet<&str> = directory_symlinks.iter().map(|link| &*link.path).collect();
         let schemas = listing.select(|file| {
@@ -311,11 +316,13 @@ impl Repository {
                 continue;
             }
 
-            // The system can follow neither a text file, nor a symlink to an omitted directory.
+            // The operating system cannot follow a symlink that was checked out as a text file, or
+            // whose target a sparse checkout omits. Resolve those symlinks through the index.
             let target = if file.is_tracked_symlink() && (is_sparse || !self.supports_symlinks()?) {
                 Snapshot::of_index(self)?.directory_target(file.path, SymlinkSource::WorkTree)?
             } else {
-                // The target can be anywhere, even in a directory that we may not enter.
+                // The target can be anywhere, even in a directory that we have no permission to enter,
+                // so treat an error as a broken symlink.
                 symlink_target(self.directory(), file.path).unwrap_or_default()
             };
             let path = file.path.to_owned();
@@ -324,7 +331,7 @@ impl Repository {
         Ok(symlinks)
     }
 
-    /// Looks up what `files` are on disk, without following symlinks. `None` stands for a missing file.
+    /// Looks up the type of each file on disk, without following symlinks. A missing file has `None`.
     fn types_on_disk(&self, files: &[ListedFile<'_>]) -> Result<Vec<Option<FileType>>> {
         let results = parallel::map(Vec::from_iter(files), MIN_PARALLEL_FILES, |file| {
             disk::file_type(&self.directory().join(file.path)).map_err(Box::new)
@@ -333,13 +340,17 @@ impl Repository {
         unboxed.collect()
     }
 
-    /// Whether git checks out `file` as a text that contains its target.
+    /// Whether `file` is a symlink that git checks out as a text file containing the target. Git does
+    /// that if `core.symlinks` is false, which is common on Windows.
     fn is_text_symlink(&self, file: &ListedFile<'_>) -> Result<bool> {
         Ok(file.is_tracked_symlink() && !self.supports_symlinks()?)
     }
 
-    /// Resolves a symlink that was checked out as text. Returns `None` if an unstaged edit broke it,
-    /// so that the text is read as a schema rather than skipped.
+    /// Resolves a symlink that was checked out as a text file.
+    ///
+    /// Returns `None` if the staged symlink is valid but the text on disk leads nowhere, for example
+    /// because the user overwrote it with a schema. The file is then read as a schema instead of being
+    /// skipped.
     fn text_symlink(self: &Arc<Self>, path: &str) -> Result<Option<IndexedSymlink>> {
         let index = Snapshot::of_index(self)?;
         let target = match index.real_path_in_work_tree(path.as_ref())? {
@@ -447,8 +458,11 @@ impl Snapshot {
         linked_files::add_to(index, directory_symlinks, &self.repository.origin())
     }
 
-    /// Resolves a symlink that may lead to a directory. A sparse partial clone lacks most symlinks, so
-    /// one that is unchanged and was not fetched counts as broken.
+    /// Resolves a symlink that may lead to a directory.
+    ///
+    /// A sparse partial clone has not fetched the symlinks outside its checkout. If such a symlink is
+    /// unchanged, it counts as broken. Otherwise, an unrelated symlink such as `docs/latest` would fail
+    /// the check.
     fn directory_target(&self, symlink: &str, source: SymlinkSource) -> Result<Option<String>> {
         match self.real_path_with(symlink.as_ref(), source) {
             Err(_) if self.is_outside_sparse_checkout(symlink.as_ref())? => Ok(None),
@@ -480,15 +494,18 @@ impl Snapshot {
     }
 }
 
-/// Resolves a symlink to a file. No commit has the files of `submodules`, so a target there is unknown on
-/// disk as well, or it would always be new.
+/// Resolves a working tree symlink that is named like a schema.
+///
+/// A target inside one of the `submodules` counts as missing. A commit does not contain the files of
+/// its submodules, so the symlink is broken in every snapshot. If it resolved on disk, its schema would
+/// look newly added in every check.
 fn file_symlink(top: &Path, path: &str, submodules: &HashSet<&Path>) -> Result<IndexedSymlink> {
-    let is_known = |target: &String| {
+    let is_file_outside_submodules = |target: &String| {
         let mut ancestors = Path::new(target).ancestors();
         top.join(target).is_file() && !ancestors.any(|path| submodules.contains(path))
     };
     Ok(IndexedSymlink {
         path: path.to_owned(),
-        target: symlink_target(top, path)?.filter(is_known),
+        target: symlink_target(top, path)?.filter(is_file_outside_submodules),
     })
 }

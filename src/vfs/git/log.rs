@@ -41,7 +41,7 @@ pub struct ChangedFile {
 }
 
 impl ChangedFile {
-    /// Whether this is a symlink or a submodule.
+    /// Whether the path is a symlink or a submodule on every side where it exists.
     pub fn is_link(&self) -> bool {
         self.ids.old.is_none() && self.ids.new.is_none()
     }
@@ -84,8 +84,11 @@ impl Repository {
         Ok(parse_log(&self.output(&args)?))
     }
 
-    /// Lists the newest commit and the path of each distinct state of a file, from `start` backwards.
-    /// Follows the moves that keep its name or its contents.
+    /// Lists each distinct content that a file has had, from `start` backwards. An entry has the newest
+    /// commit that wrote this content, and the file's path in that commit.
+    ///
+    /// The search follows moves. If the commit that added `v2/api.binpb` also deleted a file with the
+    /// same name or content, such as `v1/api.binpb`, the search continues with the deleted file.
     pub fn states_of_file(
         self: &Arc<Self>,
         start: &str,
@@ -109,12 +112,12 @@ impl Repository {
                 if let (None, Some(parent)) = (old, &commit.parent) {
                     let changed = self.files_changed_between([&**parent, &commit.id].into())?;
                     let mut deleted = changed.into_iter().filter(|file| file.ids.new.is_none());
-                    let origin = deleted.find(|file| {
+                    let moved_from = deleted.find(|file| {
                         file.ids.old.as_ref() == Some(id)
                             || file_name(&file.path) == file_name(&path)
                     });
-                    if let Some(origin) = origin {
-                        next = Some((parent.clone(), origin.path));
+                    if let Some(moved_from) = moved_from {
+                        next = Some((parent.clone(), moved_from.path));
                         break;
                     }
                 }
@@ -123,8 +126,8 @@ impl Repository {
         Ok(states)
     }
 
-    /// Lists the commits in `range` that changed `paths`. Unless `options` select the first parent, a merge
-    /// is listed once for each parent that it differs from.
+    /// Lists the commits in `range` that changed `paths`. Unless `options` include `--first-parent`, a
+    /// merge is listed once for each parent that it differs from.
     pub(in crate::vfs) fn log(
         &self,
         options: &[&str],
@@ -134,8 +137,10 @@ impl Repository {
         Ok(parse_log(&self.output(&log_args(options, range, paths))?))
     }
 
-    /// Returns the files that differ between two commit IDs. The result is truncated after
-    /// [`MAX_PATH_BYTES`].
+    /// Returns the regular files that differ between two commit IDs. Symlinks and submodules count as
+    /// absent.
+    ///
+    /// The result is silently truncated once the visited paths exceed [`MAX_PATH_BYTES`].
     pub fn files_changed_between(&self, commits: OldNew<&str>) -> Result<Vec<ChangedFile>> {
         let top = OldNew {
             old: Some(self.tree_of(commits.old)?),

@@ -5,7 +5,9 @@
 //!
 //! A *snapshot* is the set of files in one commit or the index. The *proposed* schemas are the ones
 //! being checked. They live in the working tree, the index, or a commit called the *checked
-//! commit*.
+//! commit*. In names, *top* is the root of the working tree, as in `git rev-parse --show-toplevel`.
+//!
+//! `discovery` opens a [`Repository`]. Most other files add methods to that type or to [`Snapshot`].
 //!
 //! | module | purpose |
 //! |---|---|
@@ -14,7 +16,7 @@
 //! | `discovery` | finds the repository containing a path |
 //! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
-//! | `fetch` | suggests commands to fetch missing commits |
+//! | `fetch` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `log` | reads file history and per-commit changes |
 
 mod processes;

@@ -1,4 +1,7 @@
 //! Caches git commands so that each runs only once across all schemas and threads.
+//!
+//! Entries are never invalidated, so a repeated command does not see later changes to the repository.
+//! Output is decoded as UTF-8, and invalid bytes become U+FFFD.
 
 use std::ffi::OsString;
 use std::io::{self, Read};
@@ -24,14 +27,14 @@ pub struct Reply {
 /// The cached result of a command. Empty while the command is running.
 type Slot = Arc<OnceLock<Result<Arc<Reply>>>>;
 
-/// A command's arguments, followed by its working directory.
+/// A command's arguments, followed by its working directory. Its environment is not part of the key.
 type CommandKey = Vec<OsString>;
 
 /// A cache of running and finished commands.
 #[derive(Debug, Default)]
-pub struct Commands(Mutex<HashMap<CommandKey, Slot>>);
+pub struct CommandCache(Mutex<HashMap<CommandKey, Slot>>);
 
-impl Commands {
+impl CommandCache {
     /// Runs a command, or waits for the result if another thread has already started it.
     pub fn run(&self, command: Command) -> Result<Arc<Reply>> {
         self.slot(&command).get_or_init(|| run(command)).clone()
@@ -56,7 +59,7 @@ impl Commands {
 }
 
 /// Waits for running commands and cancels pending ones so that none outlives the check.
-impl Drop for Commands {
+impl Drop for CommandCache {
     fn drop(&mut self) {
         let slots = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
         for slot in slots.values() {
@@ -88,9 +91,10 @@ fn run(mut command: Command) -> Result<Arc<Reply>> {
 
 /// Starts a process whose standard output is a pipe.
 ///
-/// Only one starts at a time. macOS cannot create a pipe and mark it close-on-exec in one step, so a
-/// long-running process could inherit the pipe of another, whose reader would then wait forever.
-/// See <https://github.com/rust-lang/rust/issues/95584>.
+/// A lock ensures that only one process starts at a time. macOS cannot create a pipe and mark it
+/// close-on-exec in one step, so the long-running `git cat-file` could inherit the pipe of another
+/// command. The reader of that pipe would then wait forever. See
+/// <https://github.com/rust-lang/rust/issues/95584>.
 pub(super) fn spawn(command: &mut Command) -> io::Result<Child> {
     static SPAWNING: Mutex<()> = Mutex::new(());
     let _guard = SPAWNING.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,7 +1,9 @@
 //! Resolves names to full commit IDs.
 //!
 //! Git prefers a local branch or tag to a remote branch or an abbreviated ID of the same name. The
-//! author of a pull request chooses the name of its branch, so we resolve such names ourselves.
+//! author of a pull request chooses the name of its branch. If that name were `origin/main`, git would
+//! resolve the baseline to the pull request itself, and every check would pass. So this module resolves
+//! such names itself.
 
 use std::sync::Arc;
 
@@ -41,7 +43,8 @@ impl Refs {
     }
 
     fn iter(&self) -> impl Iterator<Item = Ref<'_>> {
-        // An annotated tag has a second line with its commit: `71aa48a… refs/tags/v1^{}`.
+        // An annotated tag has a second line with its commit: `71aa48a… refs/tags/v1^{}`. Reading
+        // backwards makes `dedup_by` keep that line instead of the one with the tag object.
         let lines = self.0.lines().rev().filter_map(|line| line.split_once(' '));
         let refs = lines.map(|(id, name)| Ref {
             name: name.trim_end_matches("^{}"),
@@ -88,7 +91,9 @@ impl Repository {
             if let Some(id) = self.ref_target(&format!("refs/remotes/{remote_branch}"))? {
                 return Ok(Some(id));
             }
-            // Debian's packaging tools create tags such as `upstream/1.2`.
+            // The name starts with a remote, but that remote has no such branch. Never fall back to a
+            // local branch, but accept a tag: Debian's packaging tools create tags such as
+            // `upstream/1.2`.
             if self.output(&["remote"])?.lines().contains(&remote) {
                 return self.ref_target(&format!("refs/tags/{name}"));
             }
@@ -96,7 +101,8 @@ impl Repository {
         Ok(Some(name.to_owned()))
     }
 
-    /// Looks up the most common revisions without starting another process.
+    /// Looks up `HEAD`, or the full ID of a commit that some ref points to, in the cached list of refs.
+    /// This saves a process for the most common revisions.
     fn listed_commit(&self, revision: &str) -> Result<Option<String>> {
         if revision == "HEAD" {
             return self.ref_target(revision);
@@ -106,8 +112,10 @@ impl Repository {
         Ok(is_listed.then(|| revision.to_owned()))
     }
 
-    /// Returns the commit ID of the ref with exactly this full name. If it is missing,
-    /// `git rev-parse` would go on to `refs/heads/refs/…`.
+    /// Returns the commit ID of the ref with exactly this full name.
+    ///
+    /// `git rev-parse` is not strict enough: if `refs/tags/v1` is missing, it accepts a branch with
+    /// that name, `refs/heads/refs/tags/v1`.
     pub(in crate::vfs) fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
         let refs = self.refs()?;
         let found = refs.iter().find(|listed| listed.name == full_name);

@@ -17,7 +17,7 @@ use super::command::{
     shell_quote,
 };
 use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
-use super::processes::Commands;
+use super::processes::CommandCache;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel::lock;
 use crate::vfs::cache::{Cache, cached};
@@ -49,7 +49,7 @@ pub struct Repository {
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
     /// apply to it.
     is_current: bool,
-    commands: Arc<Commands>,
+    commands: Arc<CommandCache>,
     /// The `git cat-file` process, started when the first object is read.
     object_reader: Mutex<Option<ObjectReader>>,
     /// IDs of `HEAD` objects missing from a partial clone. Populated after the first failed read.
@@ -65,7 +65,7 @@ impl Repository {
         git_dir: PathBuf,
         environment: &Environment,
         file_types: FileTypes,
-        commands: Arc<Commands>,
+        commands: Arc<CommandCache>,
     ) -> Self {
         let directory = top.as_ref().unwrap_or(&git_dir);
         let is_current = match environment.get_os("GIT_DIR") {
@@ -126,8 +126,10 @@ impl Repository {
         }
     }
 
-    /// Whether the file system ignores case, as it usually does on macOS and Windows. Users can change
-    /// `core.ignoreCase`, so this looks for `HEAD` under another spelling.
+    /// Whether the file system ignores case, as it usually does on macOS and Windows.
+    ///
+    /// `core.ignoreCase` is unreliable because users can change it, so this tests whether the file
+    /// `HEAD` can also be found as `hEaD`.
     pub fn ignores_case(&self) -> Result<bool> {
         disk::exists(&self.git_dir.join("hEaD"))
     }
@@ -194,9 +196,10 @@ impl Repository {
         Ok(setting.is_some())
     }
 
-    /// Returns a command that fetches the schemas and symlinks that a partial clone lacks, and the file `also`.
-    /// `None` if the clone is complete.
-    pub fn fetch_schemas_command(&self, also: Option<&str>) -> Result<Option<String>> {
+    /// Returns a shell command that fetches the schemas and symlinks that a partial clone lacks, from
+    /// all commits. It also fetches the file `extra`, such as a descriptor set. Returns `None` unless this
+    /// is a partial clone.
+    pub fn fetch_schemas_command(&self, extra: Option<&str>) -> Result<Option<String>> {
         // `remote.origin.partialclonefilter blob:none`
         let setting = self
             .query(&[
@@ -213,9 +216,9 @@ impl Repository {
         };
         let remote = shell_quote(remote);
 
-        // A symlink can lead to schemas, and only its mode tells it from other files.
+        // A symlink with any name can lead to schemas, so select symlinks by their mode, 120000.
         let suffixes = self.file_types.schema_suffixes.iter();
-        let endings = suffixes.copied().chain(also).map(loose_pattern).join("|");
+        let endings = suffixes.copied().chain(extra).map(loose_pattern).join("|");
         let pattern = shell_quote(&format!(" 120000 |({endings})\"?$"));
         let fetch_files = format!(
             "git log --all -m --raw --no-abbrev --no-renames --diff-filter=d --format= | grep -iE {pattern} \
@@ -224,19 +227,21 @@ impl Repository {
         if filter.starts_with("blob:") {
             return Ok(Some(fetch_files));
         }
-        // Only the trees can tell which files are schemas.
+        // With a filter such as `tree:0`, the trees are missing too. Fetch them first, because
+        // `git log --raw` needs them to list the files.
         Ok(Some(format!(
             "git fetch --refetch --filter=blob:none {remote} && {fetch_files}"
         )))
     }
 
-    /// Adds help to an error about a missing object.
+    /// Adds help to an error about a missing object: a fetch command in a partial clone, and `git fsck`
+    /// otherwise.
     pub(super) fn with_fetch_help(&self, error: InputError) -> InputError {
         let path = error.input.path();
-        let is_other_file = error.input.is_in_git()
+        let is_non_schema_file = error.input.is_in_git()
             && !path.is_empty()
             && !self.file_types.is_schema(path.as_ref());
-        match self.fetch_schemas_command(is_other_file.then_some(path)) {
+        match self.fetch_schemas_command(is_non_schema_file.then_some(path)) {
             Ok(Some(command)) => error.help(format!(
                 "this is a partial clone: fetch the schemas with `{command}`"
             )),
@@ -246,7 +251,8 @@ impl Repository {
 
     /// Whether this is a shallow clone (`git clone --depth`).
     pub fn is_shallow(&self) -> Result<bool> {
-        // Only a linked working tree keeps this file elsewhere.
+        // A shallow clone has a file named `shallow` in its git directory, which saves running git. A
+        // linked working tree (`git worktree add`), marked by `commondir`, keeps that file elsewhere.
         if !disk::exists(&self.git_dir.join("commondir"))? {
             return disk::exists(&self.git_dir.join("shallow"));
         }
@@ -360,8 +366,9 @@ impl Repository {
 
         let reason = failure_reason(&reply);
         let error = self.error(format!("`git {subcommand}` failed: {reason}"));
-        // For a missing tree, git 2.46 and later only say "not a tree object". `is_partial` runs
-        // `git config`, so a failure of that must not ask again.
+        // In a partial clone, suggest fetching after any failure: for an unfetched tree, git 2.46 and
+        // later only say "not a tree object". `is_partial` itself runs `git config`, so exclude that
+        // subcommand to avoid endless recursion.
         if subcommand != "config" && self.is_partial() == Ok(true) {
             return Err(self.with_fetch_help(error));
         }

@@ -34,8 +34,10 @@ pub struct Snapshot {
 /// Where the targets of symlinks are read from.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SymlinkSource {
+    /// The blobs of the commit or the index.
     Objects,
-    /// The working tree, if it has the symlink. Without `core.symlinks`, that is a text file.
+    /// The working tree, falling back to the blob if the symlink is not on disk. If `core.symlinks` is
+    /// false, git checks out a symlink as a text file that contains the target.
     WorkTree,
 }
 
@@ -147,7 +149,7 @@ impl Snapshot {
         Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Symlink))
     }
 
-    /// Returns the target of a symlink as it is written, or `None` if `path` is no symlink.
+    /// Returns the unresolved target of a symlink, or `None` if `path` is not a symlink.
     pub fn symlink_text(&self, path: &Path) -> Result<Option<Vec<u8>>> {
         match self.entry(path)? {
             Some(entry) if entry.kind == EntryKind::Symlink => self
@@ -217,7 +219,9 @@ impl Snapshot {
     }
 
     /// Like [`Self::real_path`], but sees unstaged edits to symlinks.
-    /// The result is always tracked, so it cannot be a secret.
+    ///
+    /// The result is always a path in this snapshot, so a symlink cannot expose an untracked file such
+    /// as `.env`.
     pub fn real_path_in_work_tree(&self, path: &Path) -> Result<Option<PathBuf>> {
         self.real_path_with(path, SymlinkSource::WorkTree)
     }

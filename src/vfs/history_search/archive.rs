@@ -9,7 +9,7 @@ use crate::model::{ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, 
 use crate::vfs::baseline::{CheckedRevision, OtherBranches};
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
-/// The read budget for each [`ReadPurpose`].
+/// The number of bytes that may be read for each [`ReadPurpose`].
 const MAX_BYTES: usize = 64 << 20;
 
 /// The maximum number of `git log` invocations.
@@ -91,8 +91,8 @@ impl Archive {
         path: &str,
     ) -> Result<Option<ChangedFile>> {
         let ids = OldNew {
-            old: self.within_reach(self.repository.file_id(commits.old, path))?,
-            new: self.within_reach(self.repository.file_id(commits.new, path))?,
+            old: self.if_available(self.repository.file_id(commits.old, path))?,
+            new: self.if_available(self.repository.file_id(commits.new, path))?,
         };
         let differing = ids.both().filter(|ids| ids.old != ids.new);
         Ok(differing.map(|ids| ChangedFile {
@@ -109,7 +109,7 @@ impl Archive {
             return Ok(None);
         }
         self.log_count += 1;
-        self.within_reach(self.repository.log_of_files(start, paths))
+        self.if_available(self.repository.log_of_files(start, paths))
     }
 
     /// Lists the files that differ between two commits. Returns `None` if data is missing or a
@@ -119,7 +119,7 @@ impl Archive {
             self.note_limit();
             return Ok(None);
         }
-        let changed = self.within_reach(self.repository.files_changed_between(commits))?;
+        let changed = self.if_available(self.repository.files_changed_between(commits))?;
         let path_bytes: usize = changed.iter().flatten().map(|file| file.path.len()).sum();
         self.move_bytes += BYTES_PER_COMPARISON + path_bytes;
         Ok(changed)
@@ -137,7 +137,7 @@ impl Archive {
             self.note_limit();
             return Ok(None);
         }
-        let Some(bytes) = self.within_reach(self.repository.content(id))? else {
+        let Some(bytes) = self.if_available(self.repository.content(id))? else {
             return Ok(None);
         };
 
@@ -159,7 +159,7 @@ impl Archive {
 
     /// Maps errors caused by oversized output or a partial clone to `None`, and propagates the
     /// rest.
-    fn within_reach<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
+    fn if_available<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
         let error = match answer {
             Ok(value) => return Ok(Some(value)),
             Err(error) => error,

@@ -1,8 +1,8 @@
 //! Follows declarations back through the first-parent history of the baseline.
 //!
-//! A single `git log` covers many files. Nothing else is read as long as a declaration stays in its
-//! file. When it disappears, the language searches the rest of the commit, and a new `git log`
-//! continues from the previous file.
+//! A single `git log` covers many files. No other file is read as long as a declaration stays in its
+//! file. At the commit that added the declaration to that file, the language searches the commit's other
+//! files. If the declaration was moved from one of them, a new `git log` continues with that file.
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -22,8 +22,9 @@ const MAX_PATHS: usize = 200;
 pub trait Trace {
     type Declaration;
 
-    /// Looks up `followed` in their file as it was before `commit`, and updates their presence. A
-    /// version that is invalid, or that has no news, leaves them unchanged.
+    /// Looks up the `followed` declarations in `text`, which is their file as it was before `commit`, and
+    /// updates their presence. If the text is invalid, or does not change these declarations, they are left
+    /// as they are.
     fn search_version(
         &mut self,
         text: ArchivedText,
@@ -31,8 +32,8 @@ pub trait Trace {
         commit: &str,
     );
 
-    /// Searches the older of two `commits` for declarations that the newer one added to their files.
-    /// Updates the path and presence of those that were only moved or renamed.
+    /// Searches the older of two `commits` for the declarations that the newer commit `added` to their
+    /// files. Updates the path and presence of each declaration that was only moved or renamed.
     fn find_origins(
         &mut self,
         archive: &mut Archive,
@@ -44,7 +45,7 @@ pub trait Trace {
 /// A declaration at the current point of a walk.
 pub struct Followed<D> {
     pub declaration: D,
-    /// The file in which it was last seen, relative to the repository root.
+    /// The file in which the walk last saw the declaration, relative to the repository root.
     pub path: Arc<str>,
     pub presence: Presence,
     versions_read: usize,
@@ -54,9 +55,10 @@ pub struct Followed<D> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Presence {
     Present,
-    /// Older commits can still contain it, because declarations can be removed and restored.
+    /// Older commits can still contain the declaration, because it may have been removed and later
+    /// restored.
     Absent,
-    /// The language needs no older versions.
+    /// The language has learned all that it needs, so the walk drops the declaration.
     Irrelevant,
 }
 
@@ -77,7 +79,7 @@ impl<D> Followed<D> {
 }
 
 impl Archive {
-    /// Shows `trace` the earlier versions of each declaration, newest first.
+    /// Passes the earlier versions of each declaration's file to `trace`, newest first.
     pub fn walk<T: Trace>(
         &mut self,
         trace: &mut T,
@@ -112,7 +114,8 @@ struct CommitWalk<'a, T: Trace> {
 }
 
 impl<T: Trace> CommitWalk<'_, T> {
-    /// Follows a declaration from commit `start`. Those that moved together share a query.
+    /// Schedules a declaration to be followed backwards from commit `start`. Declarations with the same
+    /// `start` share a query, up to [`MAX_PATHS`] files.
     fn queue(&mut self, start: &str, followed: Followed<T::Declaration>) {
         let path = Arc::clone(&followed.path);
         for query in self.pending.iter_mut().rev() {
@@ -164,37 +167,37 @@ impl<T: Trace> CommitWalk<'_, T> {
         Ok(())
     }
 
-    /// Searches a file as it was before `commit`. Removes and returns the declarations that the
+    /// Looks up `declarations` in their file as it was before `commit`. Removes and returns those that the
     /// commit added, since they may have been moved from elsewhere.
     fn undo_change(
         &mut self,
-        file: &mut Vec<Followed<T::Declaration>>,
+        declarations: &mut Vec<Followed<T::Declaration>>,
         change: &ChangedFile,
         commit: &str,
     ) -> Result<Vec<Followed<T::Declaration>>> {
-        self.count_version(file);
-        if file.is_empty() {
+        self.count_version(declarations);
+        if declarations.is_empty() {
             return Ok(Vec::new());
         }
 
-        let were_present: Vec<bool> = file.iter().map(Followed::is_present).collect();
+        let were_present: Vec<bool> = declarations.iter().map(Followed::is_present).collect();
         if let Some(id) = &change.ids.old {
             match self.archive.read(&change.path, id, ReadPurpose::Version)? {
-                Some(text) => self.trace.search_version(text, file, commit),
+                Some(text) => self.trace.search_version(text, declarations, commit),
                 // All older versions are unavailable, too.
-                None => file.clear(),
+                None => declarations.clear(),
             }
         } else {
-            for followed in file.iter_mut() {
+            for followed in declarations.iter_mut() {
                 followed.presence = Presence::Absent;
             }
         }
 
         let mut added = Vec::new();
-        for (followed, was_present) in mem::take(file).into_iter().zip(were_present) {
+        for (followed, was_present) in mem::take(declarations).into_iter().zip(were_present) {
             match followed.presence {
                 Presence::Absent if was_present => added.push(followed),
-                Presence::Absent | Presence::Present => file.push(followed),
+                Presence::Absent | Presence::Present => declarations.push(followed),
                 Presence::Irrelevant => {}
             }
         }
@@ -202,12 +205,12 @@ impl<T: Trace> CommitWalk<'_, T> {
     }
 
     /// Counts a version for each declaration, and drops those that have reached a limit.
-    fn count_version(&mut self, file: &mut Vec<Followed<T::Declaration>>) {
+    fn count_version(&mut self, declarations: &mut Vec<Followed<T::Declaration>>) {
         let is_exhausted = self.archive.is_exhausted(ReadPurpose::Version);
-        for mut followed in mem::take(file) {
+        for mut followed in mem::take(declarations) {
             if !is_exhausted && followed.versions_read < MAX_VERSIONS {
                 followed.versions_read += 1;
-                file.push(followed);
+                declarations.push(followed);
             } else if followed.is_present() {
                 // The search is incomplete only if it has not reached the commit that added the
                 // declaration. Shallow clones are treated the same way.

@@ -29,8 +29,9 @@ pub struct TrackedPath {
 impl Workspace {
     /// Locates a path in the repository whose revisions apply to it. Fails outside a repository.
     ///
-    /// That is the repository of the working directory if the path is in one of its submodules. `main`
-    /// means the target of a pull request there, and not the submodule's own branch.
+    /// This is normally the innermost repository around the path. But a path in a submodule of the working
+    /// directory's repository belongs to the outer repository: in `check proto --against main`, the user
+    /// means the outer `main`, and not the `main` of the submodule `proto`.
     pub fn track(&self, path: &GitPath) -> Result<TrackedPath> {
         let nearest = self.in_work_tree(self.repositories().locate(path)?);
         if let GitPath::OnDisk(path) = path
@@ -102,6 +103,7 @@ impl TrackedPath {
         }
     }
 
+    /// Returns this path in the form that its tree expects.
     pub fn place(&self) -> TreePath {
         self.top().join(&self.path)
     }
@@ -130,22 +132,25 @@ impl TrackedPath {
         Ok(real.and_then(|real| self.tree.path_below(&top, &real)))
     }
 
-    /// Whether `other` leads to this directory through a symlink whose files are in the index.
+    /// Whether `other` is a different path to this directory, through a symlink, and the
+    /// [`TreeIndex`](super::TreeIndex) lists files under `other`.
     fn is_also_indexed_as(&self, other: &Path) -> Result<bool> {
         Ok(other != self.path
             && self.real_path(other)?.as_ref() == Some(&self.path)
             && self.index()?.files.has_any_below(&with_slashes(other)))
     }
 
-    /// Returns the schema that this path is a copy of, if it leads through a symlink.
+    /// Returns the real path of the schema file at this path, if this path is or leads through a symlink.
     pub fn symlink_target(&self) -> Result<Option<PathBuf>> {
         let index = self.index()?.files;
         let symlink = index.symlink_to_file(&with_slashes(&self.path));
         Ok(symlink.and_then(|symlink| Some(symlink.target.as_ref()?.into())))
     }
 
-    /// Returns the schemas renamed since `old`. Other inputs only count if this path is a single file,
-    /// or has no schemas.
+    /// Returns the schema sources that were renamed since `old`, anywhere in the repository.
+    ///
+    /// Renames of other inputs, such as descriptor sets, are only included if this path is a single file,
+    /// or a subdirectory without schema sources.
     pub fn renames_since(&self, old: &Snapshot) -> Result<Vec<RenamedFile>> {
         let file_types = self.tree.repositories().file_types;
         let mut suffixes: BTreeSet<_> = file_types
@@ -207,7 +212,8 @@ impl TrackedPath {
         }))
     }
 
-    /// Returns the full ID of the commit that the files are in or on top of, if there is one.
+    /// Returns the full ID of this tree's commit, or of `HEAD` for the working tree and the index. Returns
+    /// `None` before the first commit.
     pub fn commit_id(&self) -> Result<Option<String>> {
         match self.tree.commit() {
             Some(id) => Ok(Some(id.to_string())),
@@ -217,8 +223,11 @@ impl TrackedPath {
 }
 
 impl FileTree {
-    /// Finds the repository containing `path`, if any. A symlink to a directory is resolved, unless the
-    /// index of the repository lists the files behind it.
+    /// Finds the repository containing `path`, if any.
+    ///
+    /// A symlink to a directory is resolved, unless the repository's [`TreeIndex`](super::TreeIndex) lists
+    /// the files behind it. A tracked `current` that points to `v2` thus stays `current`, which may point
+    /// to `v1` in the baseline.
     pub fn track(&self, path: &Path) -> Result<Option<TrackedPath>> {
         if !self.is_dir(path)? {
             return self.locate(path.to_owned());
@@ -257,7 +266,8 @@ impl FileTree {
         }))
     }
 
-    /// Like [`Self::editable`], but returns the target of a symlink in git, where findings and fixes belong.
+    /// Like [`Self::editable`], but resolves symlinks within the repository, because findings and fixes
+    /// belong in the target file.
     pub fn editable_target(&self, file: &Path) -> Result<Origin> {
         let is_behind_symlink = self.at(file).locations().len() > 1;
         if is_behind_symlink
@@ -269,20 +279,22 @@ impl FileTree {
         Ok(self.editable(file))
     }
 
-    /// Returns an equal tree that is fast at reading `count` regular files.
+    /// Returns an equal tree that is optimized for reading `count` regular files. If there are many, a
+    /// snapshot reads them from the working tree where they are unchanged.
     pub fn for_reading(&self, count: usize) -> Result<Self> {
         let workspace = self.workspace();
-        match self.snapshot().filter(|_| self.0.listed.is_none()) {
-            Some(snapshot) if count >= MANY_FILES && snapshot.repository.top.is_some() => {
-                Ok(Self(Arc::new(Tree {
-                    workspace: workspace.clone(),
-                    storage: self.0.storage.clone(),
-                    changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
-                    listed: None,
-                })))
-            }
-            _ => Ok(self.clone()),
+        let Some(snapshot) = self.snapshot() else {
+            return Ok(self.clone());
+        };
+        if count < MANY_FILES || self.0.listed.is_some() || snapshot.repository.top.is_none() {
+            return Ok(self.clone());
         }
+        Ok(Self(Arc::new(Tree {
+            workspace: workspace.clone(),
+            storage: self.0.storage.clone(),
+            changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
+            listed: None,
+        })))
     }
 
     /// Whether a file of this tree no longer exists in the working tree.
@@ -318,15 +330,16 @@ impl FileTree {
         }
     }
 
-    /// Returns the history that leads to the old tree, if that is another commit than the new one.
+    /// Opens the git history of the old tree for a history search. Returns `None` if the old tree is not a
+    /// commit, or is the same as the new tree.
     pub fn archive(trees: OldNew<Option<&Self>>) -> Option<Archive> {
-        let old = trees.old.filter(|_| trees.old != trees.new)?;
+        if trees.old == trees.new {
+            return None;
+        }
+        let old = trees.old?;
         let repository = Arc::clone(&old.snapshot()?.repository);
-        Some(Archive::new(
-            repository,
-            old.commit()?,
-            trees.new.and_then(Self::commit),
-        ))
+        let checked = trees.new.and_then(Self::commit);
+        Some(Archive::new(repository, old.commit()?, checked))
     }
 
     /// Returns the commit where two trees diverged, if the old one is a commit on another branch.
@@ -339,7 +352,8 @@ impl FileTree {
             .map(|fork| old.workspace().snapshot(&fork)))
     }
 
-    /// Returns the path in this commit of a file from any state of its repository.
+    /// Returns the path of `file` relative to the root of this snapshot's repository. The file can be on
+    /// disk, staged or in any commit.
     pub fn path_of(&self, file: &Origin) -> Option<PathBuf> {
         if file.is_in_git() {
             return Some(file.path().into());

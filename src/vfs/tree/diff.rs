@@ -28,15 +28,15 @@ pub struct TreeDiff {
 }
 
 impl TreeDiff {
-    /// Compares two directories. A file that both have counts as edited, unless it is cheap to tell that
-    /// it was not.
+    /// Compares two directories. A file that is in both counts as edited, unless both copies are [cheap to
+    /// read](super::FileTree::is_cheap_to_read) and are equal.
     pub fn of_directories(roots: OldNew<TreePath>, max_size: MaxSize) -> Result<Self> {
         let names = list_both(&roots)?;
         let limit_for_both = 2 * max_size.bytes();
         let total_size = AtomicU64::new(0);
         let read = |root: &TreePath, name: &str| {
             let path = root.path.join(name);
-            // Loading reports a directory that is too large.
+            // Stop reading at the size limit. The error is reported later, when the directory is loaded.
             if !root.tree.is_cheap_to_read(&path) || total_size.load(Relaxed) > limit_for_both {
                 return None;
             }
@@ -58,7 +58,8 @@ impl TreeDiff {
         Ok(Self { roots, files })
     }
 
-    /// Like [`Self::of_names`], but for all files that match `filter`. Those on both sides count as edited.
+    /// Compares the listings of all files that match `filter`, whether or not git ignores them. No file is
+    /// read, so every file that is in both directories counts as edited.
     pub fn of_matching(roots: OldNew<TreePath>, filter: FileFilter) -> Result<Self> {
         let names = OldNew {
             old: walk_files(&roots.old.tree, &roots.old.path, filter)?,
@@ -79,7 +80,8 @@ impl TreeDiff {
         Ok(None)
     }
 
-    /// Whether the contents of a file differ, apart from line endings. A missing or unreadable file does.
+    /// Whether the contents of a file differ, apart from line endings. A file that is missing or unreadable
+    /// on either side counts as different.
     pub fn differs(&self, file: &Path) -> bool {
         let texts = self
             .roots
@@ -88,7 +90,8 @@ impl TreeDiff {
         texts.both().is_none_or(|texts| texts.old != texts.new)
     }
 
-    /// Lists the changed files at or below a path, without those that were only touched.
+    /// Lists the changed files at or below `path`, except for edited files whose contents turn out to be
+    /// equal.
     pub fn differing_below<'a>(
         &'a self,
         path: &'a Path,
@@ -98,7 +101,8 @@ impl TreeDiff {
             .filter(|(file, change)| *change != FileChange::Edited || self.differs(file))
     }
 
-    /// Whether a submodule changed, or a symlink that led to no schema in git.
+    /// Whether a submodule or symlink was changed or removed, and git cannot show which schemas were behind
+    /// it. An example is a symlink into an ignored `build/` directory.
     pub fn changes_unknown_link(&self) -> bool {
         let TreePath { tree, path } = &self.roots.old;
         let had_schemas = |link: &str| {
@@ -110,7 +114,7 @@ impl TreeDiff {
         links.any(|link| link.kinds.old.is_some() && !had_schemas(&link.path))
     }
 
-    /// Returns the old and new paths of the matching files that moved without a change.
+    /// Returns the old and new paths of the files that match `filter` and were moved without being edited.
     pub fn moved_files(&self, filter: impl Fn(&Path) -> bool) -> HashSet<&Path> {
         let hasher = RandomState::new();
         let mut by_contents: HashMap<_, OldNew<Vec<_>>> = HashMap::default();
@@ -181,13 +185,14 @@ impl TrackedPath {
         Ok(TreeDiff { roots, files })
     }
 
-    /// Returns the default baseline of this tree, which the user calls `checked`.
-    /// See [`BaseCommit::find`].
+    /// Returns the commits of this tree's default baseline. `checked` is the revision that this tree was
+    /// read from. See [`BaseCommit::find`].
     pub fn bases(&self, checked: CheckedRevision<'_>) -> Result<Vec<BaseCommit>> {
         let is_input = self.tree.repositories().file_types.is_input;
         let has_changes = |head: &Snapshot| {
             let diff = self.diff_since(head)?;
-            // A new `.json` file is more likely a report than a schema.
+            // Inputs other than schema sources only count if they were edited. A new `.json` file is more
+            // likely a generated report than a schema.
             let mut edited = diff
                 .files
                 .all()

@@ -1,4 +1,5 @@
-//! Lists the schemas of a tree, in git and outside it.
+//! Builds and caches the [`FileIndex`] of a tree, from git's listing if possible, or else by walking a
+//! directory.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -111,7 +112,8 @@ impl FileTree {
 }
 
 impl TreePath {
-    /// Returns the hidden directories below this one that are not indexed, but may have files that match `filter`.
+    /// Returns the hidden directories below this one that the index skips, although they have files that
+    /// match `filter` or cannot be listed.
     pub fn skipped_directories(&self, filter: FileFilter) -> Result<Vec<Self>> {
         let index = self.tree.index(&self.path)?.files;
         let is_empty = |hidden: &Self| {
@@ -121,7 +123,8 @@ impl TreePath {
         Ok(hidden.filter(|hidden| !is_empty(hidden)).collect())
     }
 
-    /// Returns the locations of the files elsewhere in the repository that symlinks bring into this directory.
+    /// Returns the locations of the files elsewhere in the repository that symlinks bring into this
+    /// directory.
     pub fn linked_files(&self) -> Result<Vec<PathBuf>> {
         let TreeIndex {
             top,

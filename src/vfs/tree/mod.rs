@@ -1,7 +1,8 @@
 //! A common interface to files on disk, in memory, in a commit or in the git index.
 //!
-//! [`FileTree`] is the only way to read a checked file, and its kind is private. `checkout` adds what
-//! git knows about a tree, `index` lists its schemas, and `diff` compares two trees.
+//! [`FileTree`] is the only way to read a checked file. Its storage is private, so that callers treat all
+//! trees alike. `checkout` adds what git knows about a tree, `index` lists its schemas, `walk` lists
+//! directories without git, and `diff` compares two trees.
 
 mod walk;
 mod checkout;
@@ -38,12 +39,13 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 /// Each repository, baseline, listing and diff is resolved once, and shared by all subjects and
 /// threads. Create a new workspace after changing a file.
 #[derive(Clone, Debug)]
-pub struct Workspace(Arc<Resolved>);
+pub struct Workspace(Arc<WorkspaceState>);
 
 #[derive(Debug)]
-struct Resolved {
+struct WorkspaceState {
     file_system: FileSystem,
-    /// Keyed by the checked tree, and its name within the git directory.
+    /// The default baselines. Keyed by the checked tree, and by the repository's git directory joined with
+    /// the name of the checked revision.
     bases: Cache<(Storage, PathBuf), Vec<BaseCommit>>,
     /// Keyed by the tree and its indexed directory.
     indexes: Cache<(Storage, PathBuf), Arc<FileIndex>>,
@@ -53,7 +55,7 @@ struct Resolved {
 
 impl Workspace {
     pub fn new(environment: &Environment, file_types: FileTypes) -> Self {
-        Self(Arc::new(Resolved {
+        Self(Arc::new(WorkspaceState {
             file_system: FileSystem::new(Repositories::new(environment, file_types)),
             bases: Cache::default(),
             indexes: Cache::default(),
@@ -79,8 +81,8 @@ impl Workspace {
         self.tree(Storage::Git(snapshot.clone()))
     }
 
-    /// Like [`Self::snapshot`], but a listing only has the given schemas. That saves listing the commit,
-    /// whose other files can still be read.
+    /// Like [`Self::snapshot`], but the tree's [index](FileTree::index) only has the given `files`. This
+    /// saves listing the whole commit. Its other files can still be read by path.
     pub fn part_of(&self, snapshot: &Snapshot, files: Vec<String>) -> FileTree {
         FileTree(Arc::new(Tree {
             workspace: self.clone(),
@@ -110,9 +112,10 @@ pub struct FileTree(Arc<Tree>);
 struct Tree {
     workspace: Workspace,
     storage: Storage,
-    /// If set, all other files of a snapshot are read from the working tree, which is faster.
+    /// The files that differ between this snapshot and the working tree. If set, all other files are read
+    /// from disk, which is faster than asking git. See [`FileTree::for_reading`].
     changed_on_disk: Option<Arc<ChangedFiles>>,
-    /// If set, this replaces the index of a snapshot.
+    /// If set, these files are used instead of listing the snapshot. See [`Workspace::part_of`].
     listed: Option<Arc<FileIndex>>,
 }
 
@@ -151,8 +154,8 @@ impl FileTree {
         }
     }
 
-    /// Like [`Self::read`], for a path that the checkout chose. In a repository, an untracked file must
-    /// also match `is_importable`.
+    /// Like [`Self::read`], for a path that comes from an import, and is therefore untrusted. In a
+    /// repository, fails for an untracked file that does not match `is_importable`, such as `.env`.
     pub fn read_import(
         &self,
         path: &Path,
@@ -174,7 +177,7 @@ impl FileTree {
         }
     }
 
-    /// Returns a key for sharing a file between the trees of a repository.
+    /// Returns a key under which the trees of a repository can share the work of loading a file.
     pub fn content_key(&self, path: &Path) -> Result<ContentKey> {
         let blob = match self.snapshot() {
             Some(snapshot) if !self.is_cheap_to_read(path) => snapshot.object_id(path)?,
@@ -297,7 +300,7 @@ impl FileTree {
     }
 }
 
-/// Spelling paths.
+/// Converting and displaying paths.
 impl FileTree {
     pub fn at(&self, path: impl Into<PathBuf>) -> TreePath {
         TreePath {
@@ -306,7 +309,8 @@ impl FileTree {
         }
     }
 
-    /// Spells a path so that it does not depend on the working directory.
+    /// Makes a path on disk absolute. Paths in other trees do not depend on the working directory, and are
+    /// returned unchanged.
     pub fn absolute(&self, path: &Path) -> PathBuf {
         match self.0.storage {
             Storage::Disk => absolute_path(&self.file_system().working_directory.join(path))
@@ -408,7 +412,8 @@ impl Hash for FileTree {
 }
 
 impl TreePath {
-    /// Returns an entry of this directory, spelled for display.
+    /// Returns an entry of this directory. On disk, its path is made relative to the working directory, for
+    /// display.
     #[must_use]
     pub fn join(&self, name: impl AsRef<Path>) -> Self {
         self.tree.at(self.tree.relative(&self.path.join(name)))
@@ -422,7 +427,8 @@ impl TreePath {
         self.tree.location(&self.path)
     }
 
-    /// Returns the location as spelled and, if that differs, with symlinks resolved.
+    /// Returns the [location](FileTree::location) as written and, if it differs, the location with symlinks
+    /// resolved.
     pub fn locations(&self) -> Vec<PathBuf> {
         let existing = self
             .path

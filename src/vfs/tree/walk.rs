@@ -9,11 +9,11 @@ use crate::vfs::disk;
 use crate::vfs::linked_files::is_installed;
 use crate::vfs::paths::{Child, FileFilter, is_in_git_directory};
 
-/// The maximum directory depth within one schema.
+/// The maximum directory depth of one walk.
 const MAX_DEPTH: usize = 64;
 
-/// The maximum number of directory entries visited for one schema.
-const MAX_NAMES: usize = 1_000_000;
+/// The maximum number of directory entries that one walk visits.
+const MAX_ENTRIES: usize = 1_000_000;
 
 /// The number of directories to list before checking the limits.
 const BATCH_SIZE: usize = 64;
@@ -38,10 +38,12 @@ struct DirectoryWalk<'a> {
     bounds: Vec<PathBuf>,
 }
 
-/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files.
+/// Returns the sorted relative paths of the matching files under `start`. Skips hidden files and
+/// directories.
 ///
-/// Symlinks to directories are followed within `start` and the repository or, without one, the working
-/// directory. Others, such as `bazel-out`, do not lead to the project's files.
+/// A symlink to a directory is only followed if its target is inside `start` or the repository (outside a
+/// repository, the working directory). Other symlinks, such as `bazel-out`, do not lead to the project's
+/// files.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     Ok(walk_directory(tree, start, filter)?.files)
 }
@@ -68,7 +70,7 @@ pub(super) fn walk_directory(
 
     let mut hidden = Vec::new();
     let mut found = Vec::new();
-    let mut name_count = 0;
+    let mut entry_count = 0;
     let mut pending = vec![PendingDirectory {
         path: start.to_owned(),
         prefix: String::new(),
@@ -83,15 +85,15 @@ pub(super) fn walk_directory(
             walk.list(&directory)
         }) {
             let contents = contents?;
-            name_count += contents.name_count;
+            entry_count += contents.entry_count;
             found.extend(contents.files);
             hidden.extend(contents.hidden);
             pending.extend(contents.directories);
         }
 
-        if is_too_deep || name_count > MAX_NAMES {
+        if is_too_deep || entry_count > MAX_ENTRIES {
             let message = format!(
-                "contains more than {MAX_NAMES} entries or more than {MAX_DEPTH} nested \
+                "contains more than {MAX_ENTRIES} entries or more than {MAX_DEPTH} nested \
                  directories"
             );
             return Err(InputError::new(
@@ -115,7 +117,7 @@ struct DirectoryContents {
     files: Vec<String>,
     directories: Vec<PendingDirectory>,
     /// Includes the skipped entries.
-    name_count: usize,
+    entry_count: usize,
 }
 
 impl DirectoryWalk<'_> {
@@ -123,7 +125,7 @@ impl DirectoryWalk<'_> {
         let Self { tree, filter, .. } = self;
         let mut contents = DirectoryContents::default();
         for Child { name, path, is_dir } in tree.list(&directory.path)? {
-            contents.name_count += 1;
+            contents.entry_count += 1;
             if name.starts_with('.') {
                 if is_dir && name != ".git" && !tree.is_symlink(&path)? {
                     contents.hidden.push([&*directory.prefix, &name].concat());
@@ -135,7 +137,7 @@ impl DirectoryWalk<'_> {
             if is_dir {
                 let is_symlink = tree.is_symlink(&path)?;
                 if is_symlink
-                    && (is_installed(relative.as_ref()) || !self.follows(&path, directory)?)
+                    && (is_installed(relative.as_ref()) || !self.should_follow(&path, directory)?)
                 {
                     continue;
                 }
@@ -157,8 +159,10 @@ impl DirectoryWalk<'_> {
         Ok(contents)
     }
 
-    /// Whether `symlink` is behind no other one, and its target is within bounds and does not contain it.
-    fn follows(&self, symlink: &Path, parent: &PendingDirectory) -> Result<bool> {
+    /// Whether to descend into a symlink to a directory. Its target must be within `bounds`, outside
+    /// `.git`, and not an ancestor of the symlink. As in `linked_files`, at most one symlink is followed
+    /// per path.
+    fn should_follow(&self, symlink: &Path, parent: &PendingDirectory) -> Result<bool> {
         if parent.is_behind_symlink {
             return Ok(false);
         }

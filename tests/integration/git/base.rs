@@ -328,6 +328,9 @@ fn create(scratch: &Scratch, index: usize, (head, base, changed, setup): Reposit
         ));
         let words = ["from", "merge"].iter().zip(*parents);
         lines.extend(words.map(|(word, parent)| format!("{word} refs/commits/{parent}")));
+        if name.starts_with('x') {
+            continue;
+        }
         let is_as_tested = *name == head || (*name == base) != changed;
         let files = [
             (
@@ -336,7 +339,6 @@ fn create(scratch: &Scratch, index: usize, (head, base, changed, setup): Reposit
             ),
             ("item", ITEM.to_owned()),
         ];
-        let files = files.iter().filter(|_| !name.starts_with('x'));
         lines.extend(
             files.map(|(file, text)| format!("M 644 inline proto/{file}.proto\ndata <<.\n{text}.")),
         );

@@ -82,11 +82,10 @@ impl Reports {
         let report = self.json("json");
 
         let mut items = Vec::new();
-        for subject in list(&report["subjects"])
-            .iter()
-            .filter(|_| key != "findings")
-        {
-            items.extend_from_slice(list(&subject[key]));
+        if key != "findings" {
+            for subject in list(&report["subjects"]) {
+                items.extend_from_slice(list(&subject[key]));
+            }
         }
         items.extend_from_slice(list(&report[key]));
         items

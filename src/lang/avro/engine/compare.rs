@@ -96,8 +96,9 @@ impl<'a> AvroReadingViolations<'a> {
         let schemas = self.matching.schemas;
         let mut found = collector.handle_reading(self.read(schemas, direction), direction);
 
-        // A reader never looks inside a renamed type that it rejects, so check again with the
-        // renames applied.
+        // If `Address` was renamed to `Location`, a reader rejects the name and never looks at the
+        // fields. Check again with the renames applied, so that the rename does not hide a break inside
+        // the type.
         if found
             .iter()
             .any(|violation| violation.node.is_rejected_by_avro())

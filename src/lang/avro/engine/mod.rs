@@ -1,4 +1,14 @@
 //! Implements [`Engine`] for Avro.
+//!
+//! Avro compares one top-level schema at a time, but a version can be a whole directory. A comparison
+//! therefore first plans which schemas to compare, and then compares each pair.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `plan` | pairs the types of two versions, and parses those that differ |
+//! | `compare` | compares one pair of schemas |
+//! | `history_search` | finds new fields that reuse the name of a removed field |
+//! | `node` | locates, describes and fixes a violation once it is reported |
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex};
@@ -41,7 +51,9 @@ pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + S
 pub type RejectionChecker = fn(&Violation<AvroNode>) -> Option<Box<BrokerFacts>>;
 
 enum Versions {
+    /// The files of each version, or `None` for a version that could not be loaded.
     Files(Vec<Option<Schemas>>),
+    /// One schema per version, as a registry stores it.
     Stored(StoredVersions),
 }
 
@@ -70,7 +82,7 @@ impl AvroEngine {
         }
     }
 
-    /// Returns the schemas that differ from the `existing` version. If it is `None`, every schema
+    /// Returns the plan for comparing `proposed` with `existing`. If `existing` is `None`, every schema
     /// is new.
     pub fn plan(&self, existing: Option<usize>, proposed: usize) -> Arc<AvroPlan> {
         if let Versions::Stored(stored) = &self.versions {
@@ -127,11 +139,12 @@ impl AvroEngine {
         let plan = self.plan(Some(request.indices.old), request.indices.new);
 
         let proposed = request.indices.new;
-        let is_earlier = request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
+        let skips_versions =
+            request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
         let comparer = Comparer {
             request,
             checker,
-            latest: is_earlier.then(|| self.plan(Some(proposed - 1), proposed)),
+            latest: skips_versions.then(|| self.plan(Some(proposed - 1), proposed)),
         };
         let mut violations = Vec::new();
         for violation in &plan.violations {
@@ -290,7 +303,8 @@ impl Engine for AvroEngine {
 struct Comparer<'a> {
     request: &'a ComparisonRequest<'a>,
     checker: RejectionChecker,
-    /// The plan for the latest version, if an earlier one is compared.
+    /// The plan from the latest existing version to the proposed one. Only set when comparing with an
+    /// older version, so that the help does not suggest an edit that would break the latest one.
     latest: Option<Arc<AvroPlan>>,
 }
 
@@ -347,7 +361,8 @@ impl Comparer<'_> {
         violations
     }
 
-    /// Returns the latest version of a schema that changed since then, if an earlier one is compared.
+    /// Returns `new` as the latest existing version has it. Returns `None` if the schema has not
+    /// changed since then, or if `self.latest` is not set.
     fn latest_version(&self, new: &TopLevelSchema) -> Option<Arc<AvroSchema>> {
         let mut pairs = self.latest.as_ref()?.pairs.iter();
         let same = pairs.find(|pair| {
@@ -394,7 +409,8 @@ impl CopyComparer for Comparer<'_> {
     }
 }
 
-/// Rejects a source file for a topic if it has a byte order mark. Loading has found any other error.
+/// Rejects a source file for a topic if it has a byte order mark. Other errors were reported during
+/// loading.
 fn validate_stored(schema: Option<TopLevelSchema>, version: &Version) -> Validation {
     let mut validation = Validation::default();
     if let Some(document) = schema.and_then(|schema| schema.document)
@@ -418,7 +434,10 @@ fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Vi
 
 /// Returns a note if a new schema has a default that does not match its type.
 fn invalid_default_note(pair: &SchemaPair) -> Option<Diagnostic> {
-    let document = pair.new.document.as_ref().filter(|_| pair.old.is_none())?;
+    if pair.old.is_some() {
+        return None;
+    }
+    let document = pair.new.document.as_ref()?;
     let why = document.invalid_default()?;
     let file = document.origins().next()?;
     Some(Diagnostic::Note(format!(

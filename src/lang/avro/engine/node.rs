@@ -1,4 +1,7 @@
 //! Implements [`Node`] for Avro declarations.
+//!
+//! A rule only records names and offsets. [`EngineNode`] adds the [`SchemaPair`] that they refer to, so
+//! that locations, advice and fixes can be computed later, for reported violations only.
 
 use std::any::Any;
 use std::iter;
@@ -95,6 +98,7 @@ impl SchemaPair {
         })
     }
 
+    /// Attaches a violation to these schemas, without example values.
     pub fn attach(self: &Arc<Self>, violation: Violation<AvroNode>) -> AnyViolation {
         self.attach_with_details(violation, None, None)
     }
@@ -150,7 +154,8 @@ impl SchemaPair {
             .find_map(|version| version.schema.find_type(name))
     }
 
-    /// Returns the names that an old type uses, unless the new version has it, perhaps as an alias.
+    /// If the old type `name` was deleted, returns the names of the types that it used. Returns `None`
+    /// if the new version still has the type, or has its name as an alias.
     fn uses_if_deleted(&self, name: &str) -> Option<Vec<&str>> {
         let mut new_types = self.new.schema.types.iter();
         if self.users.as_ref().is_some_and(|users| users.defines(name))
@@ -172,7 +177,7 @@ fn names_in(schema: &AvroSchema, types: impl Iterator<Item = TypeId>) -> Vec<&st
 struct EngineNode {
     pair: Arc<SchemaPair>,
     examples: Option<Arc<ExampleSource>>,
-    /// The version before the new one, unless that is the old one.
+    /// The schema in the latest existing version, if the comparison is with an older version.
     latest: Option<Arc<AvroSchema>>,
     element: String,
     node: AvroNode,
@@ -201,7 +206,9 @@ impl EngineNode {
         };
 
         let add_default = || self.missing_default()?.help(advice.latest_field());
-        if let Some(undo) = advice.help().filter(|_| advice.may_be_new_field())
+        // The rename is only a guess, so offer help for both a new field and a renamed one.
+        if advice.may_be_new_field()
+            && let Some(undo) = advice.help()
             && let Some(add_default) = add_default()
         {
             return description
@@ -249,7 +256,9 @@ impl EngineNode {
         Some(same.unwrap_or(&schema.types[schema.root]))
     }
 
-    /// Returns the name under which the `old` schema has a type, or its simple name if that lacks it.
+    /// Returns the name that the type `new` has in the `old` schema. Tries its full name, its aliases,
+    /// the old root if `new` is the root, and a type with the same simple name. Falls back to the
+    /// simple name.
     fn name_in<'s>(&self, old: &'s AvroSchema, new: &'s AvroType) -> &'s str {
         let aliases = new.name.iter().flat_map(|name| &name.aliases);
         let mut names = iter::once(new.label()).chain(aliases.map(|alias| &**alias));
@@ -259,7 +268,7 @@ impl EngineNode {
         let is_root = self.pair.new.schema.name() == new.full_name();
         names
             .find(|name| old_names().contains(name))
-            .or_else(|| old.name().filter(|_| is_root))
+            .or_else(|| if is_root { old.name() } else { None })
             .or_else(|| old_names().find(|name| simple_name(name) == simple))
             .unwrap_or(simple)
     }
@@ -268,7 +277,10 @@ impl EngineNode {
     fn in_old_namespace(&self, owner: &AvroType) -> Option<String> {
         let old = namespace_of(self.old_owner()?.full_name()?);
         let new = namespace_of(owner.full_name()?);
-        let rest = self.element.strip_prefix(new).filter(|_| old != new)?;
+        if old == new {
+            return None;
+        }
+        let rest = self.element.strip_prefix(new)?;
         Some(format!("{old}{rest}"))
     }
 }
@@ -345,8 +357,12 @@ impl Node for EngineNode {
         }
     }
 
-    /// A field is also known by its aliases, and by its name in the new version. That name survives a
-    /// backport, which replaces the old version, and with it any number in a path or namespace.
+    /// Names the element by its file and type in the old version, with one more name per alias of a
+    /// field.
+    ///
+    /// Also names the element as the new version has it. If `v3` is inserted between `v2` and `v4`, the
+    /// old file of a break in `v4` changes from `v2` to `v3`, and so may a versioned namespace. The new
+    /// file stays `v4`, so the break is still recognized as an old break.
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let itself = self.pair.find_type(&self.element);
         let owner = itself.or_else(|| self.pair.find_type(namespace_of(&self.element)));
@@ -354,7 +370,8 @@ impl Node for EngineNode {
             return vec![violation.element.clone()];
         };
 
-        // The file tells copies apart. A type is also compared as a part of the schemas that use it.
+        // Copies of a type only differ in their file. Use the file that declares the type, because the
+        // type is also compared as part of each schema that uses it.
         let new_file = self.pair.new.file_of(owner.label()).unwrap_or_default();
         let mut names = vec![format!("{new_file} {}", self.element)];
 

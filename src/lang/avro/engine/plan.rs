@@ -1,4 +1,8 @@
-//! Parses the schemas that differ between two versions.
+//! Decides which Avro schemas to compare.
+//!
+//! Parsing every schema of a large directory would be slow, so the planner scans both versions, pairs
+//! their types, and only parses the pairs that differ. It also reports added and removed types, changes
+//! to protocols, and invalid files.
 
 use std::cell::OnceCell;
 use std::path::Path;
@@ -46,12 +50,15 @@ pub struct AvroPlan {
     pub(super) changed_files: usize,
     /// Whether the user specified a single schema that has no matching type in the old version.
     pub(super) lacks_counterpart: bool,
-    /// Whether a list of types that may be the schema of a topic gained or lost one.
+    /// Whether a file that holds a union, such as `[Created, Deleted]`, gained or lost a type. The file
+    /// is compared as a list of separate types, but it may be the schema of a topic.
     pub(super) changes_union: bool,
-    /// Only set in the plan for the baseline, and only if there are found versions.
+    /// Maps the types of the baseline to those of the proposed version, for the plans of found
+    /// versions. Only set in the plan for the baseline, and only if there are found versions.
     pub(super) successors: Option<AvroSuccessors>,
 }
 
+/// The Avro schemas of a version, with its index in the history.
 #[derive(Clone, Copy)]
 pub(super) struct IndexedSet<'a> {
     pub(super) index: usize,
@@ -147,7 +154,7 @@ impl AvroPlanner<'_> {
         let unions = self.union_files(&files);
         let types = list_types(sets, &files, unions, &options.exclusions);
         self.excluded = excluded_names(&types.new);
-        if let Some(pair) = only_schemas(sets, &files, &types) {
+        if let Some(pair) = pair_single_schemas(sets, &files, &types) {
             if pair.old.is_selected() || pair.new.is_selected() {
                 self.add_changed(pair);
             }
@@ -172,8 +179,8 @@ impl AvroPlanner<'_> {
         Ok(())
     }
 
-    /// Reports the new and edited files that a registry rejects for their byte order mark. Adding one changes
-    /// no type, so parsing the changed types would not find it.
+    /// Reports the new and edited files that a registry rejects for their byte order mark. Adding the
+    /// mark changes no type, so parsing only the changed types would miss it.
     fn reject_byte_order_marks(&mut self, files: &OldNew<Vec<PairedFile<'_>>>) -> Result<()> {
         let IndexedSet { index, set } = self.versions.new;
         let version = &self.options.versions[index];
@@ -204,6 +211,8 @@ impl AvroPlanner<'_> {
         }
     }
 
+    /// Plans the comparison with a found version. Only the `followed` types are paired, and additions
+    /// and removals are left to the plan for the `baseline`.
     fn run_for_found(&mut self, followed: &[FollowedType], baseline: &AvroPlan) -> Result<()> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);
@@ -322,7 +331,10 @@ impl AvroPlanner<'_> {
                 let describe = |noun: &str, name: &str| {
                     let description = message_removed::describe_removed(noun, name);
                     also_restore(description, removed.references(), |used| {
-                        Some(definitions.get(used).filter(|_| used != name)?.references())
+                        if used == name {
+                            return None;
+                        }
+                        Some(definitions.get(used)?.references())
                     })
                 };
                 self.report(&message_removed::RULE, removed, describe, Change::removed);
@@ -330,7 +342,9 @@ impl AvroPlanner<'_> {
         }
     }
 
-    /// Returns both names of each renamed type that is compared as part of a production schema.
+    /// Returns the old and new names of each renamed type that is compared as part of a production
+    /// schema. If `Address` becomes `Location` in a field of `Order`, comparing `Order` covers the
+    /// rename, so the type is not also reported as removed and added.
     fn renamed_within_users(&self, types: &OldNew<Vec<VersionedType<'_>>>) -> HashSet<String> {
         let exclusive = exclusive_names(types);
         let mut renamed = HashSet::default();
@@ -340,7 +354,10 @@ impl AvroPlanner<'_> {
                 .file
                 .as_ref()
                 .is_some_and(SourceFile::is_test_or_third_party);
-            let Some(schemas) = pair.schemas().filter(|_| !is_test) else {
+            if is_test {
+                continue;
+            }
+            let Some(schemas) = pair.schemas() else {
                 continue;
             };
             for ids in AvroMatching::new(schemas, &mut AvroBudget::default()).renames() {
@@ -379,7 +396,11 @@ impl AvroPlanner<'_> {
         }
     }
 
-    /// Compares a type in place, on behalf of its user.
+    /// Plans the comparison of a used type with a copy that its user may now resolve to.
+    ///
+    /// If `Money` gains a second copy, the build may give a record that uses `Money` the other copy.
+    /// The old definition is compared with that copy. The violations count as affecting the record's
+    /// file.
     fn add_redirected(&mut self, used: &RedirectedUse<'_>) {
         let schemas = self.versions.zip(used.files).map(|(version, file)| {
             let document = version.set?.files()?.parse(file, Some(used.name)).ok()?;
@@ -480,9 +501,12 @@ impl AvroPlanner<'_> {
     ) -> Result<()> {
         let starts_audit = self.options.mode == Mode::Audit && version.index == 0;
         let is_baseline = starts_audit || version.index != self.versions.new.index;
-        let Some(set) = version.set.filter(|_| !is_baseline) else {
+        let Some(set) = version.set else {
             return Ok(());
         };
+        if is_baseline {
+            return Ok(());
+        }
         if document.missing_imports().is_empty() && document.unresolved_names().next().is_none() {
             return Ok(());
         }
@@ -544,6 +568,7 @@ impl AvroPlanner<'_> {
     }
 }
 
+/// Whether a type that the old schema defines is only an unresolved name in the new schema.
 fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
     let unresolved: HashSet<_> = schemas
         .new
@@ -567,6 +592,7 @@ fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
         .affecting([user.to_source_file()])
 }
 
+/// Reports a protocol whose file was deleted, and that only remains as a copy in another file.
 fn deleted_protocol(files: OldNew<PairedFile<'_>>) -> FileViolation {
     let sites = files.map(|file| CopySite {
         name: file
@@ -582,7 +608,7 @@ fn deleted_protocol(files: OldNew<PairedFile<'_>>) -> FileViolation {
 
 /// If each version has exactly one schema, pairs them regardless of name. This does not apply to a
 /// repository, where a schema may have been replaced by an unrelated one.
-fn only_schemas<'a>(
+fn pair_single_schemas<'a>(
     sets: OldNew<Option<&AvroSet>>,
     files: &OldNew<Vec<PairedFile<'_>>>,
     types: &'a OldNew<Vec<VersionedType<'a>>>,

@@ -101,7 +101,10 @@ impl<'a> AvroAdvice<'a> {
 
     /// Suggests an alias as an alternative to the help. Only new readers use it.
     pub fn backward_repair(&self) -> Option<String> {
-        self.add_alias().filter(|_| !self.needs_earlier_name())
+        if self.needs_earlier_name() {
+            return None;
+        }
+        self.add_alias()
     }
 
     /// Whether a guessed rename would also pass as a removal and an addition with a default.

@@ -91,7 +91,8 @@ impl<'a> Externals<'a> {
             .collect();
 
         // An ambiguous import may provide any type in the repository.
-        let files = set.files().filter(|_| document.has_ambiguous_import());
+        let is_ambiguous = document.has_ambiguous_import();
+        let files = if is_ambiguous { set.files() } else { None };
         document.reject_unresolved(version, |name| {
             self.types.contains(name)
                 || already_unresolved.contains(name)

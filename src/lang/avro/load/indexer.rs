@@ -312,11 +312,13 @@ impl<'a> Indexer<'a> {
         if files.symlink_to_file(&with_slashes(&beside)).is_some() {
             return Ok(ImportTarget::Forbidden);
         }
-        let found = files.find_match(import, &with_slashes(from_top));
-        let Some(found) = found.filter(|_| !import.contains("../")) else {
-            let other_case = files.find_in_other_case(&with_slashes(&beside));
-            let other_case = other_case.or_else(|| files.find_in_other_case(import));
-            return Ok(ImportTarget::Missing(other_case.map(str::to_owned)));
+        let found = match files.find_match(import, &with_slashes(from_top)) {
+            Some(found) if !import.contains("../") => found,
+            _ => {
+                let other_case = files.find_in_other_case(&with_slashes(&beside));
+                let other_case = other_case.or_else(|| files.find_in_other_case(import));
+                return Ok(ImportTarget::Missing(other_case.map(str::to_owned)));
+            }
         };
 
         let target = match located {

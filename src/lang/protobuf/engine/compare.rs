@@ -53,7 +53,8 @@ impl ProtobufEngine {
         };
         if has_changed_broken_file(files) {
             if self.options.is_found(request.indices.old) {
-                // Nobody can repair an old commit, and the search has noted what it lacks.
+                // A branch cannot repair the errors in an old commit, so they must not leave the check
+                // undecided. The search for found versions reports its own gaps.
                 let violations = &mut result.violations;
                 violations.retain(|violation| *violation.rule != not_compared::RULE);
             } else {
@@ -99,6 +100,7 @@ impl ProtobufEngine {
         let mut diagnostics = Diagnostics::default();
         let earlier_in_git = self.search_git(request, &diff, &mut diagnostics);
 
+        // A brief report only shows the number of additions, so no violations are built for them.
         let counts_additions =
             self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
         let inherits_reuse = Cell::new(false);
@@ -124,6 +126,8 @@ impl ProtobufEngine {
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result.work = compared.work;
         result.rollout = compared.rollout;
+        // An inherited reuse is not reported, but programs that know the former member still misread
+        // the number, so no upgrade order is safe.
         result.rollout.has_removals |= inherits_reuse.get();
 
         if counts_additions && request.is_latest() {
@@ -174,7 +178,10 @@ impl ProtobufEngine {
     ) -> &[Earlier] {
         let is_needed =
             self.options.mode == Mode::Check && request.is_latest() && request.applies_edit_rules;
-        let Some(old) = self.sources(request.indices.old).filter(|_| is_needed) else {
+        if !is_needed {
+            return &[];
+        }
+        let Some(old) = self.sources(request.indices.old) else {
             return &[];
         };
 
@@ -190,7 +197,8 @@ impl ProtobufEngine {
         }
     }
 
-    /// Returns the members to reserve, excluding any added by another branch.
+    /// Returns the members that the fix for `node` should reserve, excluding any added by another
+    /// branch. Returns `None` if no fix is offered.
     fn removed_by_branch(
         &self,
         forks: &mut ForkPoints<'_>,
@@ -220,6 +228,7 @@ impl ProtobufEngine {
             .map(Some)
     }
 
+    /// Returns the error to report for an incomplete matching, or `None` if it is an ordinary change.
     fn matching_error(
         &self,
         indices: OldNew<usize>,
@@ -242,9 +251,10 @@ impl ProtobufEngine {
             return None;
         }
 
-        // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen
-        // with a git baseline, where both versions have the same path. For the broker, they are
-        // a removed root.
+        // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen with a
+        // git baseline, where both versions have the same path. A profile that mirrors the broker
+        // reports a removed root instead. Files that were not read, or that have errors, may hold the
+        // common types.
         let files = self.files_of_both(indices);
         if old.origin.is_in_git()
             || (self.options.levels.profile.mirrors_broker()

@@ -1,4 +1,8 @@
-//! Compares single declarations with their copies.
+//! Implements [`CopyComparer`] for Protobuf.
+//!
+//! If several files declare the same name, the matcher cannot always tell which copies belong together.
+//! `lang/copies/` chooses the pairs to compare, and this module compares each pair on its own, without
+//! searching the history.
 
 use std::sync::Arc;
 
@@ -14,7 +18,8 @@ use crate::model::OldNew;
 use crate::model::rules::copy_conflict::CopySite;
 
 impl ProtobufEngine {
-    /// Adds the findings about `ambiguities` to the comparison of everything else.
+    /// Compares the copies in `ambiguities`, and adds the violations to `certain`, the result for the
+    /// declarations that were matched unambiguously.
     pub(super) fn compare_copies(
         self: &Arc<Self>,
         request: &ComparisonRequest<'_>,

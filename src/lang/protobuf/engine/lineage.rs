@@ -22,7 +22,7 @@ type Predecessors = HashMap<Target, Target>;
 /// The indices of two consecutive readable versions, or of a found version and the proposed one.
 type Step = OldNew<usize>;
 
-/// What is known about the steps of a history. Without it, tracing a type would take as long as
+/// Caches the results of matching each [`Step`]. Otherwise, tracing a single type would take as long as
 /// comparing all versions.
 #[derive(Default)]
 pub(super) struct Lineage {
@@ -76,8 +76,8 @@ impl ProtobufEngine {
         earlier
     }
 
-    /// Follows a type of version `index` through the readable versions before it, newest first. Leaves
-    /// out the found versions, and stops at one in which the name belonged to another type.
+    /// Follows a type of version `index` through the readable versions before it, newest first. Skips
+    /// found versions, and stops at a version in which the name belonged to an unrelated type.
     pub(super) fn ancestors(&self, index: usize, target: Target) -> impl Iterator<Item = Ancestor> {
         let start = self.pool(index).unwrap_or_default();
         let mut last_seen = TypeAddress::of(&start, target);
@@ -107,10 +107,12 @@ impl ProtobufEngine {
         })
     }
 
-    /// Whether a step renames the `namesake` of a `later` type, and so frees its name.
+    /// Whether `namesake`, a type in the old version of `step`, is unrelated to the `later` type of
+    /// that name.
     ///
-    /// If all fields move from `Address` to `PostalAddress`, a later `Address` does not read its data,
-    /// unless one of those fields uses it again.
+    /// Suppose that v2 renames `Address` to `PostalAddress` in all fields that use it, and v3 adds a
+    /// new `Address`. The new type never reads the data of the old one, so its numbers must not count
+    /// as reused. The types are still related if one of those fields uses the new `Address`.
     fn only_shares_name(
         &self,
         step: Step,
@@ -136,8 +138,9 @@ impl ProtobufEngine {
             && former_users.is_disjoint(&users(later_pool, later))
     }
 
-    /// Returns the types that a `new` one replaced in a field or a method. They do not resemble it enough
-    /// to be matched, but one of them may still be the same type under another name.
+    /// Returns the old types that the `new` type replaced in a field or a method. They are too
+    /// different from `new` to be matched with it, but one of them may still be the same type under
+    /// another name.
     pub(super) fn types_replaced_with(&self, step: Step, new: Target) -> Vec<Target> {
         let substitutes = memoized(&self.lineage.substitutes, step, || {
             let mut by_new: HashMap<_, Vec<_>> = HashMap::default();
@@ -168,7 +171,8 @@ impl ProtobufEngine {
         types.get(&self.lookup_key(version, address)).copied()
     }
 
-    /// In a directory, the file tells copies of a type apart. A single file can have any name.
+    /// Drops the file from `address` unless the version is a directory. A directory needs the file to
+    /// tell copies of a type apart, whereas a single file can have another name in each version.
     fn lookup_key(&self, version: usize, mut address: TypeAddress) -> TypeAddress {
         if !self.files(version).is_some_and(|files| files.is_tree) {
             address.file = Arc::default();

@@ -81,15 +81,18 @@ fn report(
     old_file: &str,
 ) -> FileViolation {
     let element = pool.full_name(user);
-    // Another import does not explain a type that was deleted from its file.
+    // An import with the wrong case may be the cause, unless `old_file` is imported successfully. The
+    // type was then deleted from that file.
     let file = &pool[pool.file(user)];
     let imports_old_file = file
         .imports
         .iter()
         .any(|import| *import.path == *old_file && !import.is_missing);
-    let (cause, help) = match file.describe_wrong_case().filter(|_| !imports_old_file) {
-        Some(cause) => (format!("but {cause}"), wording::FIX_THE_CASE.to_owned()),
-        None => (
+    let (cause, help) = match file.describe_wrong_case() {
+        Some(cause) if !imports_old_file => {
+            (format!("but {cause}"), wording::FIX_THE_CASE.to_owned())
+        }
+        _ => (
             format!("which is only declared in {}", existing.name()),
             format!(
                 "restore the type in `{old_file}`, fix the name or import, or add `-I DIR` if it \

@@ -1,4 +1,22 @@
 //! Implements [`Engine`] for Protobuf.
+//!
+//! The matcher, the diff and the rules look at two versions. The engine holds the whole history, runs
+//! those stages, and answers their questions about other versions, such as whether a number was ever
+//! used. Versions are identified by index, oldest first. Any *found* versions, which a transitive
+//! strategy found in git and which are only loaded in part, precede the baseline.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `compare` | runs the stages of one comparison; start here |
+//! | `rule_results` | applies the rules to a diff |
+//! | `rollout` | finds the changes that restrict the upgrade order |
+//! | `copies` | compares declarations that have several possible counterparts |
+//! | `lineage` | traces a type back through the loaded versions |
+//! | `history_search` | traces a type through commits that are not loaded |
+//! | `reuse` | distinguishes a reused number from a rename |
+//! | `replacements` | traces a violation to a field that was replaced before the branch |
+//! | `validate`, `missing_types` | report invalid files, and types that no longer resolve |
+//! | `node` | locates, describes and fixes a violation once it is reported |
 
 mod rollout;
 pub mod rule_results;
@@ -44,12 +62,13 @@ pub enum ProtobufVersion {
     Rooted(Box<dyn RootedSchema>),
     /// The version has no Protobuf files.
     Empty,
+    /// The version could not be loaded.
     Unreadable,
 }
 
 /// A schema with a root message, as stored by a registry. Built lazily.
 pub trait RootedSchema: Send + Sync {
-    /// Returns `None` unless it is a valid Protobuf schema.
+    /// Returns the root message with its dependencies, or `None` if the schema is not valid Protobuf.
     fn root(&self) -> Option<Schema>;
 
     fn locate(&self, element: ElementId) -> Option<Location>;
@@ -66,16 +85,15 @@ pub struct ProtobufEngine {
     no_files: FileSet,
     packages: PackageHistory,
     lineage: Lineage,
-    /// For a field or enum value of a version, the earlier versions in which its number was free or
-    /// belonged to another member. See `reuse`.
+    /// Caches [`Self::versions_before_reuse()`], by version and field or enum value.
     versions_before_reuse: Cache<(usize, ElementId), Option<Range<usize>>>,
-    /// The matching of the baseline with the proposed version, once a found version needs it.
+    /// Maps the types of the baseline to those of the proposed version. Only needed for found versions.
     successors: OnceLock<Successors>,
     /// The result of the history search, once the baseline has been compared.
     earlier_in_git: OnceLock<Vec<Earlier>>,
     /// The cached usage index for the most recently described version.
     users: Mutex<Option<(usize, Users)>>,
-    /// The files that imports no longer resolve to, for each pair of versions.
+    /// For each pair of versions, the names of the old files whose imports now resolve to other files.
     redirected: Cache<OldNew<usize>, HashSet<String>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
@@ -140,6 +158,7 @@ impl ProtobufEngine {
         if let Some(sets) = self.files_of_both(indices) {
             let matching = self.match_files(indices, sets);
             let mut files = matching.files.clone();
+            // A file may have moved since the found version, so also pair files through their types.
             if self.options.is_found(indices.old) {
                 files.extend(files_of_types(&matching));
             }
@@ -241,8 +260,12 @@ impl ProtobufEngine {
         )
     }
 
-    /// Whether production used the `old` declaration through an import that now resolves to another
-    /// copy. The build may well resolve it as before.
+    /// Whether production code used the `old` declaration through an import that now resolves to
+    /// another file.
+    ///
+    /// Suppose that `import "money.proto"` resolved to `vendor/money.proto`, and now resolves to a new
+    /// copy. The real build has its own include paths, and may still use the vendored file. A break in
+    /// that file must therefore not be suppressed as third-party code.
     fn may_still_be_used(&self, indices: OldNew<usize>, old: ElementId) -> bool {
         let Some(files) = self.files_of_both(indices) else {
             return false;

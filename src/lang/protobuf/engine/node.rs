@@ -1,4 +1,8 @@
 //! Implements [`Node`] for Protobuf declarations.
+//!
+//! A rule only records the ids of declarations. [`EngineNode`] adds the engine and the indices of the
+//! versions, so that names, locations, messages and fixes can be computed later, for reported
+//! violations only.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -26,6 +30,8 @@ pub(super) struct EngineNode {
 }
 
 impl EngineNode {
+    /// Returns the declaration in each version, or its container in a version that lacks the
+    /// declaration.
     fn declarations(&self) -> OldNew<Option<ElementId>> {
         self.node.location.positions()
     }
@@ -54,6 +60,9 @@ impl EngineNode {
         Some(format!("{label}{}", pool.type_name(pool.file(id), field)))
     }
 
+    /// Returns the request and response types of a method or service, which the changelog does not list
+    /// as separate additions. Only names such as `GetOrderRequest` count, so a new `Order` is still
+    /// listed.
     fn payloads(&self) -> Option<Vec<String>> {
         let pool = self.engine.pool(self.indices.new)?;
         let payloads = pool.payloads(self.node.location.declarations.new?);
@@ -65,7 +74,7 @@ impl EngineNode {
 
     /// Whether a violation only reports that a file or one of its declarations was removed or
     /// moved.
-    fn leaves_file(&self, violation: &AnyViolation) -> bool {
+    fn is_removal_or_move(&self, violation: &AnyViolation) -> bool {
         use ElementKind::{Enum, Extension, File, Message, Service};
 
         if self.node.location.declarations.new.is_none() {
@@ -88,8 +97,8 @@ impl EngineNode {
         is_deleted.unwrap_or(self.declarations().new.is_none())
     }
 
-    /// Returns `None` for single files and descriptor sets, which may have different names for the
-    /// same file.
+    /// Whether a `file` of the old version was deleted. Returns `None` if either version is a single
+    /// file, or if only one is a descriptor set, because the same file can then have different names.
     fn is_file_deleted(&self, file: FileId) -> Option<bool> {
         let OldNew { old, new } = self.engine.files_of_both(self.indices)?;
         let have_same_names = old.is_tree && new.is_tree && old.has_sources() == new.has_sources();
@@ -159,7 +168,7 @@ impl Node for EngineNode {
             return vec![violation.element.clone()];
         };
 
-        // In a directory, the file tells copies apart.
+        // A directory can have several copies of a type, which only differ in their file.
         let in_directory = engine
             .files(self.indices.old)
             .is_some_and(|files| files.is_tree);
@@ -219,6 +228,7 @@ impl Node for EngineNode {
                         .importers_of_missing(&file.name)
                         .map(File::to_source_file),
                 );
+                // An empty list means that the users are unknown, so the violation is not suppressed.
                 if self.engine.may_still_be_used(self.indices, old) {
                     return Vec::new();
                 }
@@ -283,7 +293,7 @@ impl Node for EngineNode {
     fn change_class(&self, violation: &AnyViolation) -> Option<ChangeClass> {
         if enum_value_not_readable::is_ignorable_addition(violation, self.node.location) {
             Some(ChangeClass::EnumValueAdded)
-        } else if self.leaves_file(violation) && self.is_old_file_deleted() {
+        } else if self.is_removal_or_move(violation) && self.is_old_file_deleted() {
             Some(ChangeClass::FileDeleted)
         } else {
             None
@@ -303,7 +313,8 @@ impl Node for EngineNode {
     }
 }
 
-/// Names a member that the existing version lacks by its number, and a oneof by that of its first field.
+/// Identifies an added member in a way that survives a rename: a field or enum value by its number, and
+/// a oneof by the lowest number of its fields.
 fn stable_member_name(pool: &Pool, id: ElementId) -> String {
     if let ElementId::Oneof(message, index) = id {
         let fields = pool[message].fields.iter();

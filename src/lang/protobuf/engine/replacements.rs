@@ -1,7 +1,8 @@
-//! Relates a violation against a found version to the field that took the number of another one.
+//! Traces a violation against a found version to a field that was replaced before the branch.
 //!
-//! If `Coupon coupon = 2` gave way to `Refund refund = 2` long ago, every field that `Refund` gains can
-//! clash with one of `Coupon`. `check/old_breaks.rs` decides whether the branch is to blame for that.
+//! If `Refund refund = 2` replaced `Coupon coupon = 2` long ago, every field that a branch adds to
+//! `Refund` can conflict with a field of `Coupon`. `check/old_breaks.rs` uses the replacement to decide
+//! whether such a violation is an old break.
 
 use std::iter::successors;
 use std::sync::Arc;
@@ -45,7 +46,7 @@ impl ProtobufEngine {
         })
     }
 
-    /// Whether a `version` has a type or a field of `pool`, under the same name.
+    /// Whether `version` has the type or field `id` of `pool`, under the same name.
     fn still_has(&self, version: usize, pool: &Pool, id: ElementId) -> bool {
         let address = TypeAddress::of(pool, pool.owner(id));
         let owner = address.and_then(|address| self.find_type(version, address));
@@ -65,10 +66,12 @@ fn replaced_field(pools: OldNew<&Pool>, node: NodePair) -> Option<ElementId> {
     (old.name != new.name).then_some(ids.old)
 }
 
-/// Returns the old top-level type, if the new one has another name, as have all fields that use it.
+/// Returns the old top-level type that contains `node`, if the new type has another name, and the
+/// fields that use the two types have no name in common.
 ///
-/// If one commit replaces the field and deletes `Coupon`, the search takes `Refund` for its new name. The
-/// violations are then reported inside `Refund`, and not on the field.
+/// If one commit replaces `Coupon coupon = 2` with `Refund refund = 2` and deletes `Coupon`, the search
+/// for found versions concludes that `Coupon` was renamed to `Refund`. The violations are then reported
+/// inside `Refund` instead of on the field, so [`replaced_field`] would miss the replacement.
 fn replaced_type(pools: OldNew<&Pool>, node: NodePair) -> Option<ElementId> {
     let types = pools
         .zip(node.positions())
@@ -85,7 +88,8 @@ fn replaced_type(pools: OldNew<&Pool>, node: NodePair) -> Option<ElementId> {
     (!old.is_empty() && !new.is_empty() && old.is_disjoint(&new)).then_some(types.old)
 }
 
-/// Whether `id` is a field whose number was free in a later commit, before the baseline used it.
+/// Whether `id` is a field whose number was free in some commit between the found version and the
+/// baseline.
 fn was_freed(pool: &Pool, id: ElementId, followed: &[FollowedType]) -> bool {
     let (Some(field), Some(outermost)) = (pool.field(id), outermost_type(pool, id)) else {
         return false;

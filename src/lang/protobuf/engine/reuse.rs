@@ -1,7 +1,8 @@
-//! Tells a reused number from a rename.
+//! Distinguishes a reused number from a rename.
 //!
-//! Both look the same between two versions. Only the versions in between show whether the number was
-//! ever free, and so went to another member.
+//! If v1 has `string email = 2` and v3 has `string phone = 2`, those two versions alone cannot show
+//! what happened. If v2 has no field 2, the number was freed and reused, and v3 reads stored email
+//! addresses as phone numbers. If every version has a field 2, the field was only renamed.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -21,12 +22,15 @@ use crate::wording::simple_name;
 /// How a member came to have the number of another one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reuse {
+    /// The reuse is reported as a violation.
     Break,
-    /// A version before the checked one took the number, and no later version can undo that.
+    /// A version before the proposed one already took the number. The proposed version cannot undo
+    /// that, so a check does not report it. An audit does.
     Inherited,
 }
 
-/// A field or enum value, in the version since which its number has been in use.
+/// The field or enum value that took a number, as declared in the first version since which the number
+/// has been in use without a gap.
 struct Taker {
     version: usize,
     owner: Target,
@@ -35,7 +39,8 @@ struct Taker {
 }
 
 impl ProtobufEngine {
-    /// Returns how a `member` of the new type reuses a number of the old type, unless it was only renamed.
+    /// Returns how a `member` of the new type reuses a number of the old type. Returns `None` if the
+    /// member may only have been renamed, or if reuse does not matter to the `request`.
     pub(super) fn find_reuse(
         &self,
         request: &ComparisonRequest<'_>,
@@ -44,10 +49,11 @@ impl ProtobufEngine {
     ) -> Option<Reuse> {
         let OldNew { old, new } = request.indices;
         let is_check = self.options.mode == Mode::Check;
-        let is_previous = request.is_latest() && !self.options.is_found(old);
-        // The broker accepts a reused number, and a consumer does not change the schema.
+        let are_adjacent = request.is_latest() && !self.options.is_found(old);
+        // Between adjacent versions, the number cannot have been free. A consumer does not change the
+        // schema, and the broker accepts a reused number.
         let is_consumer = is_check && !request.applies_edit_rules;
-        if is_previous || is_consumer || request.levels.profile.mirrors_broker() {
+        if are_adjacent || is_consumer || request.levels.profile.mirrors_broker() {
             return None;
         }
 
@@ -81,6 +87,7 @@ impl ProtobufEngine {
             name: member.name.to_owned(),
             number: member.number,
         };
+        // Walk back to the version that took the number.
         for ancestor in self.known_ancestors(new, owner) {
             let Some((owner, former)) = ancestor.target.zip(ancestor.numbered(member.number))
             else {
@@ -116,7 +123,8 @@ impl ProtobufEngine {
         Some(oldest..taker.version)
     }
 
-    /// Like [`Self::ancestors`], without the versions in which errors in its file may hide the type.
+    /// Like [`Self::ancestors`], but skips versions that lack the type while its file has errors. A
+    /// syntax error would otherwise make all numbers of the type look free.
     fn known_ancestors(&self, new: usize, target: Target) -> impl Iterator<Item = Ancestor> {
         let address = self
             .pool(new)
@@ -145,7 +153,8 @@ impl ProtobufEngine {
         members.any(|members| members.numbered(taker.number).is_some())
     }
 
-    /// Whether a version `before` the taker, or a found one, has a member with its name and number.
+    /// Whether a version `before` the taker, or a found version, has a member with the same name and
+    /// number. Removing `email = 2` and adding it back later is not a reuse.
     fn is_restored(&self, taker: &Taker, before: &[Ancestor]) -> bool {
         let has_taker = |earlier: &Ancestor| {
             let namesake = earlier
@@ -167,7 +176,8 @@ impl ProtobufEngine {
         before.iter().any(has_taker) || found.any(|earlier| has_taker(&earlier))
     }
 
-    /// Whether two types have the same simple name, or a user shows that one was renamed to the other.
+    /// Whether two matched types are known to be the same type: they have the same simple name, or the
+    /// new type is used by another declaration and can be traced back to the old one.
     fn is_certainly_same_type(&self, indices: OldNew<usize>, types: OldNew<Target>) -> bool {
         let pools = self.pools(indices);
         let Some(names) = pools
@@ -180,7 +190,8 @@ impl ProtobufEngine {
             return true;
         }
 
-        // A rename of a message that nothing uses is guessed from the names of its fields.
+        // If nothing uses a message, its rename is only guessed from the names of its fields. That is
+        // too uncertain to report a break.
         let is_unused = self.with_users(indices.new, |users| {
             let itself = ElementId::from_target(types.new)?;
             Some(users.users_of(itself)?.iter().all(|&user| user == itself))

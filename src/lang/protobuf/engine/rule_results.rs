@@ -12,7 +12,7 @@ use crate::lang::protobuf::rules::{self, added};
 use crate::lang::result::Rollout;
 use crate::model::{Direction, Work};
 
-/// The result of a comparison.
+/// What the rules found in one diff.
 #[derive(Default)]
 pub struct RuleResults {
     /// The violations found. Violations of the reading rules come first, ordered by direction.
@@ -46,7 +46,7 @@ impl RuleResults {
         let audience = Audience::new(diff.matching, &options);
         rules::handle_edits(diff, &|old| audience.reads_as_json(old), &mut violations);
 
-        // The copies of a type share their additions, as they share findings.
+        // Count a field that was added to several copies of a type once, like a finding.
         let additions = diff
             .edits()
             .filter(|edit| added::is_plain_addition(edit, &violations))

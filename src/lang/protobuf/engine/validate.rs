@@ -16,6 +16,8 @@ use crate::lang::result::ComparisonResult;
 use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
 use crate::wording::FIX_THE_CASE;
 
+/// Implements [`Engine::validate`](crate::lang::engine::Engine::validate). An invalid source file is
+/// not reported if an existing version has the same text, either at the same path or before a move.
 pub(super) fn validate(
     engine: &ProtobufEngine,
     existing: Range<usize>,
@@ -86,8 +88,9 @@ pub(super) fn validate(
     validation
 }
 
-/// Names the first import that differs from a file only in case. Even if no comparison needs it, it
-/// does not compile on Linux.
+/// Returns a note on the first import whose path only differs from a file in case, such as
+/// `Money.proto` for `money.proto`. Even if no comparison needs the import, the schema does not compile
+/// on Linux.
 fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
     let mut files = files.pool().files.iter();
     let cause = files.find_map(File::describe_wrong_case)?;

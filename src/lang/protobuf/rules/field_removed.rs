@@ -44,7 +44,11 @@ pub(super) fn report(
     } else {
         diff.violation(rule, edit, change, describe)
     };
-    let name = name_to_reserve(diff, edit).filter(|_| violations.wants(&name_reused::RULE));
+    let name = if violations.wants(&name_reused::RULE) {
+        name_to_reserve(diff, edit)
+    } else {
+        None
+    };
     violations.add(violation.with_fix(&[], name.as_slice()));
 }
 

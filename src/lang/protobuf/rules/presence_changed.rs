@@ -33,13 +33,13 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         .fields()
         .new
         .is_some_and(|field| field.oneof.is_some());
-    let help = context
-        .restore_feature(Feature::FieldPresence, old_value)
-        .filter(|_| !is_in_oneof)
-        .unwrap_or_else(|| {
-            context
-                .with_types_of_declaration(format!("keep `{name}` unchanged and add a new field"))
-        });
+    let help = if !is_in_oneof
+        && let Some(help) = context.restore_feature(Feature::FieldPresence, old_value)
+    {
+        help
+    } else {
+        context.with_types_of_declaration(format!("keep `{name}` unchanged and add a new field"))
+    };
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 
     if has_presence.new {

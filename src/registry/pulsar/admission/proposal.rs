@@ -1,6 +1,7 @@
 //! Plans the registry's response to a proposed schema.
 //!
-//! The order of the steps matters, because the broker only reports the first failure.
+//! The order of the steps matters, because the broker only reports the first failure. "Contract" refers to
+//! `docs/contributing/contract.md`, which specifies the broker's behavior.
 
 use std::cell::LazyCell;
 
@@ -55,8 +56,10 @@ impl SchemaProposal<'_> {
         plan
     }
 
-    /// Whether `.proto` files are proposed for a legacy PROTOBUF topic. A client can send them as that
-    /// type, in a form that we cannot derive, or as `PROTOBUF_NATIVE`.
+    /// Whether `.proto` files are proposed for a topic of the legacy type `PROTOBUF`.
+    ///
+    /// The broker's answer then depends on whether the client uses `Schema.PROTOBUF` or
+    /// `Schema.PROTOBUF_NATIVE`. The files do not say which, and we cannot derive the legacy form from them.
     fn depends_on_schema_class(&self) -> bool {
         let is_legacy =
             |latest: &ExistingVersion<'_>| latest.schema.value().schema_type().is_legacy();
@@ -270,12 +273,13 @@ impl SchemaProposal<'_> {
     /// Whether the broker would see two schemas as byte-identical.
     fn appear_identical(&self, existing: &StoredSchema, proposed: &StoredSchema) -> bool {
         // A client that is built from the source of a stored version sends that version's bytes.
-        let is_its_source = || {
+        let is_source_of_existing = || {
             !existing.is_from_files()
                 && proposed.value().files().is_some()
                 && proposed.declares_same_as(existing)
         };
-        !self.assumes_different_bytes && (existing.is_identical(proposed) || is_its_source())
+        !self.assumes_different_bytes
+            && (existing.is_identical(proposed) || is_source_of_existing())
     }
 
     /// Plans comparisons with the selected versions that have the same schema type.
@@ -426,8 +430,8 @@ impl SchemaProposal<'_> {
                 continue;
             };
 
-            // This checker only compares root message names. Our own rules still need the full
-            // comparison.
+            // The root-name checker compares nothing but the names of the root messages. Our own rules
+            // still need the full comparison.
             if checker == Checker::RootName
                 && let Err(rejection) = check_root_names(&old, new)
             {

@@ -12,11 +12,12 @@ use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile};
 
 /// What a branch does to the types of the repository.
 pub struct BranchEdits {
-    /// The types that it adds or changes, as it has them.
+    /// The added and changed types, as declared on the branch.
     changed: Vec<Declaration>,
-    /// The extensions that it adds or changes, each with its file.
+    /// The added and changed extensions, each with its file.
     extensions: Vec<(Arc<str>, ScannedExtension)>,
-    /// The names that have fewer copies than before. Their users may now see another one.
+    /// The names that have fewer copies than before. A field of such a type may now resolve to another
+    /// copy.
     removed: Vec<FullName>,
 }
 
@@ -25,12 +26,14 @@ pub struct AffectedTypes {
     pub changed: Vec<Declaration>,
     /// The unchanged types that use a changed one, directly or not.
     pub users: Vec<Declaration>,
-    /// The simple names of the changed types and of the messages that a changed extension extends.
+    /// The simple names whose extensions are watched: those of the changed types, and of the messages that
+    /// a changed extension extends.
     pub extended: HashSet<EcoString>,
 }
 
 impl BranchEdits {
-    /// Compares the `files` that differ between the baseline and the branch. A move is no edit.
+    /// Compares the `files` that differ between the baseline and the branch. A type that only moved to
+    /// another file does not count as changed.
     pub fn new(files: OldNew<&FileStates>) -> Self {
         let old_types = present(files.old)
             .flat_map(|(path, file)| Declaration::all_in(path, file))
@@ -53,7 +56,7 @@ impl BranchEdits {
             removed: removed.map(|(name, _)| name.clone()).sorted().collect(),
         };
         for (path, file) in present(files.new) {
-            // Without a valid baseline, nothing tells new breaks from old ones.
+            // If the file is invalid in the baseline, new breaks cannot be told from old ones.
             if matches!(files.old.get(path), Some(Some(old)) if old.has_errors) {
                 continue;
             }
@@ -112,16 +115,17 @@ impl BranchEdits {
     }
 }
 
-/// Whether a type is the same as its old copy in the same file or, if it moved, as the first one.
+/// Whether a type equals its old declaration in the same file. If the type moved, compares it with the
+/// first of the `old_copies`.
 fn is_unchanged(new: &Declaration, old_copies: &[Declaration]) -> bool {
     let in_place = old_copies.iter().find(|old| old.file == new.file);
     let old = in_place.or(old_copies.first());
     old.is_some_and(|old| old.scanned.digest == new.scanned.digest)
 }
 
-/// The checked types, and all that they use.
+/// The reverse dependency graph of the checked types and all types that they use.
 struct UseGraph {
-    /// The direct users of each of them.
+    /// The direct users of each type. Every type in the graph has an entry.
     users: HashMap<DeclarationId, Vec<Declaration>>,
 }
 

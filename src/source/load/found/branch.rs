@@ -36,7 +36,8 @@ impl<'a> BranchFiles<'a> {
 
         let path = with_slashes(&changes.checked);
         let mut below = indexes.new.below(&path);
-        // An excluded file is still checked if a symlink leads to it.
+        // Match exclusions against the path by which a file is listed, not its real path. An excluded file
+        // is still checked if a symlink leads to it.
         let exclusions = context.exclusions();
         below.retain(|file| {
             !exclusions.excludes_file(&changes.checked.join(file.name), &changes.checked)
@@ -91,7 +92,8 @@ impl<'a> BranchFiles<'a> {
             || exclusions.excludes_namespace(&declaration.name().namespace)
     }
 
-    /// Scans those of `paths` that are in a checked language. A symlink is left to its target.
+    /// Scans those of `paths` that are in a checked language. A symlink counts as absent, because its
+    /// target is scanned under its own path.
     fn scan(&self, top: &TreePath, index: &FileIndex, paths: &[String]) -> Result<FileStates> {
         let top = top.tree.for_reading(paths.len())?.at(&top.path);
         let mut files = FileStates::new();

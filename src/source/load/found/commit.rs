@@ -1,4 +1,7 @@
-//! What one commit did to the types, as evidence of moves and renames.
+//! The changes that one commit made to the types, as evidence of moves and renames.
+//!
+//! A declaration is *removed* if its file no longer has it, which includes a move to another file. Its name
+//! is *retired* if no type has that full name in this commit or in any later one.
 
 use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
@@ -17,17 +20,18 @@ pub struct CommitChanges {
     pub declarations: OldNew<Vec<Declaration>>,
     /// The declarations that the commit removed from their files, by simple name.
     removed: HashMap<EcoString, Vec<Declaration>>,
-    /// The names of those that no later commit has. Only they can be former names of another type.
+    /// The retired names. Only these can be former names of another type.
     retired: HashSet<FullName>,
-    /// For the simple name of each type, those of the types that it replaced in a field or a method.
+    /// Maps a simple name to the simple names that it replaced in a field or a method. If `Price total = 1`
+    /// became `Money total = 1`, then `Money` maps to `Price`.
     replaced: HashMap<EcoString, HashSet<EcoString>>,
     /// The simple names in each changed file. Empty unless a name is retired.
     names_by_file: OldNew<HashMap<String, HashSet<EcoString>>>,
 }
 
 impl CommitChanges {
-    /// Compares the `declarations` in the changed files, before and after the commit. `later_names` are
-    /// those in this commit and in all later ones.
+    /// Compares the `declarations` in the changed files, before and after the commit. `later_names` has the
+    /// names of all types in this commit and in later ones.
     pub fn new(declarations: OldNew<Vec<Declaration>>, later_names: &HashSet<FullName>) -> Self {
         let mut changes = Self {
             declarations,
@@ -83,8 +87,11 @@ impl CommitChanges {
         former_names.flat_map(|name| self.retired(name))
     }
 
-    /// Returns the users of each type that the commit renamed: all of them, at least one, switched to a type
-    /// that it added. `types` is the state before the commit.
+    /// Maps each type that the commit renamed to the members that used it. `types` is the state before the
+    /// commit.
+    ///
+    /// A type counts as renamed if members in the changed files used it, and all of them switched to a type
+    /// that the commit added.
     pub fn users_of_renamed(
         &self,
         types: &RepositoryTypes,
@@ -121,7 +128,8 @@ impl CommitChanges {
         users
     }
 
-    /// Whether a file after the commit has most of the simple names that another had before it.
+    /// Whether the file `files.new` declares more than half of the simple names that `files.old` declared
+    /// before the commit. That suggests that the file moved.
     pub fn keeps_most_types(&self, files: OldNew<&str>) -> bool {
         let names = self.names_by_file.as_ref().zip(files);
         let names = names.map(|(by_file, file)| by_file.get(file)).both();
@@ -132,18 +140,21 @@ impl CommitChanges {
 /// Identifies a field or a method before and after a commit.
 #[derive(PartialEq, Eq, Hash)]
 struct MemberKey<'d> {
-    /// `None` if the type is not in its namespace on both sides, and so may have moved to another one.
+    /// `None` if the owner's full name exists on only one side, so the owner may have changed its
+    /// namespace.
     namespace: Option<&'d str>,
     owner: &'d str,
     member: u64,
 }
 
-/// For each member, its declaration and the type name as written. Copies of a type have several.
+/// Maps a member to the declaration that owns it, and to the name of its type as written. A member has
+/// several entries if its owner has copies, or if it names several types.
 type UsesByMember<'d> = HashMap<MemberKey<'d>, Vec<(&'d Declaration, &'d str)>>;
 
 /// Indexes the uses of types before and after a commit.
 ///
-/// If a commit deletes `v1.Order` and edits `v2.Order`, their fields with the same number are unrelated.
+/// The namespace is part of the key for a type that exists on both sides. Otherwise, if a commit deleted
+/// `v1.Order` and edited `v2.Order`, their unrelated fields with the same number would be paired.
 fn uses_by_member(declarations: &OldNew<Vec<Declaration>>) -> OldNew<UsesByMember<'_>> {
     let names = declarations
         .as_ref()
@@ -166,6 +177,7 @@ fn uses_by_member(declarations: &OldNew<Vec<Declaration>>) -> OldNew<UsesByMembe
     })
 }
 
+/// Computes [`CommitChanges::replaced`]. A member only counts if it swapped exactly one type for another.
 fn replaced_types(
     declarations: &OldNew<Vec<Declaration>>,
 ) -> HashMap<EcoString, HashSet<EcoString>> {

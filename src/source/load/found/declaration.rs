@@ -9,7 +9,8 @@ use crate::model::{FullName, ScannedFile, ScannedType};
 /// The path of a file in the repository.
 pub type RepoPath = Arc<str>;
 
-/// Identifies a declaration within one state of the repository.
+/// Identifies a declaration by the address of its scan result. It stays the same for as long as the walk
+/// does not replace the file, and is never dereferenced.
 pub type DeclarationId = *const ScannedType;
 
 #[derive(Clone)]

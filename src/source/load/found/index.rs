@@ -1,4 +1,7 @@
-//! The types of a repository at one commit, updated from each commit to its parent.
+//! An index of all types in the repository at one commit.
+//!
+//! The walk moves the index from each commit to its parent by replacing only the files that the commit
+//! changed, so no commit needs a scan of the whole repository.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,7 +15,8 @@ use super::declaration::{Declaration, RepoPath};
 use crate::lang::Language;
 use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile, TypeUse, file_name};
 
-/// Files with the contents that they have in one state of the repository. `None` if that lacks them.
+/// The scanned contents of some files in one state of the repository. `None` if a file does not exist
+/// there.
 pub type FileStates = BTreeMap<RepoPath, Option<ScannedFile>>;
 
 #[derive(Default)]
@@ -21,7 +25,7 @@ pub struct RepositoryTypes {
     by_simple_name: HashMap<EcoString, Vec<Declaration>>,
     /// The files that have extensions.
     extending: BTreeSet<RepoPath>,
-    /// The names in this commit and in all later ones.
+    /// The names of the types in this commit and in all later ones.
     known_names: HashSet<FullName>,
 }
 
@@ -84,13 +88,14 @@ impl RepositoryTypes {
         file.flat_map(|(path, scanned)| Declaration::all_in(path, scanned))
     }
 
-    /// Returns all copies of a type.
+    /// Returns all copies of a type, that is, its declarations in different files.
     pub fn named(&self, name: &FullName) -> impl Iterator<Item = &Declaration> {
         let namesakes = self.by_simple_name.get(&name.simple).into_iter().flatten();
         namesakes.filter(move |declaration| declaration.name() == name)
     }
 
-    /// Whether a `written` full name is that of a type which this commit lacks, but a later one has.
+    /// Whether `written` names a type that this commit lacks, but a later one has. Only a name with a
+    /// leading dot, such as `.shop.Money`, is looked up.
     pub fn is_only_declared_later(&self, written: &str) -> bool {
         let name = written.strip_prefix('.').map(FullName::parse);
         name.is_some_and(|name| {
@@ -105,8 +110,11 @@ impl RepositoryTypes {
         })
     }
 
-    /// Returns every type that a `written` name may mean in a file and namespace, or that it may be
-    /// nested in. Only loading can tell which of them the file imports.
+    /// Returns every type that the name `written` may refer to in `file` and `namespace`.
+    ///
+    /// Nested Protobuf types are not indexed, so each part of the name is tried: `Payment.Method` resolves
+    /// to `Payment`. A declaration in `file` itself wins. Otherwise all candidates are returned, because
+    /// only loading can tell which of them the file imports.
     pub fn resolve(&self, written: &str, file: &str, namespace: &str) -> Vec<&Declaration> {
         let (written, scope) = match written.strip_prefix('.') {
             Some(full_name) => (full_name, ""),
@@ -139,7 +147,7 @@ impl RepositoryTypes {
         user.scanned.uses.iter().flat_map(resolve).collect()
     }
 
-    /// Returns the `start` types, and all that they use.
+    /// Returns the `start` types and all types that they use, directly or not.
     pub fn reachable_from<'t>(&'t self, start: Vec<&'t Declaration>) -> Vec<&'t Declaration> {
         let mut seen = HashSet::default();
         let mut reached = Vec::new();
@@ -153,7 +161,8 @@ impl RepositoryTypes {
         reached
     }
 
-    /// Returns `files`, and all that they may need for loading.
+    /// Returns `files` and every file that loading them may need. Imports are matched by file name alone,
+    /// so `import "a/money.proto"` selects every `money.proto`.
     pub fn with_dependencies(&self, files: &BTreeSet<RepoPath>) -> BTreeSet<RepoPath> {
         let by_name = self.files.keys().into_group_map_by(|path| file_name(path));
         let mut needed = files.clone();
@@ -178,7 +187,8 @@ impl RepositoryTypes {
     }
 }
 
-/// Turns `shop.auth.v1` into `shop` if the `parts` are `auth.v1`. `oauth.v1` does not end in them.
+/// Removes whole trailing `parts` from a namespace. With `auth.v1`, `shop.auth.v1` becomes `shop`, but
+/// `oauth.v1` yields `None`.
 fn strip_last_parts<'n>(namespace: &'n str, parts: &str) -> Option<&'n str> {
     let rest = namespace.strip_suffix(parts)?;
     if rest.is_empty() || parts.is_empty() {

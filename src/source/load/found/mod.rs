@@ -1,12 +1,18 @@
 //! Finds the history of a transitive strategy in git, if the user names none.
 //!
-//! The versions are the first-parent commits before the baseline. They have almost everything in
-//! common, and only the breaks that the branch adds count. So one walk scans each changed file,
-//! and a commit is only loaded if the types that the branch affects differ there, and only in part.
+//! The versions are the first-parent commits before the baseline. Loading each one would be slow, and
+//! mostly useless: only the breaks that the branch adds count, and most commits do not touch the types
+//! that it affects. So the search *walks* from the branch back through the commits, scans the files that
+//! each one changed, and follows the affected types across moves and renames. It only loads a commit in
+//! which those types differ from all later versions, and only the files that they need.
+//!
+//! For example, if the branch edits `Order`, and `Order` had three other forms in 5,000 commits, about
+//! three commits are loaded. The walk stops at [`MAX_VERSIONS`] or at the size limit, and records that as
+//! a [`HistoryGap`].
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `declaration`, `commit`, `index` | know the types of one commit, and what it did to them |
+//! | `declaration`, `commit`, `index` | hold the types of one commit, and the changes that it made to them |
 //! | `affected` | selects the types to follow |
 //! | `trail` | recognizes a type in the parent of a commit |
 //! | `watch` | tells whether the followed types differ from all later versions |
@@ -46,12 +52,15 @@ use crate::wording;
 /// The maximum number of commits to load.
 const MAX_VERSIONS: usize = 1_000;
 
-/// How many times the size limit of an input a walk may scan. It keeps none of that text.
+/// The total number of bytes that a walk may scan, as a multiple of the input size limit. It can exceed
+/// that limit because the scanned text is not kept in memory.
 const SCANS_PER_INPUT: u64 = 4;
 
-/// Returns the versions before the baseline of a `job`, oldest first, and what is missing from them.
+/// Returns the versions before the baseline of a `job`, oldest first. If some are missing, the history's
+/// provenance says why.
 ///
-/// A schema that the branch adds has no `baseline`, but may have existed before.
+/// `baseline` is `None` for a schema that the branch adds. The search still runs, because the schema may
+/// have existed earlier and been deleted.
 pub fn find(
     context: &LoadContext<'_>,
     job: &Job,
@@ -82,6 +91,7 @@ pub fn find(
     search.finish(outcome)
 }
 
+/// The progress of one walk through the commits before `base`.
 struct Search<'a> {
     context: &'a LoadContext<'a>,
     extent: Extent,
@@ -90,11 +100,12 @@ struct Search<'a> {
     found: Vec<LoadedVersion>,
     /// The names of the commits in which a followed type does not load.
     skipped: Vec<Arc<str>>,
-    /// The digests of the states in the baseline, and in the found versions that load.
+    /// The digests of the [states](watch::TypeState) that the baseline or a valid found version already
+    /// covers.
     compared: HashSet<u64>,
     /// The digests of the states in the commits that did not load.
     failed: HashSet<u64>,
-    /// The name of the oldest commit that has been dealt with.
+    /// The name of the oldest commit that the walk has reached.
     oldest: Arc<str>,
     loaded_count: usize,
     loaded_bytes: u64,
@@ -115,6 +126,7 @@ impl Search<'_> {
         {
             return Ok(Some(HistoryGap::NotFetched(shallow)));
         }
+        // A file such as a descriptor set cannot be scanned for types, so its versions are loaded whole.
         if let VersionSource::File(file) = &job.versions[0].source
             && Language::of(&file.path).is_none()
         {
@@ -168,7 +180,8 @@ impl Search<'_> {
         Ok(None)
     }
 
-    /// Keeps a commit as a version if it has a new state that loads.
+    /// Loads `snapshot` if it has a state that no later version covers, and keeps it if such a state loads.
+    /// `later` is the commit that the walk has just undone.
     fn keep_if_new(
         &mut self,
         watch: &Watch<'_>,
@@ -186,7 +199,8 @@ impl Search<'_> {
             return Ok(());
         }
 
-        // Loading would fail again, unless a file has changed that it needs.
+        // These states already failed to load in a later commit. They would fail again, unless one of the
+        // files that they need differs here.
         let needed = watch.types.with_dependencies(&watch.files());
         if new.iter().all(|state| self.failed.contains(&state.digest))
             && !later.files.iter().any(|file| needed.contains(&*file.path))
@@ -194,7 +208,8 @@ impl Search<'_> {
             return Ok(());
         }
 
-        // One invalid file can hide the types of another, so all new states get another chance.
+        // An invalid file can hide the types of another file. So unless all files load, none of the new
+        // states counts as compared, and an older commit can supply them again.
         let version = self.load_types(watch, &needed, snapshot)?;
         let digests = new.iter().map(|state| state.digest);
         if states.iter().all(|state| loads(&version, &state.file)) {
@@ -219,7 +234,8 @@ impl Search<'_> {
         Ok(files)
     }
 
-    /// Scans a blob. One that exceeds the size limit is invalid, and so only matters if a type is in it.
+    /// Scans a blob. A blob over the size limit counts as an invalid file, so it only matters if a watched
+    /// type is in it. Fails once the walk has scanned too much in total.
     fn scan(&mut self, path: &str, id: &str) -> Result<ScannedFile> {
         let max_size = self.context.inputs.max_size;
         let text = match self.base.repository.content_within(id, max_size) {
@@ -236,14 +252,15 @@ impl Search<'_> {
         }))
     }
 
-    /// Loads the files of the watched types, which are among the `needed` ones.
+    /// Loads the files of the watched types. `needed` lists those files and their dependencies.
     fn load_types(
         &mut self,
         watch: &Watch<'_>,
         needed: &BTreeSet<RepoPath>,
         snapshot: &Snapshot,
     ) -> Result<LoadedVersion> {
-        // An Avro schema contains the types that it uses, so their files are compared with it.
+        // Protobuf dependencies are only imported. An Avro schema contains the types that it uses, so their
+        // files take part in the comparison.
         let files = watch.files();
         let imported = needed.difference(&files).map(|file| PathBuf::from(&**file));
         let selection = LoadSelection {
@@ -279,7 +296,8 @@ impl Search<'_> {
         Ok(None)
     }
 
-    /// Fails if the version cannot be read. If it is invalid, the result has the errors.
+    /// Loads one version. Only git errors and the size limit are failures. Any other error is returned
+    /// inside the version.
     fn load(
         &mut self,
         place: &TreePath,
@@ -331,6 +349,8 @@ impl Search<'_> {
             || self.loaded_bytes > self.context.inputs.max_size.bytes()
     }
 
+    /// Builds the history, with notes on the versions that it lacks. `outcome` is the result of
+    /// [`Self::run`].
     fn finish(self, outcome: Result<Option<HistoryGap>>) -> History {
         let mut history = History::default();
         let diagnostics = &mut history.notes.diagnostics;
@@ -367,6 +387,7 @@ impl Search<'_> {
     }
 }
 
+/// Whether `file` was loaded without errors in `version`.
 fn loads(version: &LoadedVersion, file: &str) -> bool {
     let has_errors = |schemas: &Schemas| schemas.contents().any(|set| set.has_errors_in(file));
     version

@@ -1,7 +1,7 @@
-//! Follows one type from each commit to its parent.
+//! Follows one type from each commit to its parent, across moves and renames.
 //!
-//! Only a single commit is ever evidence of a rename, so two types that existed side by side are never
-//! taken for one.
+//! A rename is only recognized within a single commit. If one commit adds `Money` and a later one deletes
+//! `Price`, the two existed side by side, so they are never taken for the same type.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -20,15 +20,18 @@ pub type IsExcluded<'a> = &'a dyn Fn(&Declaration) -> bool;
 pub struct Trail {
     /// The declaration from which the walk started.
     pub newest: Declaration,
-    /// The declaration that it has seen last.
+    /// The oldest declaration found so far. It is the current one if `is_present` is set.
     pub oldest: Declaration,
-    /// Older commits can have an absent type, because it may have been removed and restored.
+    /// Whether the current commit has the type. The trail continues if not, because the type may have been
+    /// removed and later restored.
     pub is_present: bool,
     /// Whether the name belongs to another type in all older commits.
     has_ended: bool,
-    /// The files of the other copies, each of which has a history of its own.
-    rivals: HashSet<RepoPath>,
-    /// The aliases of all declarations that it has seen. One can be added long after its rename.
+    /// The files of the other copies of the type. Each copy has a history of its own, so the trail must not
+    /// jump to one of them.
+    other_copies: HashSet<RepoPath>,
+    /// The Avro aliases of all declarations on the trail. They accumulate because an alias can be added
+    /// many commits after the rename that it describes.
     aliases: HashSet<FullName>,
 }
 
@@ -40,19 +43,19 @@ impl Trail {
             newest,
             is_present: true,
             has_ended: false,
-            rivals: HashSet::default(),
+            other_copies: HashSet::default(),
         }
     }
 
     /// Records the other copies among `types`, which must be the current point of the walk.
-    pub fn add_rivals(&mut self, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) {
+    pub fn record_copies(&mut self, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) {
         let is_copy = |other: &&Declaration| {
             other.file != self.oldest.file
-                && is_peer(other, &self.oldest, is_excluded)
-                && is_auxiliary(other) == is_auxiliary(&self.oldest)
+                && can_be_same_type(other, &self.oldest, is_excluded)
+                && is_test_or_vendored(other) == is_test_or_vendored(&self.oldest)
         };
         let copies = types.named(self.oldest.name()).filter(is_copy);
-        self.rivals
+        self.other_copies
             .extend(copies.map(|copy| Arc::clone(&copy.file)));
     }
 
@@ -84,7 +87,8 @@ impl Trail {
         self.has_ended = true;
     }
 
-    /// Tries each kind of evidence in turn, the strongest first.
+    /// Finds the type when its file no longer declares it under the same name. Tries the strongest evidence
+    /// first: a move, the same full name, an alias, a change of package, and a replacement in a field.
     fn find_elsewhere<'t>(
         &self,
         types: &'t RepositoryTypes,
@@ -92,12 +96,13 @@ impl Trail {
         is_excluded: IsExcluded<'_>,
     ) -> Option<&'t Declaration> {
         let choose = |mut candidates: Vec<&'t Declaration>| {
-            candidates.retain(|other| is_peer(other, &self.oldest, is_excluded));
+            candidates.retain(|other| can_be_same_type(other, &self.oldest, is_excluded));
             self.nearest(candidates)
         };
         let named = || choose(self.by_name(types)).or_else(|| choose(self.by_alias(commit)));
 
-        // The other evidence needs the commit that added the declaration.
+        // The other kinds of evidence only apply if `commit` added the declaration, which it did not if the
+        // type was already absent.
         if !self.is_present {
             return named();
         }
@@ -107,6 +112,7 @@ impl Trail {
             .or_else(|| choose(commit.replaced_by(&self.oldest.name().simple).collect()))
     }
 
+    /// Returns the similar declarations with the same full name that `commit` removed from other files.
     fn moved<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
         let removed = commit.removed(&self.oldest.name().simple);
         removed
@@ -114,19 +120,24 @@ impl Trail {
             .collect()
     }
 
-    /// A test fixture is never an earlier version of a production type. Among copies, the name alone is not enough.
+    /// Returns the declarations with the same full name.
+    ///
+    /// A test fixture is never an earlier version of a production type. If the type has copies, such as
+    /// `a/order.proto` and `b/order.proto`, the name alone is not enough: a candidate must resemble the
+    /// type, and must not be one of the other copies. The same goes for an Avro schema without a name.
     fn by_name<'t>(&self, types: &'t RepositoryTypes) -> Vec<&'t Declaration> {
-        let is_unique = self.rivals.is_empty() && !self.oldest.name().simple.is_empty();
+        let is_unique = self.other_copies.is_empty() && !self.oldest.name().simple.is_empty();
         let names = [self.oldest.name(), self.newest.name()].into_iter().dedup();
         names
             .flat_map(|name| types.named(name))
-            .filter(|other| is_auxiliary(other) == is_auxiliary(&self.oldest))
+            .filter(|other| is_test_or_vendored(other) == is_test_or_vendored(&self.oldest))
             .filter(|other| {
-                is_unique || (!self.rivals.contains(&other.file) && self.resembles(other))
+                is_unique || (!self.other_copies.contains(&other.file) && self.resembles(other))
             })
             .collect()
     }
 
+    /// Returns the types that `commit` retired and that an alias names.
     fn by_alias<'t>(&self, commit: &'t CommitChanges) -> Vec<&'t Declaration> {
         let mut found = Vec::new();
         for alias in &self.aliases {
@@ -153,25 +164,28 @@ impl Trail {
             || other.scanned.digest == self.oldest.scanned.digest
     }
 
-    /// Chooses the candidate with the most similar path. Those that differ must not tie.
+    /// Chooses the candidate with the most similar path. Returns `None` if the best candidates tie and
+    /// differ in their contents.
     fn nearest<'t>(&self, candidates: Vec<&'t Declaration>) -> Option<&'t Declaration> {
         let similarity = |other: &&Declaration| {
             shared_parts(Path::new(&*other.file), Path::new(&*self.oldest.file))
         };
         let nearest = candidates.into_iter().max_set_by_key(similarity);
-        let are_same = nearest.iter().map(|other| other.scanned.digest).all_equal();
-        let first = nearest
+        if !nearest.iter().map(|other| other.scanned.digest).all_equal() {
+            return None;
+        }
+        nearest
             .into_iter()
-            .min_by_key(|other| (&other.file, &other.name().simple));
-        first.filter(|_| are_same)
+            .min_by_key(|other| (&other.file, &other.name().simple))
     }
 }
 
-/// Whether one can be a version of the other. An excluded file has no compatibility guarantee.
-fn is_peer(one: &Declaration, other: &Declaration, is_excluded: IsExcluded<'_>) -> bool {
+/// Whether two declarations can be versions of one type. An excluded file has no compatibility guarantee,
+/// so it is never an earlier version of a checked one, or the reverse.
+fn can_be_same_type(one: &Declaration, other: &Declaration, is_excluded: IsExcluded<'_>) -> bool {
     one.language() == other.language() && is_excluded(one) == is_excluded(other)
 }
 
-fn is_auxiliary(declaration: &Declaration) -> bool {
+fn is_test_or_vendored(declaration: &Declaration) -> bool {
     is_test_or_third_party(&declaration.file, &declaration.name().namespace)
 }

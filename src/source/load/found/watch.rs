@@ -1,4 +1,8 @@
 //! Watches the affected types during a walk, and detects the commits in which they differ.
+//!
+//! At each commit, [`Watch::states`] hashes everything that a comparison with the branch could see. The
+//! caller only loads the commits that yield a new hash. A *member* is a field or method that refers to a
+//! named type.
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash};
@@ -29,8 +33,8 @@ pub struct Watch<'a> {
     hasher: RandomState,
 }
 
-/// All that a comparison can see of one type or extension. A commit only needs to be compared if it has
-/// a state that no later one has.
+/// A digest of everything that a comparison can see of one type or extension. A commit only needs to be
+/// compared if it has a state that no later commit has.
 pub struct TypeState {
     pub digest: u64,
     /// The file that must load for the comparison.
@@ -39,12 +43,14 @@ pub struct TypeState {
 
 struct WatchedType {
     trail: Trail,
+    /// `None` if the branch adds the type.
     in_baseline: Option<TypeAddress>,
-    /// False for a type that only uses a changed one. Its own declaration can only have old breaks.
+    /// False for a type that is only watched because it uses a changed type. Its declaration is the same as
+    /// in the baseline, so any difference from an older one is an old break.
     is_changed: bool,
     /// The types of the members that can have a new break, as the branch has them.
     members: HashMap<u64, Vec<MemberType>>,
-    /// Those of the `members` that the baseline has, and every commit back to the current one.
+    /// The `members` that exist in the baseline and in every commit back to the current one.
     continuous: HashSet<u64>,
     /// See [`FollowedType::interrupted`].
     interrupted: Vec<u64>,
@@ -57,13 +63,15 @@ struct MemberType {
     affected: Vec<DeclarationId>,
 }
 
-/// Where each watched type is at the current point of a walk, by its newest declaration.
+/// Maps a type's declaration on the branch to its declaration in the commit being visited.
 type Positions = HashMap<DeclarationId, DeclarationId>;
 
 impl WatchedType {
     /// Records the baseline, which the trail must have reached, and drops the members that cannot have a
-    /// new break. A member that the branch gives an unaffected type keeps no type at all, so that any
-    /// type that it once had counts as replaced.
+    /// new break: those whose type is unaffected, and the same as in the baseline.
+    ///
+    /// If the branch changes `Price total` to `Money total` and does not affect `Money`, the member stays
+    /// with an empty list of types. Every type that it had in an older commit then counts as replaced.
     fn enter_baseline(&mut self) {
         let baseline = self.trail.is_present.then_some(&self.trail.oldest);
         self.in_baseline = baseline.map(Declaration::address);
@@ -82,7 +90,7 @@ impl WatchedType {
             .retain(|member| self.members.contains_key(member));
     }
 
-    /// Records the members that the current commit lacks.
+    /// Moves the members that the current commit lacks from `continuous` to `interrupted`.
     fn note_missing_members(&mut self) {
         let uses = self.trail.oldest.scanned.uses.iter();
         let present: HashSet<_> = uses.map(|used| used.member).collect();
@@ -93,7 +101,8 @@ impl WatchedType {
 }
 
 impl<'a> Watch<'a> {
-    /// Starts at the branch, whose state is `types`, and steps back to the `baseline` of its files.
+    /// Starts at the branch, whose state is `types`, and steps back to the baseline. `baseline` has the old
+    /// contents of the files that the branch changed.
     pub fn new(
         types: RepositoryTypes,
         affected: AffectedTypes,
@@ -109,7 +118,7 @@ impl<'a> Watch<'a> {
         };
         watch.add(affected.changed, affected.users);
         for watched in &mut watch.watched {
-            watched.trail.add_rivals(&watch.types, is_excluded);
+            watched.trail.record_copies(&watch.types, is_excluded);
         }
 
         let commit = watch.types.undo(baseline);
@@ -117,8 +126,8 @@ impl<'a> Watch<'a> {
             watched.trail.step_back(&watch.types, &commit, is_excluded);
         }
 
-        // The comparison with the baseline may find that a removed type was renamed, is now nested, or
-        // gave way to another copy.
+        // Also watch the types that the branch removes. The comparison with the baseline may find that one
+        // of them was renamed, is now nested, or was replaced by another copy, and then needs its history.
         let present: HashSet<_> = watch.positions().into_values().collect();
         let watched = watch.watched.iter().map(|watched| &watched.trail.newest);
         let names: HashSet<_> = watched.map(Declaration::name).collect();
@@ -128,7 +137,7 @@ impl<'a> Watch<'a> {
         watch.add(removed, Vec::new());
 
         for watched in &mut watch.watched {
-            watched.trail.add_rivals(&watch.types, is_excluded);
+            watched.trail.record_copies(&watch.types, is_excluded);
             watched.enter_baseline();
         }
         watch
@@ -199,10 +208,12 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Ends those of the trails at `indices` that have reached a type which `commit` renamed.
+    /// Ends each trail at `indices` that has reached an unrelated type of the same name, which `commit`
+    /// renamed.
     ///
-    /// If `Address` became `PostalAddress`, a later `Address` does not read its data, unless one of
-    /// the fields that moved away uses the later type again.
+    /// Suppose that `commit` renamed `Address` to `PostalAddress`, and a later commit added a new
+    /// `Address`. The new type never reads the data of the old one, so comparing them would report false
+    /// breaks. The exception is if a field that had the old `Address` has the new one on the branch.
     fn end_trails_of_namesakes(&mut self, indices: &[usize], commit: &CommitChanges) {
         let mut uses_on_branch = HashSet::default();
         for watched in self.present() {
@@ -233,8 +244,9 @@ impl<'a> Watch<'a> {
         has_errors && trails.any(|trail| !trail.is_present && *trail.oldest.file == *file)
     }
 
-    /// Returns the states that can have a new break. A member that once had another type is compared with
-    /// that, and with all that it used.
+    /// Returns the states in the current commit that can have a new break: those of the changed types, of
+    /// the watched extensions, and of each type that a member had before its current one, with all types
+    /// that it uses.
     pub fn states(&self, extent: Extent) -> Vec<TypeState> {
         let mut states = Vec::new();
         for watched in self.present().filter(|watched| watched.is_changed) {
@@ -247,7 +259,8 @@ impl<'a> Watch<'a> {
             states.push(self.state((newest.id(), used.member, &used.name), &oldest.file));
             former_types.extend(self.targets(oldest, used));
         }
-        // These count together, because only loading tells which of several copies a file imports.
+        // The former types share one digest, because only loading can tell which of several copies a file
+        // imports.
         let former_types = self.types.reachable_from(former_types);
         let digest = self.digest_of(&former_types);
         states.extend(
@@ -259,7 +272,8 @@ impl<'a> Watch<'a> {
             states.push(self.state(extension.statement.digest, file));
         }
 
-        // A state is not compared in a commit whose root does not reach it, so it must count again.
+        // With `--root`, a commit only compares the types that its root reaches. Mixing the reachable types
+        // into each digest keeps an older commit, which reaches more, from being skipped as a duplicate.
         if extent == Extent::Roots {
             let present = self.present().map(|watched| &watched.trail.oldest);
             let reached = self.digest_of(&self.types.reachable_from(present.collect()));
@@ -277,8 +291,9 @@ impl<'a> Watch<'a> {
         self.hasher.hash_one(digests.sorted().collect_vec())
     }
 
-    /// Whether a member once had a type that only later commits declare, as if its file were invalid. That
-    /// type could only be compared by name.
+    /// Whether a member refers to a former type that this commit does not declare, although a later one
+    /// does. The caller skips such a commit like an invalid one, because the type could only be compared by
+    /// name.
     pub fn lacks_former_type(&self) -> bool {
         let mut uses = self.replaced_uses().into_iter();
         uses.any(|(_, used)| self.types.is_only_declared_later(&used.name))
@@ -320,14 +335,16 @@ impl<'a> Watch<'a> {
             if later.affected.is_empty() {
                 return later.name == used.name;
             }
-            // Nested types have the position of their outermost message, so only a name tells them apart.
+            // A nested type resolves to its outermost message, so only the name tells `Payment.Card` from
+            // `Payment.Cash`.
             let mut positions = later.affected.iter().filter_map(|id| positions.get(id));
             positions.any(is_target) && simple_name(&later.name) == simple_name(&used.name)
         };
         !on_branch.iter().any(is_same_type)
     }
 
-    /// Resolves a use. An unknown name may be that of a type which is nested in its `owner`.
+    /// Returns the types that `used` may refer to. An unknown name resolves to `owner`, because it may be a
+    /// type that is nested there.
     fn targets<'t>(&'t self, owner: &'t Declaration, used: &TypeUse) -> Vec<&'t Declaration> {
         let mut targets = self
             .types
@@ -345,6 +362,8 @@ impl<'a> Watch<'a> {
         declaring.chain(extending).cloned().collect()
     }
 
+    /// Describes where each watched type is in the current commit, so that the comparison can pair it with
+    /// the branch's type.
     pub fn followed(&self) -> Arc<[FollowedType]> {
         let to_followed = |watched: &WatchedType| FollowedType {
             name: watched.trail.newest.name().to_string().into(),

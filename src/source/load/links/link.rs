@@ -1,4 +1,5 @@
-//! Lists the changed submodules and symlinks that have an unknown side.
+//! Lists the changed submodules and symlinks whose old or new schemas git cannot show, such as a submodule
+//! that is not checked out, or a symlink into `build/`.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -10,7 +11,7 @@ use crate::lang::{Dependency, Schemas, SetContents, is_schema};
 use crate::model::{OldNew, Result};
 use crate::vfs::{ChangedPath, TrackedPath, TreeDiff, short_id};
 
-/// A changed path with an unknown side, which may hold schemas.
+/// A changed submodule or symlink that may hold schemas which cannot be compared.
 pub struct Link {
     pub path: PathBuf,
     pub change: LinkChange,
@@ -26,12 +27,13 @@ pub enum LinkChange {
     RemovedSubmodule,
     /// A symlink that leads to schemas, where there were none.
     AddedSymlink,
-    /// Any other change, including a new symlink that leads nowhere.
+    /// Any other change to a symlink, including a new one that is named like a schema but has no target.
     Symlink,
 }
 
 impl Link {
-    /// Whether it is harmless unless schemas moved there.
+    /// Whether the link is new. It can then only add schemas, unless this change also moved existing ones
+    /// behind it.
     pub fn only_adds(&self) -> bool {
         matches!(
             self.change,
@@ -53,32 +55,33 @@ impl Link {
         )
     }
 
-    /// Returns its own path, and those through which symlinks may lead to its schemas.
-    pub fn paths(&self, aliases: &[SymlinkPath]) -> Vec<PathBuf> {
+    /// Returns every path under which the link's schemas can be reached. If `api` points to
+    /// `third_party/lib/proto`, the submodule `third_party/lib` is also reached as `api`.
+    pub fn paths(&self, symlinks: &[SymlinkPath]) -> Vec<PathBuf> {
         let mut paths = vec![self.path.clone()];
-        for alias in aliases {
+        for symlink in symlinks {
             let mut files = self.schemas.files.iter();
-            if !alias.target.starts_with(&self.path) {
-                paths.extend(alias.path_of(&self.path));
+            if !symlink.target.starts_with(&self.path) {
+                paths.extend(symlink.path_of(&self.path));
             } else if self.schemas.is_incomplete
-                || files.any(|file| file.starts_with(&alias.target))
+                || files.any(|file| file.starts_with(&symlink.target))
             {
-                paths.push(alias.path.clone());
+                paths.push(symlink.path.clone());
             }
         }
         paths
     }
 
-    /// Returns the imports that may resolve to one of its schemas.
+    /// Returns the imports in `schemas` that may resolve to a file behind this link.
     pub fn imports<'s>(
         &self,
-        aliases: &[SymlinkPath],
+        symlinks: &[SymlinkPath],
         schemas: &'s Schemas,
     ) -> Vec<Dependency<'s>> {
         // An import can be relative to any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
         let mut names: HashSet<PathBuf> = HashSet::default();
         for file in &self.schemas.files {
-            let others = aliases.iter().filter_map(|alias| alias.path_of(file));
+            let others = symlinks.iter().filter_map(|symlink| symlink.path_of(file));
             for path in others.chain([file.clone()]) {
                 let starts = 0..path.iter().count();
                 names.extend(starts.map(|start| path.iter().skip(start).collect::<PathBuf>()));
@@ -109,8 +112,9 @@ pub fn changed_links(
         }
     }
 
-    // Git does not list a symlink that only lost its target. An unchanged file can be missing from a
-    // sparse checkout.
+    // The diff omits a symlink that is itself unchanged, even if its target was deleted. For a symlink to a
+    // file, look up the target in the diff. Its absence on disk would prove nothing, because a sparse
+    // checkout lacks unchanged files.
     for symlink in new.index.all_symlinks() {
         let path = &*symlink.path;
         let has_other_target = match old.index.real_file(path) {

@@ -1,8 +1,12 @@
-//! Reports the changed paths with an unknown side: submodules, and symlinks whose old or new target
-//! is not in git.
+//! Reports changes to submodules and symlinks whose schemas cannot be compared.
 //!
-//! Their schemas would seem to be unchanged, new or deleted copies, and none of that fails a check.
-//! Whether such a link matters depends on the imports, and is only known after loading.
+//! Git does not store the files of a submodule, or those behind a symlink into an ignored directory such as
+//! `build/`. This module calls both a *link*. When a link changes, its schemas would seem to be unchanged,
+//! new or deleted copies, so a break in them would pass. Whether a link matters depends on the imports, and
+//! is only known after loading.
+//!
+//! `state` resolves the symlinks of the old or new repository, and `link` lists the changed links with the
+//! schemas behind them. This file decides whether each one is undecided, a warning or irrelevant.
 
 mod state;
 mod link;
@@ -31,12 +35,12 @@ pub(super) fn uncompared(
     let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let aliases = found.new.aliases()?;
+    let symlinks = found.new.symlink_paths()?;
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
     for link in &found.links {
-        if let Some(violation) = found.report(link, &aliases, &schemas) {
+        if let Some(violation) = found.report(link, &symlinks, &schemas) {
             let origin = found.new.tracked.repository.origin_on_disk(&link.path);
             violations.push(
                 violation
@@ -48,8 +52,8 @@ pub(super) fn uncompared(
     Ok(violations)
 }
 
-/// Returns the deleted files that may now be behind a link, relative to the checked path. They are not
-/// known to be removed.
+/// Returns the deleted files that may now be behind a link, relative to the checked path. They are left out
+/// of the baseline, because their types would otherwise be reported as removed.
 pub(super) fn replaced_files(
     context: &LoadContext<'_>,
     changes: &ChangeScope,
@@ -60,12 +64,16 @@ pub(super) fn replaced_files(
     let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let files = found.links.iter().flat_map(|link| found.taken_by(link));
+    let files = found
+        .links
+        .iter()
+        .flat_map(|link| found.files_moved_behind(link));
     let files = files.filter_map(|file| file.strip_prefix(&changes.checked).ok());
     Ok(files.map(Path::to_owned).collect())
 }
 
-/// The changed links that are not excluded, and what else the same change does.
+/// The changed links that are not excluded, with the facts about the rest of the diff that decide how they
+/// are reported.
 struct ChangedLinks<'a> {
     context: &'a LoadContext<'a>,
     checked: &'a Path,
@@ -115,41 +123,43 @@ impl<'a> ChangedLinks<'a> {
         }))
     }
 
-    /// Returns `None` if nothing that is checked can lead to the link.
+    /// Returns the violation for a link, or `None` if no checked path or import can lead to it.
     fn report(
         &self,
         link: &Link,
-        aliases: &[SymlinkPath],
+        symlinks: &[SymlinkPath],
         schemas: &Schemas,
     ) -> Option<FileViolation> {
-        let moved = self.taken_by(link);
+        let moved = self.files_moved_behind(link);
         if link.is_submodule_now() && !moved.is_empty() {
             return Some(may_have_moved(&moved, link));
         }
 
-        let imports = link.imports(aliases, schemas);
+        let imports = link.imports(symlinks, schemas);
         let is_used = imports.iter().any(|import| !import.is_from_tests)
             || (link.schemas.is_incomplete && self.new.reads_from(&link.path, schemas));
         if is_used {
             return Some(undecided(link));
         }
 
-        let mut paths = link.paths(aliases);
+        let mut paths = link.paths(symlinks);
         paths.retain(|path| self.is_checked(path));
         if paths.is_empty() && !imports.is_empty() {
             paths.push(link.path.clone());
         }
-        let violation = if imports.is_empty() && self.is_only_a_guess(link, aliases) {
+        let violation = if imports.is_empty() && self.probably_has_no_schemas(link, symlinks) {
             skipped(link)
         } else {
             undecided(link)
         };
-        let affected = paths.iter().map(|path| affected(path, self.checked));
+        let affected = paths
+            .iter()
+            .map(|path| affected_directory(path, self.checked));
         (!paths.is_empty()).then(|| violation.affecting(affected))
     }
 
     /// Returns the deleted files whose schemas may now be behind a link.
-    fn taken_by(&self, link: &Link) -> Vec<&'a Path> {
+    fn files_moved_behind(&self, link: &Link) -> Vec<&'a Path> {
         let mut files = self.possibly_moved.clone();
         files.retain(|file| link.is_submodule_now() || file.starts_with(&link.path));
         files
@@ -160,16 +170,19 @@ impl<'a> ChangedLinks<'a> {
             && !self.context.exclusions().excludes_file(path, self.checked)
     }
 
-    /// Whether nothing suggests that a submodule has schemas. Most hold a theme, a library or test data.
-    fn is_only_a_guess(&self, link: &Link, aliases: &[SymlinkPath]) -> bool {
+    /// Whether `link` is an updated or removed submodule for which nothing suggests that it has schemas.
+    ///
+    /// Most submodules hold a theme, a library or test data, and CI often does not check them out. Such an
+    /// update only warns. Otherwise, every update of `docs/theme` would leave the check undecided.
+    fn probably_has_no_schemas(&self, link: &Link, symlinks: &[SymlinkPath]) -> bool {
         let repository = &self.new.tracked.repository;
         let import_paths = self.context.inputs.proto_paths.iter();
         let mut named = import_paths.filter_map(|path| repository.path_from_top(path));
         let is_pointed_at = self.checked.starts_with(&link.path)
             || named.any(|path| path.starts_with(&link.path))
-            || aliases
+            || symlinks
                 .iter()
-                .any(|alias| alias.target.starts_with(&link.path));
+                .any(|symlink| symlink.target.starts_with(&link.path));
 
         let may_have_moved = self.deletes_schemas
             || (self.adds_schemas && link.change == LinkChange::RemovedSubmodule);
@@ -182,8 +195,10 @@ impl<'a> ChangedLinks<'a> {
     }
 }
 
-/// Returns the deleted schemas in the checked path, unless other files gain all of their types. Those
-/// moved within the repository, and are compared as usual.
+/// Returns the deleted schema files in the checked path that may have moved behind a link.
+///
+/// A file is left out if other files gain all of its types. It then moved within the repository, and is
+/// compared as usual.
 fn possibly_moved<'c>(
     context: &LoadContext<'_>,
     ChangeScope { diff, checked }: &'c ChangeScope,
@@ -202,7 +217,7 @@ fn possibly_moved<'c>(
     let names_in = |root: &TreePath, file| simple_type_names(context, &root.join(file));
     let mut gained = HashSet::default();
     for (file, change) in diff.files.all() {
-        // A submodule on disk can have a file at the path of a deleted one.
+        // Skip deleted paths: a submodule that replaced the file can have one at the same path on disk.
         if change != FileChange::Deleted && is_schema(file) {
             gained.extend(&names_in(&diff.roots.new, file) - &names_in(&diff.roots.old, file));
         }
@@ -211,7 +226,7 @@ fn possibly_moved<'c>(
     deleted
 }
 
-/// A file that is missing or unreadable has none.
+/// Returns the names of the types in a file, without their namespace. Empty if it is missing or unreadable.
 fn simple_type_names(context: &LoadContext<'_>, file: &TreePath) -> HashSet<String> {
     let (Some(language), Ok(text)) = (Language::of(&file.path), file.read(context.inputs.max_size))
     else {
@@ -224,8 +239,9 @@ fn simple_type_names(context: &LoadContext<'_>, file: &TreePath) -> HashSet<Stri
         .collect()
 }
 
-/// Spells a path as a directory, so that a link named `vendor` counts as vendored, too.
-fn affected(path: &Path, checked: &Path) -> SourceFile {
+/// Describes the path of a link with a trailing slash, so that a link named `vendor` counts as a vendor
+/// directory.
+fn affected_directory(path: &Path, checked: &Path) -> SourceFile {
     let relative = path.strip_prefix(checked).unwrap_or(path);
     SourceFile::new(format!("{}/", with_slashes(relative)), "")
 }

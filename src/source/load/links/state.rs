@@ -13,7 +13,7 @@ use crate::vfs::{FileIndex, TrackedPath, TreePath, without_dots};
 #[derive(Default)]
 pub struct HeldSchemas {
     pub files: Vec<PathBuf>,
-    /// Whether a submodule that cannot be read may have others.
+    /// Whether there may be more schemas than `files`, in a submodule that cannot be read.
     pub is_incomplete: bool,
 }
 
@@ -30,6 +30,7 @@ pub struct SymlinkPath {
 }
 
 impl SymlinkPath {
+    /// Returns the path of `file` through this symlink, or `None` if `file` is not at or below the target.
     pub fn path_of(&self, file: &Path) -> Option<PathBuf> {
         let rest = file.strip_prefix(&self.target).ok()?;
         Some(self.path.iter().chain(rest).collect())
@@ -43,6 +44,7 @@ pub struct RepositoryState {
 }
 
 impl RepositoryState {
+    /// Returns `None` if `root` is not in a repository.
     pub fn at(root: &TreePath) -> Result<Option<Self>> {
         let Some(tracked) = root.tree.track(&root.path)? else {
             return Ok(None);
@@ -51,7 +53,8 @@ impl RepositoryState {
         Ok(Some(Self { tracked, index }))
     }
 
-    /// Whether `path` is a symlink that leads to no schema in git.
+    /// Whether `path` is a symlink that leads to no schema in git, for example because its target is
+    /// missing, ignored or in a submodule.
     pub fn is_unknown(&self, path: &str) -> Result<bool> {
         Ok(match self.index.real_file(path) {
             Some(file) if self.index.contains(file) => false,
@@ -63,7 +66,7 @@ impl RepositoryState {
         })
     }
 
-    /// Adds the schemas at `path`. For those that git lacks, the disk is the only evidence.
+    /// Adds the schemas at or below `path`. If git has none there, looks at the symlink's target on disk.
     pub fn add_schemas(&self, path: &str, schemas: &mut HeldSchemas) -> Result<()> {
         let below = |name: &str| Path::new(path).join(name);
         if self.index.real_file(path).is_some() {
@@ -71,7 +74,7 @@ impl RepositoryState {
         } else if self.index.has_any_below(path) {
             let files = self.index.below(path).into_iter();
             schemas.files.extend(files.map(|file| below(file.name)));
-        } else if let Some(target) = self.target(path)? {
+        } else if let Some(target) = self.target_path(path)? {
             let listing = self.tracked.all_files()?;
             if let Some(submodule) = listing.submodules().find(|top| target.starts_with(top)) {
                 schemas.is_incomplete |= !self.on_disk(&submodule.join(".git")).exists()?;
@@ -88,23 +91,27 @@ impl RepositoryState {
         Ok(())
     }
 
-    pub fn aliases(&self) -> Result<Vec<SymlinkPath>> {
-        let mut aliases = Vec::new();
+    /// Returns the symlinks whose targets are inside the repository's directory.
+    pub fn symlink_paths(&self) -> Result<Vec<SymlinkPath>> {
+        let mut symlinks = Vec::new();
         for symlink in self.tracked.all_files()?.symlinks() {
-            // Only the disk can resolve further symlinks on the way into a submodule.
-            let place = self.target(symlink)?.map(|target| self.on_disk(&target));
+            // The target can lead through further symlinks inside a submodule, which exist only on disk.
+            let place = self
+                .target_path(symlink)?
+                .map(|target| self.on_disk(&target));
             for location in place.iter().flat_map(TreePath::locations) {
                 if let Ok(target) = location.strip_prefix(self.tracked.repository.directory()) {
                     let (path, target) = (symlink.into(), target.into());
-                    aliases.push(SymlinkPath { path, target });
+                    symlinks.push(SymlinkPath { path, target });
                 }
             }
         }
-        Ok(aliases)
+        Ok(symlinks)
     }
 
-    /// Returns the path that a symlink names, unless that is outside the repository or forms a loop.
-    fn target(&self, symlink: &str) -> Result<Option<PathBuf>> {
+    /// Returns the target of a symlink relative to the repository root. Returns `None` if the target is
+    /// outside the repository, or contains the symlink and so forms a loop.
+    fn target_path(&self, symlink: &str) -> Result<Option<PathBuf>> {
         let path = Path::new(symlink);
         let text = self.link_target(symlink)?;
         let target = text.and_then(|text| without_dots(&path.with_file_name(text)));

@@ -60,10 +60,11 @@ impl BaselineDirectory<'_> {
         history.ensure_ordered()?;
 
         job.ordered_by = Some(directory.origin());
-        let end = self
-            .position_in(history)
-            .filter(|_| !context.inputs.is_deployment)
-            .unwrap_or(history.entries.len());
+        // A deployment keeps all versions, because a registry can already have the proposed and later ones.
+        let end = match self.position_in(history) {
+            Some(index) if !context.inputs.is_deployment => index,
+            _ => history.entries.len(),
+        };
         job.versions
             .extend(history.entries[..end].iter().map(plan_entry));
 
@@ -80,13 +81,16 @@ impl BaselineDirectory<'_> {
         Ok(true)
     }
 
-    /// Whether the proposed schema is a directory with the same layout: it has one of the `children`,
-    /// and does not stand in for a history among them.
+    /// Whether this directory is an older copy of the proposed directory, as in `check new --against old`.
+    ///
+    /// A name that occurs in both directories suggests so. The exception is a directory that has a history
+    /// which the proposed one lacks: `v1.proto` and `v2.proto` are still the versions of a proposed
+    /// `order.proto` if both directories also have a `common.proto`.
     fn is_earlier_state(&self, children: &[Child]) -> Result<bool> {
         let Some(proposed) = &self.proposed else {
             return Ok(false);
         };
-        // Its errors are reported when it is planned.
+        // Errors in the proposed source are reported when it is planned.
         let own_children = proposed.tree.list(&proposed.path).unwrap_or_default();
         let names: HashSet<_> = own_children.iter().map(|child| &child.name).collect();
         let (shared, others): (Vec<_>, Vec<_>) = children
@@ -123,7 +127,8 @@ impl BaselineDirectory<'_> {
             return self.select_by_types(others);
         }
         Ok(match (&containing[..], series) {
-            // The directory itself is no baseline for one of its entries.
+            // The proposed schema is the only entry of its series, so it is new. It must not be compared
+            // with the directory that contains it.
             ([series, ..], _) => Some(series),
             ([], [only]) if is_first_version(only, children) => Some(only),
             _ => None,
@@ -136,7 +141,8 @@ impl BaselineDirectory<'_> {
             Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
             None => DeclaredTypes::default(),
         };
-        // The earlier version can be an unnumbered file. Otherwise, all types were renamed.
+        // If no series has the proposed types but an unnumbered file does, the directory is a single
+        // version. If no file has them, all types were renamed, and a series is still chosen.
         if !series.iter().any(|series| series.overlaps(&types))
             && self.has_earlier_version_of(&types)?
         {
@@ -190,7 +196,10 @@ impl BaselineDirectory<'_> {
     }
 }
 
-/// Whether a series has a single entry, which is not just a part of the directory's schema.
+/// Whether `series` is a history that has only its first version so far.
+///
+/// A file with a bare name, such as `v1.proto`, always is. `order-v1.proto` next to `user.proto` is not:
+/// the two files are more likely parts of one schema.
 fn is_first_version(series: &Series, children: &[Child]) -> bool {
     let [only] = &series.entries[..] else {
         return false;

@@ -1,4 +1,4 @@
-//! What all commands do with the entries of a history directory.
+//! Helpers for the entries of a history directory, shared by checks and audits.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,6 +15,8 @@ use crate::source::plan::job::PlannedVersion;
 use crate::vfs::{Child, TreePath};
 use crate::wording;
 
+/// Plans an entry as a version. If its version is not a single number, it is identified by its label, such
+/// as `7/1`.
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
     let mut planned = PlannedVersion::at(&entry.place, entry.number());
     if planned.version.number.is_none() {
@@ -74,8 +76,8 @@ pub fn notes_on_unnumbered(
     Ok(notes)
 }
 
-/// Lists the entries of `directory` that may be production schemas, except for those that are, contain or
-/// link to a `known` one.
+/// Lists the entries of `directory` that may be schemas, except for test and vendor directories, and
+/// entries that are, contain or link to a `known` path.
 pub fn other_entries<'p>(
     directory: &TreePath,
     known: impl Iterator<Item = &'p TreePath>,
@@ -138,7 +140,7 @@ pub fn covered_histories(
             && (series.directory == *directory || !is_exempt(context, series.latest(), directory))
     });
 
-    // If none has the root, loading reports that.
+    // If no history declares a root, all are kept, so that loading reports the missing root.
     if series.iter().any(|series| series.declares(roots)) {
         series.retain(|series| series.declares(roots));
     }

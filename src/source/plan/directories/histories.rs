@@ -30,7 +30,8 @@ pub struct HistoryPlanner<'a> {
     /// The source, if it is a directory that the user gave without a baseline.
     directory: Option<TreePath>,
     intent: Intent,
-    /// The location of the source, if a history directly in it counts as named.
+    /// The location of the source, if `intent` is [`Intent::Named`]. Every break counts in a history that
+    /// is directly in this directory, even one that predates the branch.
     named: Option<PathBuf>,
     planned: HistoryJobs,
 }
@@ -49,9 +50,10 @@ pub struct HistoryJobs {
 }
 
 impl HistoryJobs {
-    /// Whether these jobs leave nothing to check for the job of the `whole` source.
-    pub fn cover(&self, whole: &Job) -> bool {
-        // Only git knows the changes to imports, and only since the latest of several baselines.
+    /// Whether these jobs account for every change, so that the job for the `whole` source is not needed.
+    pub fn cover_all_changes(&self, whole: &Job) -> bool {
+        // Only a diff from git shows whether imported files changed. That diff starts at the latest
+        // baseline commit, so it is not enough if there are several.
         let Some(scope) = whole
             .proposed()
             .and_then(|proposed| proposed.changes.as_ref())
@@ -91,34 +93,35 @@ impl<'a> HistoryPlanner<'a> {
         // The job of the source reports a path that cannot be located.
         let directory = match context.locate_versions(source) {
             Err(error) if error.kind == ErrorKind::Git => return Err(error),
-            located => located.unwrap_or_default().filter(|_| is_argument),
+            Ok(directory) if is_argument => directory,
+            _ => None,
         };
+        // Naming the repository root, as in `check .`, does not say that it is a history directory.
         let is_top = |TreePath { tree, path }: &TreePath| {
             tree.root_around(path)
                 .is_some_and(|top| top == tree.absolute(path))
         };
-        let intent = if directory
+        let named = directory
             .as_ref()
-            .is_some_and(|directory| !is_top(directory))
-        {
+            .filter(|directory| !is_top(directory))
+            .map(TreePath::location);
+        let intent = if named.is_some() {
             Intent::Named
         } else {
             Intent::Discovered
         };
+        let has_baseline = !context.inputs.against.is_empty();
         Ok(Self {
             context,
             options,
-            named: directory
-                .as_ref()
-                .filter(|_| intent == Intent::Named)
-                .map(TreePath::location),
-            directory: directory.filter(|_| context.inputs.against.is_empty()),
+            named,
+            directory: if has_baseline { None } else { directory },
             intent,
             planned: HistoryJobs::default(),
         })
     }
 
-    /// Checks the latest version of every history, for a directory that git has no earlier state of.
+    /// Plans the latest version of every history, for a directory that git has no earlier state of.
     pub fn plan_all(mut self) -> Result<HistoryJobs> {
         let Some(directory) = self.directory.take() else {
             return Ok(self.planned);
@@ -132,7 +135,7 @@ impl<'a> HistoryPlanner<'a> {
         Ok(self.planned)
     }
 
-    /// Checks the changed versions, and the latest ones directly in a named directory.
+    /// Plans the versions that the branch changed, and the latest versions directly in a named directory.
     pub fn plan_changes(mut self, scope: &ChangeScope) -> Result<HistoryJobs> {
         let changes = VersionChanges::find(self.context, scope, self.intent)?;
         self.add_changes(scope, &changes.list()?)?;
@@ -140,7 +143,9 @@ impl<'a> HistoryPlanner<'a> {
         if let Some(directory) = self.directory.take()
             && self.intent == Intent::Named
         {
-            // A check of the whole branch must not fail for an old break, unless it has no other choice.
+            // The latest version may have a break that predates the branch, which should not fail a check
+            // of all subjects. Such a check therefore skips the latest versions, unless the directory
+            // cannot be compared with git as one schema.
             let is_one_schema = self.loads_as_one_schema(&directory)?;
             if !self.context.inputs.covers_branch || !is_one_schema {
                 let series = Series::in_directory(self.context, &directory, self.intent, |_| true)?;
@@ -156,6 +161,8 @@ impl<'a> HistoryPlanner<'a> {
         Ok(self.planned)
     }
 
+    /// Adds a job for the latest version of each history. It replaces any job that already compares that
+    /// version with its predecessors.
     fn add_latest(&mut self, directory: &TreePath, histories: &[Series]) -> Result<()> {
         let latest = histories
             .iter()
@@ -187,7 +194,9 @@ impl<'a> HistoryPlanner<'a> {
     fn add_changes(&mut self, scope: &ChangeScope, changes: &[VersionChange<'_>]) -> Result<()> {
         self.add_versions(changes);
 
-        // A version that takes the place of the latest one is also compared with that, like a moved file.
+        // An added version is normally left out of the comparison with git. But if the branch deletes the
+        // latest version `v2.proto` and adds `v3.proto` with the same types, `v3.proto` stays in, so that
+        // it is compared with `v2.proto` like a moved file.
         let lost_latest = deleted_latest_versions(changes);
         let mut added = Vec::new();
         for change in changes {
@@ -269,7 +278,8 @@ impl<'a> HistoryPlanner<'a> {
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
         let before = PlannedVersion::at(&scope.diff.roots.old.join(old), None);
         if old != new.path {
-            // The version number settles which of the moved copies this one was.
+            // The version both moved and changed. All versions declare the same types, so only the version
+            // number tells which old file to compare it with.
             let after = PlannedVersion {
                 role: VersionRole::Proposed,
                 ..plan_entry(new.entry())
@@ -327,7 +337,8 @@ impl<'a> HistoryPlanner<'a> {
             && files.iter().any(|file| is_schema(file.name.as_ref())))
     }
 
-    /// Splits the named history directory into its entries.
+    /// Splits the named history directory into its entries, and selects those that the branch affects.
+    /// Each is then compared with git on its own.
     fn separate_schemas(
         &self,
         scope: &ChangeScope,

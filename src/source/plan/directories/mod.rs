@@ -1,7 +1,10 @@
-//! Plans the versions that come from history directories, such as `v1.proto` and `v2.proto`.
+//! Plans the versions that come from history directories, whose entries are named like `v1.proto` and
+//! `v2.proto`.
 //!
-//! `layout` recognizes these directories. `version_changes` finds what a branch does to their entries,
-//! and `histories` plans the comparisons for that.
+//! `layout` recognizes these directories, and `baseline_directory` expands one that is passed to
+//! `--against`. For a checked path, `version_changes` finds the versions that a branch adds, edits or
+//! deletes, and `histories` plans their comparisons. `shared_types` finds the types in new versions that
+//! must also be compared with git. `entries` has the helpers that checks and audits share.
 
 pub mod layout;
 pub mod entries;

@@ -1,7 +1,8 @@
-//! Finds the types in new versions that the comparison with git must see, too.
+//! Finds the types in new versions of a history that must also be compared with git.
 //!
-//! A history only compares a type with its earlier versions. It cannot tell that the type moved in
-//! from another file, or has a copy there.
+//! A new version is normally compared only with its predecessors. If a branch moves `Money` from
+//! `common.proto` into a new `h/v3.proto`, the comparison with git must see `Money` there too, or it would
+//! report the type as removed. The same holds for a type that has a copy outside the history.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -18,7 +19,8 @@ use crate::source::plan::git::moves::TypeFlow;
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::TreePath;
 
-/// Searches the `added` versions, oldest first. Their files are among the `omitted` ones.
+/// Returns the shared types in the `added` versions, which must be ordered oldest first. Their files are
+/// among the `omitted` ones.
 pub(super) fn find(
     context: &LoadContext<'_>,
     scope: &ChangeScope,
@@ -32,6 +34,7 @@ pub(super) fn find(
     let checked = scope.diff.roots.new.join(&scope.checked);
     let flow = flow_outside(context, scope, omitted)?;
     let mut gone = &flow.lost - &flow.gained;
+    // If a type disappeared elsewhere, any type that is new to a history may be that type, renamed.
     let may_have_renames = !gone.is_empty();
     let outside = LazyCell::new(|| names_outside(context, &checked, added));
 
@@ -110,7 +113,7 @@ fn names_outside(
         .collect()
 }
 
-/// Lists the names in a source file. Loading reports one that is unreadable.
+/// Lists the names in a source file. An unreadable file has none, and is reported when it is loaded.
 fn scan(
     context: &LoadContext<'_>,
     file: &TreePath,

@@ -15,14 +15,14 @@ use crate::source::context::LoadContext;
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
-/// The number of deleted versions among which an identical one is searched.
+/// How many deleted versions are compared with an added one to find out where it moved from.
 const MAX_ORIGINS: usize = 16;
 
 /// The changed histories at, below or around a checked path.
 pub struct VersionChanges<'a> {
     context: &'a LoadContext<'a>,
     scope: &'a ChangeScope,
-    /// Each with its directory. The old side only has histories that lost a file.
+    /// Each history with the path of its directory. The old side only has histories that lost a file.
     histories: OldNew<Vec<(PathBuf, Series)>>,
 }
 
@@ -64,7 +64,8 @@ impl<'h> HistoryVersion<'h> {
         self.index + 1 < self.history.entries.len()
     }
 
-    /// Returns what a version keeps when it moves: its number, with any of its types.
+    /// Returns the keys by which a moved version is recognized: its version number, paired with each of
+    /// its types.
     fn identities(&self) -> impl Iterator<Item = (&'h [u64], &'h TypeName)> + use<'h> {
         let VersionEntry { name, types, .. } = self.entry();
         types
@@ -75,7 +76,8 @@ impl<'h> HistoryVersion<'h> {
 }
 
 impl<'a> VersionChanges<'a> {
-    /// `intent` applies to the checked path itself.
+    /// Finds the histories that contain a changed file. `intent` applies to the checked directory itself,
+    /// and all other directories count as [`Intent::Discovered`].
     pub fn find(
         context: &'a LoadContext<'a>,
         scope: &'a ChangeScope,
@@ -110,14 +112,14 @@ impl<'a> VersionChanges<'a> {
         let ChangeScope { diff, checked } = self.scope;
         let mut gone = Vec::new();
         for old in self.changed_versions(&self.histories.old) {
-            if !self.is_left(&old.path)? {
+            if !self.still_exists(&old.path)? {
                 gone.push(old);
             }
         }
-        let mut origins: HashMap<_, Vec<_>> = HashMap::default();
+        let mut gone_by_identity: HashMap<_, Vec<_>> = HashMap::default();
         for old in &gone {
             for identity in old.identities() {
-                origins.entry(identity).or_default().push(old);
+                gone_by_identity.entry(identity).or_default().push(old);
             }
         }
 
@@ -133,9 +135,9 @@ impl<'a> VersionChanges<'a> {
             if old.is_none() {
                 let candidates = new
                     .identities()
-                    .filter_map(|identity| origins.get(&identity))
+                    .filter_map(|identity| gone_by_identity.get(&identity))
                     .flatten();
-                old = self.origin_of(
+                old = self.old_path_of(
                     &new,
                     candidates.copied().filter(|old| !moved.contains(&old.path)),
                 )?;
@@ -181,7 +183,7 @@ impl<'a> VersionChanges<'a> {
     }
 
     /// Whether a version still exists. Deleting its files can leave an empty directory.
-    fn is_left(&self, path: &Path) -> Result<bool> {
+    fn still_exists(&self, path: &Path) -> Result<bool> {
         let place = self.scope.diff.roots.new.join(path);
         Ok(
             place.exists()?
@@ -195,8 +197,9 @@ impl<'a> VersionChanges<'a> {
             && !is_exempt(self.context, version.entry(), &root.join(checked))
     }
 
-    /// Finds the old path of a version that moved within its directory, or along with it.
-    fn origin_of<'h>(
+    /// Finds the old path of a version that was renamed within its directory, or moved to a new directory.
+    /// Among several `candidates`, one with the same contents wins.
+    fn old_path_of<'h>(
         &self,
         new: &HistoryVersion<'_>,
         candidates: impl Iterator<Item = &'h HistoryVersion<'h>>,
@@ -274,7 +277,8 @@ fn histories_around<'f>(
     Ok(found)
 }
 
-/// Drops the changes inside an added or deleted version, which are part of it.
+/// Drops the changes inside an added or deleted version. If `v3/` is new, a history below `v3/` is just a
+/// part of that version.
 fn outermost(mut changes: Vec<VersionChange<'_>>) -> Vec<VersionChange<'_>> {
     let whole: HashSet<_> = changes
         .iter()

@@ -21,7 +21,7 @@ use crate::wording;
 /// Looks up a path in several commits.
 pub struct CommitPlanner<'a> {
     pub context: &'a LoadContext<'a>,
-    /// The argument that names the commits. Without a path, `tracked` may be new or have moved.
+    /// The argument that names the commits. If it has no `:PATH`, then `tracked` may be new or have moved.
     pub source: &'a Source,
     pub tracked: &'a TrackedPath,
     /// Whether the commits are the history of the checked path itself.
@@ -85,8 +85,10 @@ impl CommitPlanner<'_> {
         Ok(())
     }
 
-    /// Returns the path in each commit. A partial move has no single old path, so its types are
-    /// matched among the files beside it.
+    /// Returns the path in each commit, following renames.
+    ///
+    /// After a [partial move](PathMove::Partial), no single old path corresponds to the new one. The
+    /// current path is used instead, and the moved types are found among the job's move candidates.
     fn followed_paths(&mut self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let new = &*self.tracked.path;
         let mut paths = old_paths(self.tracked, snapshots)?;
@@ -107,6 +109,7 @@ impl CommitPlanner<'_> {
         Ok(paths)
     }
 
+    /// True for `git:REF` without a path.
     fn follows_renames(&self) -> bool {
         self.source.bare_revision().is_some()
     }
@@ -140,6 +143,7 @@ impl CommitPlanner<'_> {
             .missing_error(self.context)
             .is_some_and(|error| error.kind == ErrorKind::NoSchema)
         {
+            // If an earlier commit had schemas, this commit deleted them. Otherwise, it predates them.
             if self.job.versions.last().is_some_and(|last| {
                 last.commit.is_some() || last.role == VersionRole::EarlierCommit
             }) {
@@ -171,7 +175,8 @@ impl CommitPlanner<'_> {
         Ok(())
     }
 
-    /// Spells a version so that it can be pasted. A merge base is named after a branch that may have moved on.
+    /// Returns an argument for `--against` that names this version. Prefers the resolved commit, because a
+    /// merge base is named after its branch, and `main` would mean the tip of that branch.
     fn argument_for(&self, snapshot: &Snapshot, path: &Path) -> String {
         let base = self
             .job
@@ -214,7 +219,7 @@ impl CommitPlanner<'_> {
         Ok(None)
     }
 
-    /// Notes that no commit has the path. Fails if the user named it.
+    /// Notes that no commit has the path. Fails instead if the user gave the path, as in `git:REF:PATH`.
     fn report_new_path(&mut self, latest: &Snapshot) -> Result<()> {
         if !self.follows_renames() {
             return Err(latest.missing(&self.tracked.path));
@@ -231,8 +236,11 @@ impl CommitPlanner<'_> {
     }
 }
 
-/// Returns the files that the schemas at `checked` use, besides each other. A commit that changes one is a
-/// version, too. Only loading can resolve them, and its errors are reported when the version is loaded again.
+/// Returns the files that the schemas at `checked` import, other than the schemas at `checked` themselves.
+/// A commit that changes only such a file is a version, too.
+///
+/// Imports can only be resolved by loading the schemas. Errors are ignored here, because they are reported
+/// when the version is loaded for the comparison.
 pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result<Vec<String>> {
     // Only Avro IDL imports files that are not named like a schema.
     let is_idl = |file: &str| is_file_of_type(file.as_ref(), ".avdl");

@@ -25,7 +25,8 @@ pub struct FollowedPath {
 }
 
 impl FollowedPath {
-    /// Locates `source` in git, and resolves its baseline. Returns `None` if that is not its own history.
+    /// Locates `source` in git, and resolves its baseline commits. Returns `None` if the baseline is
+    /// anything but the git history of `source`, such as a file or `git:REF:PATH`.
     pub fn find(
         context: &LoadContext<'_>,
         source: &Source,
@@ -164,8 +165,8 @@ impl FollowedPath {
         Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
     }
 
-    /// Plans the proposed version, given the existing versions in `job`. If its schemas are gone, their
-    /// types were removed.
+    /// Plans the proposed version, given the existing versions in `job`. If the branch deleted the path or
+    /// all of its schemas, the version is empty, so that the types are reported as removed.
     pub fn proposed(
         &self,
         context: &LoadContext<'_>,
@@ -177,7 +178,7 @@ impl FollowedPath {
         let proposed = job.version_at(source, &place);
         let is_deletable = match job.versions.last().map(|old| &old.source) {
             Some(VersionSource::Directory(_) | VersionSource::Emptied(_)) => true,
-            // Any other file is the schema of a topic, which cannot be empty.
+            // Other files, such as an `.avsc` file, are the schema of a topic, which cannot be empty.
             Some(VersionSource::File(file)) => matches!(
                 InputType::of_name(&file.path),
                 Some(InputType::Proto | InputType::DescriptorSet)

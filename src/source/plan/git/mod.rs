@@ -1,7 +1,9 @@
 //! Plans the versions that come from git.
 //!
-//! `followed` tracks a proposed path, with the help of `renames` and `moves`. `commits`
-//! turns each commit of a baseline into a version. `submodule` handles a path that has no commits here.
+//! `followed` pairs a proposed path with its baseline commits, and `commits` turns each commit into a
+//! version. `renames` finds the name that the path had in earlier commits, and `moves` finds the files
+//! that its types moved to or from. `submodule` handles a path inside a submodule, whose files are not in
+//! the commits of the enclosing repository.
 
 mod renames;
 pub mod moves;

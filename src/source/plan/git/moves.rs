@@ -1,7 +1,9 @@
 //! Finds the files outside a checked path that must take part in matching.
 //!
-//! Paths filter findings; they do not limit matching. Only a changed file can be the origin or the
-//! destination of a move, so no other file is read.
+//! If `Money` moves from `api/` to `common/`, `check api` must read its new file, or it would report
+//! `Money` as removed. The checked path therefore limits which findings are shown, but not where types are
+//! looked for. Only a changed file can be the origin or the destination of a move, so no other file is
+//! read.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -13,7 +15,8 @@ use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
-/// Returns the files outside `checked` that lost a type if it gained one, and the reverse.
+/// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
+/// type while `checked` gained one, or the reverse.
 pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
@@ -43,9 +46,10 @@ pub fn crossing_files(
             continue;
         }
         for file in outside {
-            // A move can leave a symlink behind, which seems to keep the types.
+            // A move can leave a symlink at the old path. A scan reads through the symlink, and so would
+            // not see that the file lost its types.
             if leads_into(diff, file, checked)
-                || TypeFlow::scan(context, diff, file, language)?.concerns(&total)
+                || TypeFlow::scan(context, diff, file, language)?.may_be_related_to(&total)
             {
                 crossing.push(file.to_owned());
             }
@@ -103,6 +107,8 @@ pub fn classify_move(
         }
     }
 
+    // A merge: `a/` and `b/` each had a copy of a type, and `c/` replaces both. A split: some files of
+    // `a/` moved to `c/`, and others stayed. In both cases, `a/` is not simply the old version of `c/`.
     let deleted = &elsewhere.lost - &elsewhere.gained;
     let is_merge = !(&moved.lost & &moved.gained).is_disjoint(&deleted);
     let is_split = !moved.lost.is_empty() && leaves_protobuf_behind(diff, paths)?;
@@ -134,8 +140,12 @@ fn leaves_protobuf_behind(diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool>
     Ok(false)
 }
 
-/// Returns the files outside `checked` that compete for its imports: a file changed, and two or more
-/// changed files now have its name, at least one of which is new.
+/// Returns the files outside `checked` that an import could confuse with each other.
+///
+/// Suppose that a branch edits `lib/money.proto` and adds `other/money.proto`. Then `import "money.proto"`
+/// may resolve to a different file than before, so both must take part in matching. This applies to each
+/// file name that at least two changed files now have, if one file with that name was added, and another
+/// was edited or deleted.
 pub fn rival_imports(diff: &TreeDiff, checked: &Path) -> Vec<PathBuf> {
     let by_name = diff
         .files
@@ -158,7 +168,7 @@ pub fn rival_imports(diff: &TreeDiff, checked: &Path) -> Vec<PathBuf> {
     rivals
 }
 
-/// The names that files declare but did not declare before, and the reverse.
+/// The type names that one or more files gained and lost between two versions.
 #[derive(Default)]
 pub struct TypeFlow {
     pub gained: BTreeSet<String>,
@@ -166,8 +176,9 @@ pub struct TypeFlow {
 }
 
 impl TypeFlow {
-    /// Whether a type may have moved between the two, even under another name, or both lost a copy.
-    fn concerns(&self, other: &Self) -> bool {
+    /// Whether one side lost a type while the other gained one, or both lost a copy of the same type. A
+    /// gained type need not have the name of the lost one, because a move can also rename it.
+    fn may_be_related_to(&self, other: &Self) -> bool {
         let feeds = |from: &Self, to: &Self| !from.lost.is_empty() && !to.gained.is_empty();
         feeds(self, other) || feeds(other, self) || !self.lost.is_disjoint(&other.lost)
     }

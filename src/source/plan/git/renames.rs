@@ -16,7 +16,7 @@ pub fn old_paths(new: &TrackedPath, snapshots: &[Snapshot]) -> Result<Vec<PathBu
     let mut last_known = new.path.clone();
     for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
         if !snapshot.exists(&last_known)? {
-            // A new symlink gives an old schema another path.
+            // The path may be a new symlink to a schema that already existed.
             if let Some(target) = new.real_path(&new.path)?
                 && snapshot.exists(&target)?
             {

@@ -15,7 +15,8 @@ use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, Ve
 use crate::source::project::place_of;
 use crate::vfs::TrackedPath;
 
-/// Returns `None` if the path is in no submodule on either side, or if the latest commit alone cannot answer the check.
+/// Plans the job for a path in a submodule. Returns `None` if the path is outside submodules in both
+/// versions, or if a transitive strategy has several commits to compare with.
 pub fn job(
     context: &LoadContext<'_>,
     options: LoadOptions<'_>,
@@ -41,7 +42,7 @@ pub fn job(
         return Err(disk.missing(&place.path));
     }
 
-    // A root must be found, even if nothing is compared.
+    // With a root, the schemas must still be loaded to find that type, although nothing is compared.
     let source = match options.extent {
         Extent::Roots => PlannedVersion::at(&place, None).source,
         Extent::Files => VersionSource::Emptied(place.clone()),

@@ -111,10 +111,8 @@ impl Comparison<'_> {
 
 /// Sorts the entries of a map, which have no order.
 fn sort(side: &Side, field: &Field, entries: &mut [Datum]) {
-    if let Some(target) = field
-        .target
-        .as_deref()
-        .filter(|_| field.kind == Kind::Message)
+    if field.kind == Kind::Message
+        && let Some(target) = field.target.as_deref()
     {
         let entry = side.message(target);
         entries.sort_by_key(|datum| format!("{:?}", key(entry, datum)));

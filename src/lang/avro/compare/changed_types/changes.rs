@@ -26,7 +26,7 @@ const STEPS_PER_IMPORT: usize = 3;
 /// Identifies two definitions by the addresses of their shapes.
 type DefinitionIds = OldNew<*const AvroShape>;
 
-/// A [`RedirectedUse`] with only the role of its user.
+/// Identifies a [`RedirectedUse`] by its name, its files and the role of its user.
 type RedirectKey<'a> = (&'a str, OldNew<&'a Path>, FileRole);
 
 /// Compares the outlines of paired types and caches the results.
@@ -43,11 +43,15 @@ pub struct AvroChanges<'a> {
     steps: usize,
 }
 
-/// A used name that gained a copy, so that the build may resolve it to another file than we do.
+/// A use of a type that gained a copy, so that the build may resolve the name to a different file than we do.
+///
+/// If `Order` uses `Money`, and a second file now defines `Money` too, the build may pick either. The old
+/// `Money` is therefore also compared with the definition that we did not pick.
 pub struct RedirectedUse<'a> {
     pub name: &'a str,
-    /// The old file and its other successor, as paths in the indexes.
+    /// The file that provided the type before, and a file that may provide it now, as paths in the indexes.
     pub files: OldNew<&'a Path>,
+    /// The new version of the type that uses `name`, directly or indirectly.
     pub user: &'a VersionedType<'a>,
 }
 
@@ -76,7 +80,7 @@ impl<'a> AvroChanges<'a> {
     }
 
     /// Whether a type has a change that no other comparison will report.
-    pub fn find_change(&mut self, pair: VersionedTypePair<'a>) -> Result<bool> {
+    pub fn needs_comparison(&mut self, pair: VersionedTypePair<'a>) -> Result<bool> {
         let user = pair.new;
         let Some(pair) = definitions(pair) else {
             return Ok(true);
@@ -94,7 +98,7 @@ impl<'a> AvroChanges<'a> {
         Ok(differs)
     }
 
-    /// Records a use, unless another user with the same role has the same one.
+    /// Records a redirected use, unless it is already known for another user with the same role.
     fn add_redirected(&mut self, used: RedirectedUse<'a>) {
         if self
             .known_redirects
@@ -129,7 +133,8 @@ impl<'a> AvroChanges<'a> {
                     new: self.resolve(name, pair.new)?,
                 };
                 let Some(target) = resolved.both() else {
-                    // A type that neither version has is from an `-I` directory, which they share.
+                    // A type that neither version defines comes from an `-I` directory, which is the
+                    // same for both.
                     differs |= resolved.old.is_some() || resolved.new.is_some();
                     continue;
                 };
@@ -137,10 +142,11 @@ impl<'a> AvroChanges<'a> {
                 if !self.irrelevant_to_users.contains(&ids(target)) && reached.insert(ids(target)) {
                     pending.push(target);
                 } else if !is_vendored_for(pair.new.file, target.old.file) {
-                    // Only the rivals of a vendored type depend on its user.
+                    // This pair is handled elsewhere. Only a vendored type needs another look, because
+                    // the copies that can replace it depend on where its user is.
                     continue;
                 }
-                for new in rival_definitions(name, target, pair.new) {
+                for new in other_providers(name, target, pair.new) {
                     let files = OldNew {
                         old: target.old.file,
                         new,
@@ -204,7 +210,9 @@ fn ids(pair: OldNew<AvroDefinition<'_>>) -> DefinitionIds {
     pair.map(|definition| ptr::from_ref(definition.shape))
 }
 
-/// Whether a file is in a test or vendor directory that does not contain its user.
+/// Whether `file` is in a test or vendor directory that does not also contain `user`.
+///
+/// `vendor/Money.avsc` is vendored for `shop/Order.avsc`, but not for `vendor/Price.avsc`.
 fn is_vendored_for(user: &Path, file: &Path) -> bool {
     let own_part = user
         .ancestors()
@@ -212,24 +220,26 @@ fn is_vendored_for(user: &Path, file: &Path) -> bool {
     is_test_or_third_party(&with_slashes(own_part.unwrap_or(file)), "")
 }
 
-/// Returns the other files that the build may take `name` from, which we resolved to `target`. A new
-/// copy must not decide what `user` is compared with.
-fn rival_definitions<'a>(
+/// Returns the files other than `target.new` that the build may take `name` from.
+///
+/// `target` is only our guess at how the name resolves for `user`. If we compared nothing else, a compatible
+/// copy could hide a break in the copy that the build really uses.
+fn other_providers<'a>(
     name: &str,
     target: OldNew<AvroDefinition<'a>>,
     user: AvroDefinition<'a>,
 ) -> Vec<&'a Path> {
-    let mut rivals = if defines(target.new.index, target.old.file, name) {
-        rivals_of_remaining(name, target, user)
+    let mut providers = if defines(target.new.index, target.old.file, name) {
+        providers_if_kept(name, target, user)
     } else {
-        other_successors(name, target)
+        providers_if_moved(name, target)
     };
-    rivals.retain(|file| *file != target.new.file);
-    rivals
+    providers.retain(|file| *file != target.new.file);
+    providers
 }
 
-/// Returns the rivals of a definition that is still in its old file.
-fn rivals_of_remaining<'a>(
+/// Returns the files that may provide `name`, given that its old file still defines it.
+fn providers_if_kept<'a>(
     name: &str,
     OldNew { old, new }: OldNew<AvroDefinition<'a>>,
     user: AvroDefinition<'a>,
@@ -237,12 +247,14 @@ fn rivals_of_remaining<'a>(
     let has_appeared = |file: &Path| !defines(old.index, file, name);
     let is_vendored = |file: &Path| is_vendored_for(user.file, file);
 
-    let mut rivals = Vec::new();
+    // We resolved the name to a new copy, but the build may keep using the old file.
+    let mut providers = Vec::new();
     if has_appeared(new.file) {
-        rivals.push(old.file);
+        providers.push(old.file);
     }
 
-    // A plain schema has no imports that would choose between vendored copies.
+    // If `vendor/v2/Money.avsc` appears next to `vendor/v1/Money.avsc`, a plain schema may get either,
+    // because it has no imports that would choose between them.
     let is_by_name = !user.index.is_collection(user.file) && user.file != new.file;
     let all_remain = || {
         old.index
@@ -252,13 +264,16 @@ fn rivals_of_remaining<'a>(
     };
     if is_by_name && is_vendored(old.file) && all_remain() {
         let nearest = new.index.equally_near(name, user.file);
-        rivals.extend(nearest.filter(|file| has_appeared(file) && is_vendored(file)));
+        providers.extend(nearest.filter(|file| has_appeared(file) && is_vendored(file)));
     }
-    rivals
+    providers
 }
 
-/// If the only definition of a name moved, returns all top-level copies. Any can be its successor.
-fn other_successors<'a>(
+/// Returns the files that may provide `name`, given that its old file no longer defines it.
+///
+/// If the only definition moved to the top level of another file, any file that now defines the name can be
+/// its successor. In all other cases, the result is empty.
+fn providers_if_moved<'a>(
     name: &str,
     OldNew { old, new }: OldNew<AvroDefinition<'a>>,
 ) -> Vec<&'a Path> {

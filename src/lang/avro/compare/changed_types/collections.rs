@@ -1,4 +1,4 @@
-//! Pairs IDL and protocol files across versions.
+//! Pairs *collections*, which are IDL and protocol files, across versions.
 //!
 //! Types are paired individually, wherever they are defined. This module covers the rest: protocol
 //! messages, and statements that can invalidate a file without changing any type.
@@ -20,7 +20,7 @@ pub type CollectionPair<'a> = OldNew<Option<PairedFile<'a>>>;
 #[derive(Default)]
 pub struct CollectionPairs<'a> {
     pub pairs: Vec<CollectionPair<'a>>,
-    /// Deleted protocols, each with a copy that remains.
+    /// Deleted protocols that had messages, each paired with a remaining protocol of the same name.
     pub deleted_copies: Vec<OldNew<PairedFile<'a>>>,
 }
 
@@ -50,7 +50,8 @@ pub fn pair_collections<'a>(
     found
 }
 
-/// Groups the copies of each collection. A protocol that is renamed in place stays with its file.
+/// Groups collections by name. An old file takes the name of the new file at the same path, so that a
+/// protocol that is renamed within its file is still paired.
 fn group_by_name(
     collections: OldNew<Vec<Collection<'_>>>,
 ) -> BTreeMap<&Path, OldNew<Vec<Collection<'_>>>> {
@@ -79,7 +80,8 @@ impl<'a> CollectionPairs<'a> {
             self.pairs.push(OldNew::only_new(new.file));
         }
 
-        // Messages are not compared, so any difference is undecided, and one pair per variant shows it.
+        // With several differing copies, we cannot tell which replaced which. There is no need to try every
+        // combination: any change to a message is undecided, so one pair for each variant reveals it.
         for ambiguity in pairing.ambiguities {
             let OldNew { old, new } = &ambiguity.variants;
             for pair in old.iter().zip_longest(new) {
@@ -169,7 +171,8 @@ impl<'a> Definition for Collection<'a> {
     }
 }
 
-/// Whether a collection is new, changed its imports or list of types, or lost an imported file.
+/// Whether a collection is new, changed its imports or list of types, or lost an imported file. Any of these
+/// can make the file invalid without changing a type.
 pub fn has_other_statements(pair: &CollectionPair<'_>) -> bool {
     let statements = pair.as_ref().map(|file| {
         let file = file.as_ref()?;

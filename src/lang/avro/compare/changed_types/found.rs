@@ -11,17 +11,20 @@ use crate::lang::copies::Definition;
 use crate::lang::found::{FollowedType, TypeAddress};
 use crate::model::OldNew;
 
-/// Finds the proposed types by what the history before the branch knows about them.
+/// Maps the types of the baseline to the proposed types that continue them.
+///
+/// The search through git follows a type from the baseline back to a found version. This adds the remaining
+/// step, from the baseline to the branch, on which the type may have been moved or renamed.
 pub struct AvroSuccessors {
-    /// By address in the baseline.
+    /// The successors of each type, keyed by its address in the baseline.
     kept: HashMap<TypeAddress, Vec<Successor>>,
     /// The full names in the baseline.
     old_names: HashSet<String>,
-    /// Those whose definitions the branch leaves as they are.
+    /// The full names of the types that the branch does not change.
     unchanged: HashSet<String>,
 }
 
-/// A proposed type that continues one of the baseline.
+/// A proposed type that continues a type of the baseline.
 struct Successor {
     path: PathBuf,
     name: String,
@@ -53,8 +56,9 @@ impl AvroSuccessors {
     /// Pairs the `followed` types of the found version, and the unchanged types that they use, with their
     /// selected successors.
     ///
-    /// A schema contains the types that it uses. Their old breaks are only recognized as such if the
-    /// baseline is also compared for them, even where it lacks the user.
+    /// The unchanged types are needed to recognize old breaks. Comparing `Order` also compares the `Money`
+    /// that it uses, which may have broken long ago. That only counts as an old break if the baseline's `Money`
+    /// is compared with the found version too, even if the baseline has no `Order`.
     pub(super) fn pairs<'a>(
         &self,
         types: &'a OldNew<Vec<VersionedType<'a>>>,
@@ -70,7 +74,7 @@ impl AvroSuccessors {
             let mut successors = Vec::new();
             if let Some(followed) = followed.get(&address_of(old)) {
                 for followed in followed {
-                    successors.extend(self.of(followed, &proposed));
+                    successors.extend(self.successors_of(followed, &proposed));
                 }
             } else if self.unchanged.contains(name_of(old))
                 && let [only] = proposed.named(name_of(old))
@@ -84,7 +88,7 @@ impl AvroSuccessors {
     }
 
     /// Returns the `proposed` types that continue a followed type.
-    fn of<'a>(
+    fn successors_of<'a>(
         &self,
         followed: &FollowedType,
         proposed: &SelectedTypes<'a>,
@@ -98,6 +102,7 @@ impl AvroSuccessors {
             }
         }
 
+        // The baseline lacks the name, so the branch may have restored a type that was deleted earlier.
         let is_added = !followed.name.is_empty() && !self.old_names.contains(&*followed.name);
         if is_added {
             successors.extend(proposed.named(&followed.name));
@@ -130,7 +135,7 @@ fn name_of<'a>(avro_type: &VersionedType<'a>) -> &'a str {
     avro_type.name.unwrap_or_default()
 }
 
-/// The type must be in a commit, where an origin has the path in the repository.
+/// The type must come from a commit, so that the path of its origin is relative to the repository.
 fn address_of(avro_type: &VersionedType<'_>) -> TypeAddress {
     TypeAddress {
         file: avro_type.origin.path().into(),

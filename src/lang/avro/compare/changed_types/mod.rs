@@ -1,8 +1,14 @@
 //! Pairs the types of two versions and selects the changed ones, before any is fully parsed.
 //!
-//! Files are only containers: they may be split, merged and moved. `types` lists the types, `pairs`
-//! matches them, and `changes` compares their outlines.
-//! `collections` and `protocol` handle the parts of IDL files and protocols that are not types.
+//! Files may be split, merged and moved, so types are paired rather than files. All steps work on
+//! *outlines*, which summarize the types that a file defines and uses.
+//!
+//! - `types` lists the types of each version.
+//! - `pairs` matches them, and asks `renames` about records that may have been renamed.
+//! - `found` replaces `pairs` for a version that was found in git, whose types have already been followed
+//!   from commit to commit.
+//! - `changes` selects the pairs whose outlines differ.
+//! - `collections` pairs IDL files and protocols, and `protocol` compares their parts that are not types.
 
 mod types;
 mod renames;
@@ -31,9 +37,11 @@ use crate::model::{ErrorKind, InputError, OldNew, Origin, Result};
 /// The checked types that differ between two versions.
 #[derive(Default)]
 pub struct TypeChanges<'a> {
-    /// All pairs, including those that are the same.
+    /// All pairs, including unchanged ones.
     pub paired: Vec<VersionedTypePair<'a>>,
+    /// The pairs to parse and compare. A changed type is left out if the comparison of another includes it.
     pub changed: Vec<VersionedTypePair<'a>>,
+    /// The copies and renames that can be paired in more than one way.
     pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
     pub redirected: Vec<RedirectedUse<'a>>,
     pub added: Vec<&'a VersionedType<'a>>,
@@ -41,7 +49,10 @@ pub struct TypeChanges<'a> {
 }
 
 impl<'a> TypeChanges<'a> {
-    /// Fails if the dependency graph is too complex. The error is attributed to `origin`.
+    /// Pairs `types` and selects the changed pairs.
+    ///
+    /// Fails if there are too many possible renames, or if the dependency graph is too complex. The error is
+    /// attributed to `origin`.
     pub fn new(types: &'a OldNew<Vec<VersionedType<'a>>>, origin: &'a Origin) -> Result<Self> {
         let AvroPairing {
             mut pairs,
@@ -53,7 +64,7 @@ impl<'a> TypeChanges<'a> {
         for unpaired in [&mut left.old, &mut left.new] {
             unpaired.retain(|avro_type| avro_type.is_selected() && !avro_type.is_nested());
         }
-        left.new.retain(|added| !added.is_in_version);
+        left.new.retain(|added| !added.is_in_history);
 
         Ok(Self {
             ambiguities,
@@ -90,8 +101,9 @@ fn changed_pairs<'a>(
 ) -> Result<TypeChanges<'a>> {
     let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested() && pair.new.is_nested();
 
-    // Types in test directories are not independent: the types that use them are also compared, to
-    // reveal whether production schemas are affected.
+    // A change to an independent type is reported once, and not again for each type that uses it. Types in
+    // test and vendor directories are not independent: their users are compared too, to reveal whether
+    // production schemas are affected.
     let independent = pairs
         .iter()
         .copied()
@@ -102,7 +114,7 @@ fn changed_pairs<'a>(
     pairs.sort_by_key(|pair| (is_nested(pair), pair.new.id));
     let mut changed = Vec::new();
     for &pair in &pairs {
-        if outlines.find_change(pair)? {
+        if outlines.needs_comparison(pair)? {
             changed.push(pair);
         }
     }

@@ -28,10 +28,12 @@ pub(super) struct AvroPairing<'a> {
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
     paired: HashSet<usize>,
-    /// The renames that have rivals.
+    /// Possible renames whose evidence is weak, or no better than that for another candidate.
     uncertain: Vec<VersionedTypePair<'a>>,
+    /// See [`Pairing::has_merges`].
     has_merges: bool,
-    /// The top-level types that were not paired by full name.
+    /// The top-level types that were not paired by full name, grouped by name. Used to find the copies of
+    /// a renamed type.
     namesakes: OldNew<ByName<'a>>,
 }
 
@@ -101,13 +103,17 @@ impl<'a> AvroPairing<'a> {
         self.add_pairing(copies, pairing);
     }
 
-    /// Relates the top-level types that were not renamed to the other copies of their names.
+    /// Relates each top-level type that is still unpaired to the other definitions of its name.
+    ///
+    /// If one of two files that define `Money` is deleted, `Money` was not removed. The deleted definition
+    /// is compared with the remaining one instead.
     fn pair_leftovers(&mut self, types: &'a OldNew<Vec<VersionedType<'a>>>) {
         let left = self.groups(|avro_type| top_level(avro_type)?.name);
         if left.is_empty() {
             return;
         }
-        // A nested definition keeps a type from being removed, but is no rival of a new one.
+        // Nested definitions only count in the new version. A type that is still defined inside another
+        // schema was not removed, but a new top-level type is not compared with old nested definitions.
         let mut old_copies = types
             .old
             .iter()
@@ -130,7 +136,8 @@ impl<'a> AvroPairing<'a> {
         self.drop_paired();
     }
 
-    /// Records the outcome for the types in `group`.
+    /// Adds the pairs and ambiguities of `pairing`, and marks the types of `group` as paired unless it
+    /// lists them as unpaired.
     fn add_pairing(
         &mut self,
         group: &OldNew<Vec<&'a VersionedType<'a>>>,
@@ -161,20 +168,21 @@ impl<'a> AvroPairing<'a> {
             let in_namespace = file
                 .strip_prefix(avro_type.namespace())
                 .and_then(|rest| rest.strip_prefix('.'));
-            Some((
-                top_level(avro_type)?.simple_name(),
-                in_namespace
-                    .filter(|rest| rest.contains('.'))
-                    .unwrap_or(file),
-            ))
+            let short_file_name = in_namespace
+                .filter(|rest| rest.contains('.'))
+                .unwrap_or(file);
+            Some((top_level(avro_type)?.simple_name(), short_file_name))
         });
 
-        // Only its contents identify a file that is invalid or has no name.
+        // A file that is invalid or has no named type at its top level can only be recognized by its contents.
         self.pair_anywhere(|avro_type| avro_type.name.is_none().then(|| avro_type.digest()));
         self.drop_paired();
     }
 
     /// Pairs types that kept their simple name and followed other types to a new namespace.
+    ///
+    /// Once `shop.Order` is paired with `store.Order`, the enum `shop.Status` is paired with `store.Status`.
+    /// On its own, a simple name as common as `Status` would be too little evidence.
     fn pair_in_renamed_namespaces(&mut self) {
         let namespaces = self
             .pairs
@@ -182,9 +190,10 @@ impl<'a> AvroPairing<'a> {
             .map(|pair| pair.map(VersionedType::namespace));
         let moves: HashSet<_> = namespaces.filter(|names| names.old != names.new).collect();
         for group in self.groups(|avro_type| {
-            avro_type
-                .simple_name()
-                .filter(|_| avro_type.is_rename_candidate())
+            if !avro_type.is_rename_candidate() {
+                return None;
+            }
+            avro_type.simple_name()
         }) {
             let mut possible = possible_pairs(&group);
             possible.retain(|pair| moves.contains(&pair.map(VersionedType::namespace)));
@@ -196,7 +205,7 @@ impl<'a> AvroPairing<'a> {
     /// Pairs each new type with an old type named by one of its aliases.
     fn pair_by_alias(&mut self) {
         self.drop_paired();
-        // A production type comes last, and so takes precedence over its copies.
+        // Sort production types last, so that they replace their test or vendored copies in the map.
         let old_types = self
             .left
             .old
@@ -279,7 +288,8 @@ impl<'a> AvroPairing<'a> {
             .collect()
     }
 
-    /// Pairs the types whose counterpart the evidence settles.
+    /// Adds the `possible` pairs that have the best evidence, and keeps ties and weak matches as uncertain.
+    /// A single possible pair is always added.
     fn choose(&mut self, possible: Vec<VersionedTypePair<'a>>) {
         if let [only] = possible[..] {
             return self.add(only);
@@ -293,7 +303,7 @@ impl<'a> AvroPairing<'a> {
         self.uncertain.extend(choice.uncertain);
     }
 
-    /// Keeps the uncertain renames between types that nothing else has paired.
+    /// Turns the uncertain renames into ambiguities, if both types are checked and still unpaired.
     fn add_uncertain(&mut self) {
         let is_open =
             |side: &VersionedType<'_>| side.is_selected() && !self.paired.contains(&side.id);
@@ -312,7 +322,8 @@ impl<'a> AvroPairing<'a> {
             return;
         }
 
-        // A rename applies to all copies, unless it stays within a file.
+        // If `Order` becomes `Purchase` in another file, and either name has several unpaired copies, we
+        // cannot tell which copy became which. All copies with the same role are then paired as a group.
         if pair.old.path != pair.new.path {
             let copies = pair.zip(self.namesakes.as_ref()).map(|(side, by_name)| {
                 let all = side
@@ -356,6 +367,10 @@ fn top_level<'a>(avro_type: &'a VersionedType<'a>) -> Option<&'a VersionedType<'
     }
 }
 
+/// Returns ambiguities for the copies that stayed in place while another copy of their name moved.
+///
+/// Suppose that a change merges the copies in `a/` and `b/` into `common/`, but leaves `b/Money.avsc` in
+/// place. That file may just have been forgotten, so it is also compared with `common/Money.avsc`.
 fn left_behind<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
 ) -> Vec<Ambiguity<&'a VersionedType<'a>>> {
@@ -375,7 +390,10 @@ fn left_behind<'a>(
     pairing.ambiguities
 }
 
-/// Returns the possible renames in a group.
+/// Returns the combinations of an old and a new type in `group` that can be versions of each other.
+///
+/// Across files, the types must have the same role and must not share a full name. Copies of one name are
+/// left to [`Pairing`].
 fn possible_pairs<'a>(group: &OldNew<Vec<&'a VersionedType<'a>>>) -> Vec<VersionedTypePair<'a>> {
     let OldNew { old, new } = group.as_ref().map(|types| types.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };

@@ -35,21 +35,21 @@ const GENERIC_FIELDS: [&str; 10] = [
 
 type TypeRef<'a> = &'a VersionedType<'a>;
 
-/// Returns the full names that are unique to each version. An auxiliary or archived copy does not preserve the
-/// name of a production type.
+/// Returns the full names that only one version defines.
+///
+/// A copy in a test, vendored, excluded or archived file does not keep the name of a production type alive.
+/// Otherwise, a leftover `legacy/Order.avsc` would hide that the real `Order` was renamed.
 pub fn exclusive_names<'a>(types: &'a OldNew<Vec<VersionedType<'a>>>) -> OldNew<HashSet<&'a str>> {
     let names: OldNew<HashSet<_>> = types.as_ref().map(|types| {
         types
             .iter()
             .filter_map(|avro_type| {
-                Some((
-                    avro_type.name?,
-                    if is_archived(avro_type.path) {
-                        FileRole::Auxiliary
-                    } else {
-                        avro_type.role()
-                    },
-                ))
+                let role = if is_archived(avro_type.path) {
+                    FileRole::Auxiliary
+                } else {
+                    avro_type.role()
+                };
+                Some((avro_type.name?, role))
             })
             .collect()
     });
@@ -65,6 +65,10 @@ pub fn exclusive_names<'a>(types: &'a OldNew<Vec<VersionedType<'a>>>) -> OldNew<
 
 /// Whether two records share enough fields to be considered the same record. Both lists must be
 /// sorted.
+///
+/// They must share at least two fields, which make up more than half of the old record and more than a third
+/// of the new one. The bar is higher for exactly two fields and for generic names: `id, name` does not match
+/// `id, name, price`, but `id, sku` matches `id, sku, price`.
 pub fn keeps_most_fields(fields: OldNew<&[FieldKey]>) -> bool {
     let kept = shared_fields(fields).count();
     if kept < 2 || 2 * kept <= fields.old.len() || 3 * kept <= fields.new.len() {
@@ -87,8 +91,7 @@ fn shared_fields(fields: OldNew<&[FieldKey]>) -> impl Iterator<Item = FieldKey> 
         .filter(move |field| fields.new.binary_search(field).is_ok())
 }
 
-/// Returns the possible renames among the `unpaired` types, or `None` if there
-/// are too many types to compare.
+/// Returns the possible renames among the `unpaired` types, or `None` if there are too many to compare.
 pub(super) fn find<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
     unpaired: &OldNew<Vec<TypeRef<'a>>>,
@@ -141,12 +144,13 @@ fn index_by_field<'a>(
 
 struct RenameSearch<'a> {
     added: Vec<TypeRef<'a>>,
-    /// The records that exist in both versions, under whatever name, indexed by field.
+    /// The old records that still exist, possibly under a new name, indexed by each of their fields.
     surviving: HashMap<FieldKey, Vec<TypeRef<'a>>>,
     steps: usize,
 }
 
 impl<'a> RenameSearch<'a> {
+    /// Returns the added records that `old` may have been renamed to, best first.
     fn successors(&mut self, old: TypeRef<'a>) -> Vec<OldNew<TypeRef<'a>>> {
         let mut pairs = Vec::new();
         for index in 0..self.added.len() {
@@ -169,6 +173,7 @@ impl<'a> RenameSearch<'a> {
 
     fn is_rename(&mut self, pair: OldNew<TypeRef<'a>>) -> bool {
         let fields = pair.map(VersionedType::fields);
+        // A member that is replaced within its union is left to the comparison of that union.
         let is_within_union = pair.old.is_nested() && pair.old.path == pair.new.path;
         if is_within_union || !keeps_most_fields(fields) {
             return false;
@@ -179,7 +184,10 @@ impl<'a> RenameSearch<'a> {
             && (shared == fields.old || !self.is_boilerplate(&shared))
     }
 
-    /// Whether some other record also contains all of these fields, as with a common event header.
+    /// Whether a surviving record also has all of these fields.
+    ///
+    /// If every event starts with `event_id, source, sent_at`, sharing these fields does not make an added
+    /// event the successor of a removed one.
     fn is_boilerplate(&mut self, fields: &[FieldKey]) -> bool {
         let Some(others) = fields.first().and_then(|field| self.surviving.get(field)) else {
             return false;
@@ -189,7 +197,7 @@ impl<'a> RenameSearch<'a> {
     }
 }
 
-/// The `fields` must be sorted.
+/// Whether `record` has all of the `fields`.
 fn has_all(record: &VersionedType<'_>, fields: &[FieldKey]) -> bool {
     shared_fields([fields, record.fields()].into()).count() == fields.len()
 }
@@ -205,7 +213,8 @@ fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
     }
 }
 
-/// The possible renames of each type, by its ID.
+/// The competing candidates for renames: the possible successors of each old type, and the possible
+/// predecessors of each new type. Both are keyed by [`VersionedType::id`].
 #[derive(Default)]
 pub(super) struct Rivals<'a> {
     successors: HashMap<usize, Vec<TypeRef<'a>>>,
@@ -242,8 +251,11 @@ impl<'a> Rivals<'a> {
         }
     }
 
-    /// Whether a sibling of the old record also has all fields that a pair shares. That the sibling
-    /// finds a better successor says nothing about this pair.
+    /// Whether the fields that `pair` shares are just a header, which another possible predecessor has too.
+    ///
+    /// Suppose that `OrderPlaced` and `OrderPaid` are removed, and both share only `event_id, source, sent_at`
+    /// with the added `UserCreated`. Even if `OrderPaid` is paired with another record, that does not make
+    /// `OrderPlaced` the predecessor of `UserCreated`.
     fn only_shares_header(&self, pair: OldNew<TypeRef<'a>>) -> bool {
         let fields = pair.map(VersionedType::fields);
         let shared: Vec<_> = shared_fields(fields).collect();

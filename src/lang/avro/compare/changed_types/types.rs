@@ -33,8 +33,9 @@ pub struct VersionedType<'a> {
     /// See [`PairedFile::checked_path`].
     checked_path: Option<&'a Path>,
     pub is_excluded: bool,
-    /// Whether the file is in a new version of a history, which reports its additions.
-    pub(super) is_in_version: bool,
+    /// Whether the file belongs to a new version in a history directory, such as `order/v3.avsc`. That
+    /// history is checked separately, and reports the types that the version adds.
+    pub(super) is_in_history: bool,
 }
 
 /// Where in its file a type is defined.
@@ -43,6 +44,7 @@ enum Nesting {
     TopLevel,
     /// In a top-level union of named types that is compared as one schema.
     UnionMember,
+    /// Inside another type, such as an enum that is defined in a record's field.
     Inner,
 }
 
@@ -107,7 +109,7 @@ impl<'a> VersionedType<'a> {
         self.nesting != Nesting::TopLevel
     }
 
-    /// Whether the type is searched for under another name. Inner types follow their parents.
+    /// Whether to look for a rename of this type. An inner type is instead compared as part of its parent.
     pub(super) fn is_rename_candidate(&self) -> bool {
         self.nesting != Nesting::Inner
     }
@@ -154,7 +156,8 @@ impl<'a> Definition for &'a VersionedType<'a> {
         false
     }
 
-    /// Covers the types in the same file. Those in other files are paired on their own.
+    /// Hashes the type and the types that it uses from the same file. Types from other files are left out,
+    /// because they are paired on their own.
     fn digest(self) -> u64 {
         let Some(AvroDefinition { index, file, shape }) = self.definition else {
             return self.id as u64;
@@ -176,7 +179,8 @@ impl<'a> Definition for &'a VersionedType<'a> {
         hasher.finish()
     }
 
-    /// Covers the types in other files, which depend on where the file is.
+    /// Hashes the types that the file takes from other files. A name resolves to its nearest definition, so
+    /// identical copies in different directories can have different hashes.
     fn file_digest(self) -> u64 {
         let mut hasher = DefaultHasher::new();
         if let Some(AvroDefinition { index, file, .. }) = self.definition {
@@ -227,7 +231,8 @@ impl<'a> PairedFile<'a> {
         )
     }
 
-    /// Whether the file is a single schema rather than a list of types.
+    /// Whether the file is a single schema rather than a list of types. `shared` has the paths of the union
+    /// files whose types other files use.
     fn is_one_schema(&self, unions: UnionFiles, shared: &HashSet<&Path>) -> bool {
         if !self.outline().is_named {
             return true;
@@ -299,7 +304,7 @@ pub fn list_types<'a>(
     sets.zip(files.as_ref()).map(|(set, files)| {
         let mut types = Vec::with_capacity(files.len());
         if let Some(AvroSet::Schema(document)) = set {
-            types.push(whole_version(document));
+            types.push(type_of_single_schema(document));
         }
         for file in files {
             add_file(&mut types, file, &whole_paths);
@@ -368,8 +373,11 @@ fn shared_unions<'a>(files: &OldNew<Vec<PairedFile<'a>>>) -> HashSet<&'a Path> {
     shared
 }
 
-/// Whether a union file that no other file uses gains or loses a type. It is compared as a list, but
-/// may be the schema of a topic. The `pairs` of its types follow it to another path.
+/// Whether a union file that no other file uses gains or loses a type.
+///
+/// Such a file is compared as a list of types, where an addition is harmless. But it may be the schema of a
+/// topic, whose readers would fail on a member that they lack. `pairs` has the paired types, which identify
+/// the file even if it has moved.
 pub fn changes_unshared_union(
     files: &OldNew<Vec<PairedFile<'_>>>,
     pairs: &[OldNew<&VersionedType<'_>>],
@@ -401,7 +409,8 @@ pub fn changes_unshared_union(
     false
 }
 
-fn whole_version(document: &AvroDocument) -> VersionedType<'_> {
+/// Returns the only entry for a version that is a single schema rather than a set of files.
+fn type_of_single_schema(document: &AvroDocument) -> VersionedType<'_> {
     VersionedType {
         id: 0,
         name: document.name(),
@@ -412,7 +421,7 @@ fn whole_version(document: &AvroDocument) -> VersionedType<'_> {
         has_copies: false,
         checked_path: Some(Path::new("")),
         is_excluded: false,
-        is_in_version: false,
+        is_in_history: false,
     }
 }
 
@@ -441,7 +450,7 @@ fn add_file<'a>(
         has_copies: false,
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
-        is_in_version: version_file.is_some(),
+        is_in_history: version_file.is_some(),
     };
 
     let is_list = outline.form.is_collection() || outline.is_union;

@@ -62,10 +62,11 @@ pub(super) fn unpaired_fields(
 /// require the fields to have similar types.
 #[derive(Clone, Copy)]
 enum RenameEvidence {
-    /// The names differ only in case and underscores.
+    /// The names differ only in case and underscores, like `user_id` and `userId`.
     Spelling,
-    /// One name starts or ends with the other.
+    /// One name starts or ends with the other, like `amount` and `amount_cents`.
     ExtendedName,
+    /// Both fields come after the same unchanged field, or before all unchanged fields.
     Position,
     /// See [`RenameCandidate::resembles`].
     Resemblance,
@@ -93,13 +94,15 @@ impl RenameCandidate<'_> {
         }
     }
 
-    /// Whether two fields of one type family have a named type or a `doc` in common.
+    /// Whether two fields of the same type family have the same `doc`, or use named types. The caller checks
+    /// that those types are related. A primitive type is no evidence, or any two `string` fields would match.
     fn resembles(&self, other: &Self) -> bool {
         let has_same_doc =
             !self.field.annotations.is_empty() && self.field.annotations == other.field.annotations;
         has_same_doc || !self.named_types.is_empty()
     }
 
+    /// Whether this field's name starts or ends with the name of `other`.
     fn is_named_after(&self, other: &Self) -> bool {
         other.name.len() >= MIN_CONTAINED_NAME
             && (self.name.starts_with(&other.name) || self.name.ends_with(&other.name))
@@ -189,6 +192,7 @@ impl<'a> AvroRenameGuesser<'a> {
         candidates
     }
 
+    /// Pairs each removed field with the first free added field for which `evidence` holds.
     fn pair_by(
         &self,
         evidence: RenameEvidence,
@@ -228,6 +232,9 @@ impl<'a> AvroRenameGuesser<'a> {
     }
 
     /// Whether two fields in the same type family could refer to versions of the same named types.
+    ///
+    /// The family of an added or removed record is just `record`. Without this check, a removed field of type
+    /// `Address` would be paired with an added field of the unrelated type `Payment`.
     fn have_related_types(
         &self,
         removed: &RenameCandidate<'_>,
@@ -264,8 +271,10 @@ impl<'a> AvroRenameGuesser<'a> {
         }
     }
 
-    /// Describes a type exactly, except that renamed types appear as IDs, and added or removed
-    /// types as keywords.
+    /// Spells out a type, as in `array<shop.Item>`, so that its two versions get the same text.
+    ///
+    /// A renamed type therefore appears as its old ID. A type that only one version has appears as its
+    /// keyword, as in `array<record>`.
     fn describe(&self, schema: &AvroSchema, id: TypeId) -> String {
         let avro_type = &schema.types[id];
         if let Some(name) = avro_type.full_name() {

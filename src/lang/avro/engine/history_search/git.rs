@@ -1,4 +1,4 @@
-//! Recognizes records in the commits before the baseline, following moves and renames.
+//! Traces records back through the commits before the baseline, following moves and renames.
 //!
 //! Old files are parsed without their imports and skipped if invalid.
 
@@ -77,7 +77,8 @@ impl<'a> Trace for Past<'a> {
 }
 
 impl<'a> Past<'a> {
-    /// Checks records against their file as it was before `commit`, unless that is invalid.
+    /// Checks records against their file as it was before `commit`. Does nothing if that file is
+    /// invalid.
     fn check_version<'f>(
         &mut self,
         text: &ArchivedText,
@@ -117,7 +118,10 @@ struct RemovedType {
 fn removed_types(archive: &mut Archive, commits: OldNew<&str>) -> Result<Vec<RemovedType>> {
     let mut removed = Vec::new();
     for ChangedFile { path, ids } in archive.changed_files(commits)?.unwrap_or_default() {
-        let Some(blob) = ids.old.filter(|_| is_avro(&path)) else {
+        if !is_avro(&path) {
+            continue;
+        }
+        let Some(blob) = ids.old else {
             continue;
         };
         let kept = match &ids.new {
@@ -151,6 +155,11 @@ fn read_types(
 }
 
 /// Finds the type that was moved or renamed to become the `record` at `path`.
+///
+/// A removed type qualifies if the record has its full name or an alias for it, has its simple name in
+/// a file of the same name, or keeps most of its fields. For example, `shop.v1.Order` in
+/// `v1/order.avsc` can become `shop.v2.Order` in `v2/order.avsc`. Without this, the search would miss
+/// the fields that were removed before the move.
 fn find_predecessor<'r>(
     record: &TrackedRecord<'_>,
     path: &str,

@@ -37,8 +37,10 @@ pub(super) fn find_reused_names(
     plan: &AvroPlan,
 ) -> SearchResult {
     let options = &engine.options;
-    let archive = FileTree::archive(options.trees_of(request.indices))
-        .filter(|_| options.mode == Mode::Check);
+    let archive = match options.mode {
+        Mode::Check => FileTree::archive(options.trees_of(request.indices)),
+        Mode::Audit => None,
+    };
     let has_history = archive.is_some() || request.indices.old > 0;
     if !has_history || !request.is_latest() || !request.is_wanted(&name_reused::RULE) {
         return SearchResult::default();
@@ -47,7 +49,7 @@ pub(super) fn find_reused_names(
     let mut reused = ReusedNames::default();
     let mut records = Vec::new();
     for pair in &plan.pairs {
-        records.extend(search_listed_versions(
+        records.extend(search_loaded_versions(
             engine,
             request.indices.old,
             pair,
@@ -69,9 +71,9 @@ pub(super) fn find_reused_names(
     }
 }
 
-/// Searches the versions before `baseline`. Returns the records that still have unmatched field
-/// names.
-fn search_listed_versions<'a>(
+/// Searches the loaded versions before `baseline`, newest first. Returns the records with new field
+/// names that none of those versions had, for the search in git.
+fn search_loaded_versions<'a>(
     engine: &AvroEngine,
     baseline: usize,
     pair: &'a Arc<SchemaPair>,
@@ -82,7 +84,7 @@ fn search_listed_versions<'a>(
         if records.is_empty() {
             break;
         }
-        let Some(schema) = listed_schema(engine, index, pair) else {
+        let Some(schema) = loaded_schema(engine, index, pair) else {
             continue;
         };
         let earlier = EarlierSchema::new(
@@ -98,7 +100,7 @@ fn search_listed_versions<'a>(
 }
 
 /// Returns an earlier version of a schema, unless it is missing or invalid.
-fn listed_schema(engine: &AvroEngine, index: usize, pair: &SchemaPair) -> Option<Arc<AvroSchema>> {
+fn loaded_schema(engine: &AvroEngine, index: usize, pair: &SchemaPair) -> Option<Arc<AvroSchema>> {
     if let Versions::Stored(stored) = &engine.versions {
         return Some(stored(index)?.schema);
     }

@@ -33,7 +33,10 @@ pub(super) struct TrackedRecord<'a> {
 
 impl<'a> TrackedRecord<'a> {
     pub fn with_new_fields(pair: &'a Arc<SchemaPair>) -> Vec<Self> {
-        let Some(schemas) = pair.schemas().filter(|_| !pair.describes_other_format()) else {
+        if pair.describes_other_format() {
+            return Vec::new();
+        }
+        let Some(schemas) = pair.schemas() else {
             return Vec::new();
         };
         let mut budget = AvroBudget::default();
@@ -62,6 +65,7 @@ impl<'a> TrackedRecord<'a> {
         records
     }
 
+    /// Whether the search must continue, because some new field name has not been found yet.
     pub fn is_pending(&self) -> bool {
         !self.pending.is_empty()
     }
@@ -136,6 +140,7 @@ impl<'a> EarlierSchema<'a> {
     }
 }
 
+/// Collects the `NAME_REUSED` violations of one search. All comparisons of fields share one budget.
 #[derive(Default)]
 pub(super) struct ReusedNames {
     pub violations: Vec<AnyViolation>,

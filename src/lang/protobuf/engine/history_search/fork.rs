@@ -16,7 +16,7 @@ use crate::lang::protobuf::load::files::FileSet;
 use crate::model::{OldNew, Result};
 use crate::vfs::{FileTree, MaxSize};
 
-/// The fork points of the proposed version, computed lazily to avoid running git.
+/// The fork points of the proposed version. Finding one runs git, so it is only done on demand.
 pub struct ForkPoints<'a> {
     options: &'a EngineOptions,
 

@@ -1,6 +1,8 @@
 //! Searches git history for previously used field numbers and names.
 //!
-//! The search runs after the diff, and only for types that have new members or need a suggestion.
+//! If a field was deleted without being reserved, the baseline does not show that its number was ever
+//! used. The search runs after the diff, and only for types that have new members, or for which the help
+//! must suggest an unused number. A shallow clone or a search limit can leave the result incomplete.
 //!
 //! | module | purpose |
 //! |---|---|

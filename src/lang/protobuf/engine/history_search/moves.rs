@@ -21,7 +21,7 @@ use crate::vfs::{Archive, ChangedFile, ReadPurpose};
 /// or deleted files. Each file with a missing type raises the limit by one.
 const MAX_FILES: usize = 1_000;
 
-/// The maximum number of known paths that each changed file is ranked against.
+/// The maximum number of known paths that each changed file is compared with, to rank it by similarity.
 const MAX_COMPARED_PATHS: usize = 8;
 
 /// The commit to search. The type is known to exist in the other commit.
@@ -62,8 +62,8 @@ pub(super) fn find(
     let mut found = HashMap::default();
     for &types in matching.declared_types() {
         let (known, counterpart) = searched.known_and_searched(types);
-        if let Some(place) = TypeAddress::of(known_files.pool(), known) {
-            found.insert(place, counterpart);
+        if let Some(address) = TypeAddress::of(known_files.pool(), known) {
+            found.insert(address, counterpart);
         }
     }
     if chosen.is_truncated

@@ -1,7 +1,8 @@
-//! Recognizes types in the commits before the baseline.
+//! Traces types back through the commits before the baseline.
 //!
-//! Most commits only touch other types in a file, so a version is parsed only if its [`TypeDigests`]
-//! differs.
+//! [`Archive::walk`] visits the earlier versions of each file, and this module looks up the types in
+//! them. Most commits only touch other types in the file, so a version is parsed only if its
+//! [`TypeDigests`] differ from those of the last parsed version.
 
 use std::sync::Arc;
 
@@ -27,13 +28,15 @@ pub(super) fn search(archive: &mut Archive, tracked_types: &[TrackedType]) -> Re
     Ok(past.earlier)
 }
 
-/// The names and digests of some top-level declarations of a file, and of all that may extend them.
+/// The names and digests of the top-level declarations that may contain the followed types, and of all
+/// `extend` blocks in the same file.
 type TypeDigests = Vec<(FullName, u64)>;
 
 #[derive(Default)]
 struct Past {
     earlier: Vec<Earlier>,
-    /// For each type, by its starting address, the last version in which it was looked up.
+    /// For each type, by its starting address, the digests of the last version in which it was looked
+    /// up.
     searched: HashMap<TypeAddress, Arc<TypeDigests>>,
 }
 
@@ -76,26 +79,27 @@ impl Past {
         followed: &[Followed<TrackedType>],
     ) -> Option<Arc<Pool>> {
         let types = || followed.iter().map(|followed| &followed.declaration);
-        // The excerpt selects top-level declarations by simple name, which is one of the components
-        // of a full name.
+        // Top-level declarations are selected by simple name. Any part of a full name may be that name:
+        // `shop.Order.Item` is nested in `Order`, unless its package is `shop.Order`.
         let names: HashSet<_> = types()
             .flat_map(|tracked| tracked.place.name.split('.'))
             .collect();
-        let excerpt = Arc::new(excerpt(&text.bytes, &names));
+        let digests = Arc::new(type_digests(&text.bytes, &names));
         let mut searched = types()
             .map(|tracked| self.searched.get(&tracked.start))
             .dedup();
-        if searched.all(|searched| searched == Some(&excerpt)) {
+        if searched.all(|searched| searched == Some(&digests)) {
             return None;
         }
 
         let pool = Arc::clone(link_texts(vec![text]).pool());
-        // A link error outside of the excerpt can leave the types incomplete.
+        // A link error in another declaration can leave the types incomplete without affecting their
+        // digests, so the next version must be parsed in any case.
         if pool.files.first()?.is_broken {
             self.searched.clear();
         } else {
             self.searched
-                .extend(types().map(|tracked| (tracked.start.clone(), Arc::clone(&excerpt))));
+                .extend(types().map(|tracked| (tracked.start.clone(), Arc::clone(&digests))));
         }
         Some(pool)
     }
@@ -134,7 +138,7 @@ impl Past {
     }
 }
 
-fn excerpt(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
+fn type_digests(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
     let file = scan_file(text);
     let types = file.types.iter();
     let extensions = file.extensions.iter().map(|extension| &extension.statement);

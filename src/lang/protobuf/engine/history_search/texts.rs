@@ -65,7 +65,9 @@ pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
 fn declarations(text: &ArchivedText) -> Option<Declarations> {
     let parsed = compiler::parse(&text.path, &text.bytes);
 
-    // A file with huge names would need far more memory than its text.
+    // `declared` counts the declarations, plus a cost for long names. Every full name repeats its
+    // package and its enclosing messages, so a file with huge names would need far more memory than its
+    // text.
     if !parsed.errors.is_empty() || parsed.declared > text.bytes.len() / 4 {
         return None;
     }

@@ -13,8 +13,7 @@ use crate::vfs::{Archive, BranchTip, ReadPurpose};
 
 /// The state of a file at the tip of a branch.
 enum FileAtTip {
-    /// The file is unchanged from the baseline, or unavailable.
-    NoNews,
+    UnchangedOrUnavailable,
     /// The file's declarations. Empty if the file was deleted.
     Changed(Arc<Pool>),
 }
@@ -22,7 +21,6 @@ enum FileAtTip {
 /// Returns the counterparts at `tip` of types from the baseline.
 pub(super) fn search(
     archive: &mut Archive,
-
     tip: &BranchTip,
     tracked_types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
@@ -80,14 +78,14 @@ pub(super) fn search(
 /// Reads a file from the newer of two commits, if it differs between them.
 fn read_file(archive: &mut Archive, commits: OldNew<&str>, path: &str) -> Result<FileAtTip> {
     let Some(changed) = archive.changed_file(commits, path)? else {
-        return Ok(FileAtTip::NoNews);
+        return Ok(FileAtTip::UnchangedOrUnavailable);
     };
     let Some(id) = changed.ids.new else {
         return Ok(FileAtTip::Changed(Arc::default()));
     };
 
     let Some(text) = archive.read(path, &id, ReadPurpose::Version)? else {
-        return Ok(FileAtTip::NoNews);
+        return Ok(FileAtTip::UnchangedOrUnavailable);
     };
     let file = link_texts(vec![text]);
     Ok(FileAtTip::Changed(Arc::clone(file.pool())))

@@ -171,7 +171,10 @@ impl<'c> Context<'c, '_> {
     /// enum only compiles if it starts with zero.
     fn displaced_zero_value(&self) -> Option<String> {
         let OldNew { old, new } = self.values();
-        let enums = self.enums().filter(|_| old == "0" || new == "0")?;
+        if old != "0" && new != "0" {
+            return None;
+        }
+        let enums = self.enums()?;
         let mut values = enums.old.values.iter();
         match values.position(|value| value.number == 0) {
             None | Some(1..) if enums.new.closed => None,
@@ -233,11 +236,10 @@ impl<'c> Context<'c, '_> {
         let id = self.node.declarations.new?;
         let type_name = pool.type_name(pool.file(id), field);
         let label = label_before_type(pool, id, field);
-        let presence = Feature::FieldPresence
-            .written_in(field.options())
-            .filter(|_| !field.is_required)
-            .map(|value| format!(" [features.field_presence = {value}]"))
-            .unwrap_or_default();
+        let presence = match Feature::FieldPresence.written_in(field.options()) {
+            Some(value) if !field.is_required => format!(" [features.field_presence = {value}]"),
+            _ => String::new(),
+        };
 
         let telling = telling_suffix(fields, &type_name).map(str::to_owned);
         let versions = (2..=MAX_NAME_VERSION).map(|version| format!("v{version}"));

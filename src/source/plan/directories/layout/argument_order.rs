@@ -10,8 +10,10 @@ use super::version_name::{self, VersionName};
 use crate::source::arguments::{Inputs, Source};
 use crate::source::context::LoadContext;
 
-/// Sorts one series by version if it is in alphabetical order, in which a shell puts `v10` before
-/// `v9`. Returns `None` for other arguments, whose order the user chose.
+/// Sorts arguments by version if they look like the expansion of a glob such as `h/*`.
+///
+/// A shell sorts alphabetically, and so puts `v10` before `v9`. Returns `None` unless the arguments are in
+/// alphabetical order and form one series, because the user then chose the order.
 pub fn in_version_order(sources: &[Source]) -> Option<Vec<Source>> {
     let paths: Vec<&Path> = sources.iter().map(Source::path).collect::<Option<_>>()?;
     if !is_alphabetical(&paths) {
@@ -55,12 +57,13 @@ fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
     (is_one_series && version_name::have_clear_order(&stems)).then_some(names)
 }
 
-/// Whether there are several proposed paths, each a later version of the one before.
+/// Whether there are several proposed paths, and each looks like a version of the one before it, as in
+/// `check old.proto new.proto`.
 pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
     let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
     let scan = |source: &Source| DeclaredTypes::scan(&context, &context.locate(source).ok()??).ok();
     let continues = |(old, new): (&Source, &Source)| {
-        !overlap(old, new)
+        !are_nested(old, new)
             && scan(old)
                 .zip(scan(new))
                 .is_some_and(|(old, new)| are_alike(&old, &new))
@@ -69,14 +72,17 @@ pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
 }
 
 /// Whether one source contains the other on disk.
-fn overlap(one: &Source, other: &Source) -> bool {
+fn are_nested(one: &Source, other: &Source) -> bool {
     let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
     real(one)
         .zip(real(other))
         .is_some_and(|(one, other)| one.starts_with(&other) || other.starts_with(&one))
 }
 
-/// Whether two schemas have more in common than a dependency, or a name without a package.
+/// Whether two schemas look like versions of each other.
+///
+/// One shared type is not enough: it may be a common dependency, or a name like `Request` without a
+/// package. The schemas must also have the same packages, or one must have all types of the other.
 fn are_alike(one: &DeclaredTypes, other: &DeclaredTypes) -> bool {
     let packages = [one, other].map(|types| types.namespaces().collect::<BTreeSet<_>>());
     let has_same_packages = packages[0] == packages[1] && !packages[0].contains("");

@@ -75,7 +75,7 @@ impl DeclaredTypes {
         // Strip the version from a package such as `shop.v7_1` in `7/1/`, so that its types match
         // across versions. A numeric directory cannot be a package name.
         if directory.parse::<u64>().is_ok() {
-            declared.name = without_release(&declared.name, directory);
+            declared.name = without_version(&declared.name, directory);
         }
 
         self.has_copies |= !self.names.insert(declared);
@@ -112,16 +112,17 @@ impl DeclaredTypes {
 }
 
 /// Turns `shop.v7_1.Order` into `shop.*.Order` if `minor` is `1`.
-fn without_release(name: &str, minor: &str) -> String {
-    let is_release = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{minor}"));
+fn without_version(name: &str, minor: &str) -> String {
+    let is_version = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{minor}"));
     name.split('.')
-        .map(|part| if is_release(part) { "*" } else { part })
+        .map(|part| if is_version(part) { "*" } else { part })
         .join(".")
 }
 
 fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> bool {
-    let Some(language) = Language::of(path).filter(|_| !tree.is_pipe(path)) else {
-        return false;
+    let language = match Language::of(path) {
+        Some(language) if !tree.is_pipe(path) => language,
+        _ => return false,
     };
     match tree.read(path, context.inputs.max_size) {
         Ok(text) => language.may_be_unnamed_schema(path, &text),
@@ -148,7 +149,8 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
     };
     match scanned {
         Ok(names) => Ok(names),
-        // If git fails, the file may be readable later, and would then be taken for unrelated.
+        // A failure of git says nothing about the file. Ignoring it would make the file look unrelated to
+        // its history. Other errors are reported when the file is loaded.
         Err(errors) => errors
             .into_iter()
             .find(|error| error.kind == ErrorKind::Git)

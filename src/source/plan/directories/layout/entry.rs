@@ -95,10 +95,11 @@ impl VersionEntry {
         self.name.version.iter().copied().exactly_one().ok()
     }
 
-    /// Whether this is a directory whose first schema has a package that contains the directory's name.
+    /// Whether this is a directory that is named after a part of its package, like `v1/` for `shop.v1`.
+    /// Only one schema file is read.
     pub fn is_package(&self, context: &LoadContext<'_>) -> bool {
         let TreePath { tree, path } = &self.place;
-        // After an error, the entry is scanned in full, which reports it.
+        // After an error, the entry counts as no package. It is then scanned like any other.
         let package = || {
             let children = tree.list(path).ok()?;
             let file = match children.into_iter().find(|child| is_schema(&child.path)) {
@@ -114,7 +115,8 @@ impl VersionEntry {
             && package().is_some_and(|package| package.split('.').any(|part| part == self.label))
     }
 
-    /// Whether an exclusion matches the path as spelled, from its directory, or from the repository.
+    /// Whether an exclusion matches the entry's path, relative to either its directory or the repository.
+    /// Outside a repository, the path as given takes the place of the latter.
     pub fn is_excluded(&self, exclusions: &Exclusions) -> bool {
         let TreePath { tree, path } = &self.place;
         let from_top = || tree.path_below(&tree.root_around(path)?, path);
@@ -153,8 +155,9 @@ impl VersionEntry {
     pub(super) fn is_version_of(&self, package: &str) -> bool {
         package.split('.').any(|part| {
             let (word, rest) = part.split_at(part.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
-            let numbered = VersionName::parse(rest).filter(|_| !word.is_empty());
-            numbered.is_some_and(|numbered| numbered.version.first() == self.name.version.first())
+            let has_same_major =
+                |name: VersionName| name.version.first() == self.name.version.first();
+            !word.is_empty() && VersionName::parse(rest).is_some_and(has_same_major)
         })
     }
 }

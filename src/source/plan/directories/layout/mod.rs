@@ -1,7 +1,11 @@
 //! Recognizes directories of numbered versions, from file names and a scan of their types.
 //!
-//! [`Series::in_directory`] is the only detector. All commands use it, so they see the same
-//! versions in the same order.
+//! `version_name` parses a name, `declared_types` scans the contents, and `entry` combines the two.
+//! `series` groups the entries into histories, and `argument_order` handles versions that are listed on
+//! the command line.
+//!
+//! All commands detect histories through [`Series::in_directory`], so they see the same versions in the
+//! same order.
 
 mod version_name;
 mod declared_types;

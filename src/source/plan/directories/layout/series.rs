@@ -1,7 +1,11 @@
 //! Groups the entries of a directory into series, and decides which of them are histories.
 //!
-//! Entries with the same text before the version form a series. Packages that contain the version
-//! split it. A series is a history if two of its entries declare the same full name.
+//! Entries with the same text before the version, such as `order-v1.proto` and `order-v2.proto`, form a
+//! series. A series is a history if two of its entries declare the same full name, although less evidence
+//! is enough if the user named the directory (see [`Intent`]).
+//!
+//! Packages that contain the version split a series. `shop.v1` in `v1/` and `shop.v2` in `v2/` are
+//! separate APIs, and comparing them would report every type as removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -21,14 +25,16 @@ use crate::{parallel, wording};
 /// The minimum number of entries to scan in parallel.
 const MANY_ENTRIES: usize = 16;
 
-/// What the user has said about a directory. The more, the less evidence a history needs.
+/// How the user referred to a directory. The more explicit the reference, the less evidence is needed to
+/// treat the entries as a history.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Intent {
-    /// It is somewhere below a checked path.
+    /// The directory was found while searching a checked path.
     Discovered,
-    /// It is an argument of `check`, so bare versions need no shared name.
+    /// The directory is an argument of `check`. Entries with bare names, such as `v1.proto` and
+    /// `v2.proto`, form a history even if they share no type.
     Named,
-    /// It is an argument of `audit` or `--against`, so even `ch07/` is a version.
+    /// The directory is an argument of `audit` or `--against`, so even `ch07/` is a version.
     Versions,
 }
 
@@ -292,15 +298,18 @@ fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent
     match intent {
         Intent::Versions => true,
         Intent::Named => entries.len() > 1,
-        // Large repositories have hundreds of `v1/` and `v2/`, which one file each can tell apart.
+        // Large repositories have hundreds of package directories such as `shop/v1/` and `shop/v2/`.
+        // Reading one file in each rules them out, which is much cheaper than scanning all files.
         Intent::Discovered => {
             entries.len() > 1 && !entries.iter().all(|entry| entry.is_package(context))
         }
     }
 }
 
-/// Drops entries such as sample data. An unreadable file stays among its kind, so that an older one is
-/// never mistaken for the latest.
+/// Drops the entries that are not schemas, such as sample data in `1.json`.
+///
+/// An unreadable `v3.desc` is kept if `v2.desc` is a schema. Otherwise, `v2.desc` would be mistaken for
+/// the latest version.
 fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEntry> {
     let expects_versions = intent == Intent::Versions;
     if expects_versions && entries.iter().all(|entry| entry.types.names.is_empty()) {
@@ -320,8 +329,10 @@ fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEn
     entries
 }
 
-/// Makes one entry of `v2.proto` and `v2.desc`. The source with the most types represents the version.
-/// Among equals, it is the one in the format of the version before.
+/// Merges the forms of one version, such as `v2.proto` and `v2.desc`, into one entry.
+///
+/// The form that represents the version is a source file if possible, then the one with the most types,
+/// and then the one with the same extension as the preceding entry.
 fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
     let mut merged: Vec<VersionEntry> = Vec::new();
     let mut by_name: BTreeMap<_, Vec<usize>> = BTreeMap::new();
@@ -354,8 +365,11 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
     merged
 }
 
-/// Starts a new series at each entry that introduces a package with its own version, unless it also
-/// continues such a package.
+/// Splits entries whose packages contain their version into separate series.
+///
+/// If `v1/` declares `shop.v1` and `v2/` replaces it with `shop.v2`, then `v2/` starts a new series. An
+/// entry that still declares an earlier versioned package continues the series of that package instead, as
+/// when `v2/` has both `shop.v1` and `shop.v2`.
 fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
     let mut versioned = HashSet::default();
@@ -394,7 +408,10 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     groups
 }
 
-/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`. Only applies if a version occurs twice.
+/// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`.
+///
+/// This only applies if some version occurs twice. Otherwise, the suffixes are taken for descriptions, as
+/// in `1-initial` and `2-add-note`.
 fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
         one.extension() != other.extension() || !one.types.overlaps(&other.types)
@@ -456,6 +473,7 @@ impl SuffixGroups {
     }
 }
 
+/// Returns the pairs of neighboring entries that have the same version.
 fn with_same_version(
     entries: &[VersionEntry],
 ) -> impl Iterator<Item = (&VersionEntry, &VersionEntry)> {
@@ -470,14 +488,16 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
         Intent::Discovered => false,
         Intent::Named => entry.name.is_bare(),
-        // Descriptor sets and registry responses cannot be parts of one version.
+        // Source files and directories could together make up one version, but each descriptor set or
+        // registry response is complete in itself.
         Intent::Versions => entry.name.is_bare() || !(entry.is_dir || entry.types.has_sources),
     };
     let shares_name = !entries
         .iter()
         .flat_map(|entry| &entry.types.names)
         .all_unique();
-    // A schema without a name may be a version, unless the others are unrelated too.
+    // An invalid or anonymous schema has no names to share, so it gets the benefit of the doubt, unless
+    // two other entries have names and share none.
     let with_types = entries.iter().filter(|entry| !entry.types.names.is_empty());
     let are_bare = entries.iter().all(|entry| entry.name.is_bare());
     let may_share_name = (intent != Intent::Discovered || are_bare)

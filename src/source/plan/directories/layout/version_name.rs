@@ -24,7 +24,7 @@ pub struct VersionName {
 impl VersionName {
     pub fn parse(stem: &str) -> Option<Self> {
         let (before, rest) = stem.split_at(version_start(stem)?);
-        let version = of(stem)?;
+        let version = components(stem)?;
         let is_separator = |c: char| !c.is_alphanumeric();
         let words = before.trim_end_matches(is_separator);
         let marker = ["version", "Version", "V"]
@@ -66,6 +66,7 @@ pub fn stem(path: &Path) -> Option<&str> {
     }
 }
 
+/// Returns the offset at which the version starts in `stem`.
 fn version_start(stem: &str) -> Option<usize> {
     let starts = number_starts(stem);
     let certain = starts
@@ -80,7 +81,7 @@ fn version_start(stem: &str) -> Option<usize> {
 }
 
 /// Returns the version components in a file stem.
-fn of(stem: &str) -> Option<Vec<u64>> {
+fn components(stem: &str) -> Option<Vec<u64>> {
     let start = version_start(stem)?;
 
     let mut parts = Vec::new();
@@ -118,7 +119,7 @@ fn after_numbers(text: &str) -> &str {
     text.trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
 }
 
-/// Returns `1.2` for `1.2rc1`, and any text that is not a version with a stage unchanged.
+/// Strips a release stage: returns `1.2` for `1.2rc1`. Any other text is returned unchanged.
 fn without_stage(text: &str) -> &str {
     let suffix = after_numbers(text);
     if is_release_stage(suffix) {
@@ -189,7 +190,7 @@ fn notation_of_one_number(digits: &str) -> VersionNotation {
 
 /// Classifies a name containing a year and at least one other number.
 fn notation_with_year(stem: &str) -> VersionNotation {
-    match of(stem).unwrap_or_default()[..] {
+    match components(stem).unwrap_or_default()[..] {
         [first, _, ..] if is_year(&first.to_string()) => VersionNotation::Date,
         // The date only annotates a leading version, as in `v1.4-2024-03-01`.
         [_, _, ..] => VersionNotation::Number,
@@ -296,7 +297,7 @@ mod tests {
             ("v", &[]),
             ("", &[]),
         ] {
-            assert_eq!(of(stem).unwrap_or_default(), expected, "{stem}");
+            assert_eq!(components(stem).unwrap_or_default(), expected, "{stem}");
         }
     }
 
