@@ -57,6 +57,17 @@ class Hooks(unittest.TestCase):
                     self.folder.mkdir()
                     self.follow_advice(installation, commit)
 
+    def test_all_files_needs_the_history_or_a_skip(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "shop")
+        self.folder.mkdir()
+        (self.folder / "order.proto").write_text('syntax = "proto3"; message Order { int32 id = 1; }')
+        self.shell("git init -qb main" + INSTALLATIONS["pre-commit"])
+        self.shell("git branch topic && git clone -q --depth 1 -b topic file://$PWD ../shallow && git clone -q -b topic . ../full")
+
+        self.shell("cd ../full && CI=true pre-commit run --all-files")
+        self.shell("cd ../shallow && CI=true pre-commit run --all-files", status=1)
+        self.shell("cd ../shallow && CI=true SKIP=protoward-system pre-commit run --all-files")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs the recipes in the guides as they are printed. `.ci/test-reports` runs this.
 
-The CI systems are imitated: a job's script runs with their variables, in a clone like theirs, with a stand-in for `cargo`.
+The CI systems are imitated: a job's script runs with their variables, in a clone like theirs, with stand-ins for the installers.
 """
 
 import os
@@ -18,6 +18,9 @@ SCHEMA = "orders/src/main/proto/order.proto"
 
 # The repository has a second package in `fuzz/`, so Cargo needs the name.
 CARGO = '#!/bin/sh\ncase "$*" in "install --locked"*" protoward") ;; *) exit 2 ;; esac\n'
+# Once there is a release, the recipes use its wheel: see docs/contributing/releasing.md.
+PIP = '#!/bin/sh\ncase "$*" in "install protoward=="*) ;; *) exit 2 ;; esac\n'
+PIPX = '#!/bin/sh\ncase "$*" in "run --spec protoward=="*) shift 3; exec "$@" ;; *) exit 2 ;; esac\n'
 
 POM = """<project>
   <modelVersion>4.0.0</modelVersion>
@@ -36,7 +39,8 @@ class Recipes(unittest.TestCase):
     def setUp(self):
         """Creates `origin`, where `develop` adds a field to `main`. `safe` adds another, and `broken` retypes the first."""
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.write("bin/cargo", CARGO).chmod(0o755)
+        for name, script in [("cargo", CARGO), ("pip", PIP), ("pipx", PIPX)]:
+            self.write(f"bin/{name}", script).chmod(0o755)
         self.shell(".", "git init -qb main origin")
         self.commit("main", "int32 id = 1;")
         self.commit("develop", "int32 id = 1; int32 tip = 2;")
@@ -73,6 +77,7 @@ class Recipes(unittest.TestCase):
 
     def test_gitlab(self):
         job = yaml.safe_load(recipe("ci", "GitLab"))["protoward"]
+        self.assertEqual(job["stage"], "test")
         self.assertEqual(job["rules"], [{"if": '$CI_PIPELINE_SOURCE == "merge_request_event"'}])
         variables = {name: str(value) for name, value in job["variables"].items()}
         variables |= {"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "develop"}
@@ -87,6 +92,15 @@ class Recipes(unittest.TestCase):
         variables = {"BUILDKITE": "true", "BUILDKITE_PIPELINE_DEFAULT_BRANCH": "main"}
         for branch, target, status in [("safe", "develop", 0), ("broken", "develop", 1), ("retyped", "", 1), ("fresh", "", 0)]:
             self.run_job(branch, step["commands"], status, BUILDKITE_BRANCH=branch, BUILDKITE_PULL_REQUEST_BASE_BRANCH=target, **variables)
+
+    def test_buildkite_skips_the_tags_that_stop_the_check(self):
+        [step] = yaml.safe_load(recipe("ci", "Buildkite"))["steps"]
+        pattern = re.search("build.tag =~ /(.*?)/", step["if"])[1]
+        self.shell("origin", "git tag v1.0 main && git tag v1.1 develop && git tag v2.0 broken && git tag -f nightly safe")
+        variables = {"BUILDKITE": "true", "BUILDKITE_PIPELINE_DEFAULT_BRANCH": "main"}
+        for tag, status in [("v1.0", 0), ("v1.1", 0), ("v2.0", 1), ("nightly", 2)]:
+            self.run_job(tag, step["commands"], status, BUILDKITE_BRANCH=tag, BUILDKITE_TAG=tag, **variables)
+            self.assertEqual(re.search(pattern, tag) is None, status == 2, tag)
 
     def test_circleci(self):
         steps = yaml.safe_load(recipe("ci", "CircleCI"))["jobs"]["protoward"]["steps"]
@@ -125,6 +139,9 @@ class Recipes(unittest.TestCase):
         for branch, status in [("safe", 0), ("retyped", 1)]:
             output = self.shell("clone", f"git checkout -q {branch} && mvn -q -B validate", status, **kept)
             self.assertEqual(output.count("compatible with" if status == 0 else "error[TYPE_CHANGED]"), 1, output)
+
+        self.assertIn("not a git repository", self.shell("clone", "rm -rf .git && mvn -q -B validate", 1, **kept))
+        self.shell("clone", "mvn -q -B validate -Dexec.skip", **kept)
 
     def test_man_pages(self):
         example = self.shell(".", "protoward man --help").split("`man protoward-check`:\n")[1].split("\n\n")[0]
