@@ -29,7 +29,7 @@ impl ComparisonRequest<'_> {
 
     /// Whether to run an optional rule, such as a JSON or edit rule. Readability rules always run.
     pub fn is_wanted(&self, rule: &Rule) -> bool {
-        let level = self.levels.highest_level(rule);
+        let level = self.levels.level_of_class(rule);
         if matches!(rule.class, RuleClass::Json | RuleClass::Loss) {
             return level > Level::Off;
         }

@@ -58,7 +58,7 @@ impl LevelPolicy {
     ///
     /// A single violation can have another class, and so a higher level, as `NUMBER_REUSED` does under a
     /// transitive strategy.
-    pub fn highest_level(&self, rule: &Rule) -> Level {
+    pub fn level_of_class(&self, rule: &Rule) -> Level {
         self.apply_settings(rule, rule.class.in_profile(self.profile))
     }
 

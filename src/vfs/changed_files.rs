@@ -60,7 +60,7 @@ impl ChangedFiles {
         for path in work_tree.hidden_from_diff().map(PathBuf::from) {
             if !repository.work_tree_lacks(&path)? {
                 changes.paths.entry(path).or_insert(FileChange::Edited);
-            } else if !repository.left_out_files()?.contains(&path) {
+            } else if !repository.omitted_by_sparse_checkout()?.contains(&path) {
                 changes.paths.insert(path, FileChange::Deleted);
             }
         }

@@ -51,7 +51,7 @@ impl Environment {
     }
 
     /// Whether the program is running under the [pre-commit](https://pre-commit.com) framework.
-    pub fn is_hook(&self) -> bool {
+    pub fn is_pre_commit(&self) -> bool {
         self.get_os("PRE_COMMIT").is_some()
     }
 

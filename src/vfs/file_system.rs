@@ -131,7 +131,7 @@ impl FileSystem {
             return Ok(Vec::new());
         };
         let mut children = BTreeSet::new();
-        for file in below(repository.left_out_files()?, &path) {
+        for file in below(repository.omitted_by_sparse_checkout()?, &path) {
             let mut parts = file.iter();
             let path = directory.join(parts.next().unwrap_or_default());
             children.insert(Child {
@@ -203,7 +203,9 @@ impl FileSystem {
                 .checkout
                 .is_some_and(|checkout| checkout.may_be_sparse)
             && let Some(LocatedPath { repository, path }) = self.repositories.try_locate(&path)?
-            && below(repository.left_out_files()?, &path).next().is_some()
+            && below(repository.omitted_by_sparse_checkout()?, &path)
+                .next()
+                .is_some()
         {
             return Ok(Some(StandIn::Staged(
                 Snapshot::of_index(&repository)?,

@@ -31,7 +31,7 @@ pub(super) fn add_to(
             continue;
         };
         let is_loop = Path::new(path).starts_with(target);
-        if is_loop || is_installed(path.as_ref()) {
+        if is_loop || is_in_node_modules(path.as_ref()) {
             continue;
         }
         for file in index.below(target) {
@@ -50,7 +50,7 @@ pub(super) fn add_to(
 
 /// Whether `symlink` is in `node_modules`. Package managers such as pnpm link every package to its
 /// dependencies, so following these symlinks could list each package thousands of times.
-pub(super) fn is_installed(symlink: &Path) -> bool {
+pub(super) fn is_in_node_modules(symlink: &Path) -> bool {
     symlink.iter().any(|part| part == "node_modules")
 }
 

@@ -60,8 +60,10 @@ pub(super) fn branch_changes(
             changes.diff = (!checks_commit).then_some(branch.diff);
             changes.base = Some(branch.base);
         }
-        BranchSearch::Hidden(incomplete) if settings_matter => changes.diagnostics.push(incomplete),
-        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
+        BranchSearch::BaseNotFetched(incomplete) if settings_matter => {
+            changes.diagnostics.push(incomplete)
+        }
+        BranchSearch::BaseNotFetched(_) | BranchSearch::Nothing => {}
     }
     Ok(changes)
 }

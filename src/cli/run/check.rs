@@ -210,7 +210,7 @@ fn ensure_separate_schemas(inputs: &Inputs, args: &CheckArgs) -> anyhow::Result<
     // one schema.
     if inputs.proposed != arguments
         || !inputs.against.is_empty()
-        || inputs.environment.is_hook()
+        || inputs.environment.is_pre_commit()
         || !are_versions_of_one_schema(inputs)
     {
         return Ok(());

@@ -72,14 +72,14 @@ impl Project {
         // branch may have edited them.
         match Branch::find(inputs, None)? {
             BranchSearch::Found(branch) => Ok(Some(branch.on_target(&on_disk))),
-            BranchSearch::Hidden(Incomplete { why, .. }) if directory.exists() => {
+            BranchSearch::BaseNotFetched(Incomplete { why, .. }) if directory.exists() => {
                 let what = MissingData::AcceptedBreaks;
                 let incomplete = Incomplete { what, why };
                 let message = format!("`accepted` is denied, but {}", incomplete.message());
                 let error = InputError::new(ErrorKind::NoRevision, &directory.into(), message);
                 Err(error.help(incomplete.help()))
             }
-            BranchSearch::Hidden(_) | BranchSearch::Nothing => Ok(None),
+            BranchSearch::BaseNotFetched(_) | BranchSearch::Nothing => Ok(None),
         }
     }
 }

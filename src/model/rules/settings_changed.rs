@@ -13,7 +13,7 @@ pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the s
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum SettingsRole {
     /// The check uses this file.
-    Followed,
+    Active,
     /// The file was deleted or applies to other paths.
     Other,
 }
@@ -40,7 +40,7 @@ pub fn compare(
         (Some(_), Some(_)) => "edited",
     };
     let mut message = format!("`{file}` was {verb} since {commit}");
-    if role == SettingsRole::Followed {
+    if role == SettingsRole::Active {
         message.push_str(", and this check already uses the new settings");
     }
     let help = "review it together with the schemas: settings can hide a break";

@@ -104,6 +104,6 @@ impl Inputs {
 
     /// Whether the check targets the next commit, which won't include untracked files.
     pub(crate) fn is_for_commit(&self) -> bool {
-        self.staged || self.environment.is_hook()
+        self.staged || self.environment.is_pre_commit()
     }
 }

@@ -130,9 +130,9 @@ fn parse_revision(path: &Path) -> Option<Source> {
 fn is_plausible(revision: &Revision, repository: &Repository) -> Result<bool> {
     match revision {
         Revision::Index => Ok(false),
-        Revision::Commit(name) => repository.recognizes(name),
+        Revision::Commit(name) => repository.is_plausible_revision(name),
         Revision::MergeBase(from, _) | Revision::Range(from, _) => {
-            repository.recognizes(name_or_head(from))
+            repository.is_plausible_revision(name_or_head(from))
         }
         Revision::Tags { pattern, .. } => {
             Ok(pattern.contains('*') || repository.has_tag_matching(pattern)?)

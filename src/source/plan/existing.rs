@@ -136,7 +136,7 @@ impl BaselinePlanner<'_> {
             revision,
             CheckedPath {
                 imports: &imports,
-                is_linear: self.proposed.is_none(),
+                first_parent_only: self.proposed.is_none(),
                 ..self.context.checked(&tracked.path)
             },
             checked,

@@ -42,7 +42,7 @@ pub enum SettingsScope {
 pub enum BranchSearch {
     Found(Branch),
     /// The base commit is missing from the clone.
-    Hidden(Incomplete),
+    BaseNotFetched(Incomplete),
     /// There is no repository, or no commit to compare against.
     Nothing,
 }
@@ -80,7 +80,7 @@ impl Branch {
             Err(_) if named.is_none() => {
                 let incomplete =
                     BaseCommit::incomplete(&project.repository, MissingData::Settings)?;
-                Ok(incomplete.map_or(BranchSearch::Nothing, BranchSearch::Hidden))
+                Ok(incomplete.map_or(BranchSearch::Nothing, BranchSearch::BaseNotFetched))
             }
             // Each subject already reports a missing `--against` revision.
             Ok(None) | Err(_) => Ok(BranchSearch::Nothing),
@@ -128,7 +128,7 @@ impl Branch {
             }
             let (role, new) = match active {
                 Some(file) if active_path.as_deref() == Some(path) => {
-                    (SettingsRole::Followed, Some(file.bytes.clone()))
+                    (SettingsRole::Active, Some(file.bytes.clone()))
                 }
                 _ => (
                     SettingsRole::Other,

@@ -26,7 +26,7 @@ pub struct CheckedPath<'a> {
     /// Whether to follow only first parents, so that a merged branch counts as one version and each
     /// version descends from the preceding one. Audits need this, because they compare neighboring
     /// versions.
-    pub is_linear: bool,
+    pub first_parent_only: bool,
 }
 
 impl<'a> CheckedPath<'a> {
@@ -35,7 +35,7 @@ impl<'a> CheckedPath<'a> {
             path,
             exclusions,
             imports: &[],
-            is_linear: false,
+            first_parent_only: false,
         }
     }
 
@@ -236,7 +236,7 @@ fn snapshots_in_range(
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
-    let branches = if checked.is_linear {
+    let branches = if checked.first_parent_only {
         "--first-parent"
     } else {
         // Keep the commits of merged branches, and the merges that dropped their changes.

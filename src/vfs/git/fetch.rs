@@ -101,7 +101,7 @@ impl Repository {
     /// This tells revisions from paths on the command line. `main~2` is recognized even if a CI clone
     /// lacks `main`, so that the error explains how to fetch the branch instead of reporting a missing
     /// file.
-    pub fn recognizes(&self, revision: &str) -> Result<bool> {
+    pub fn is_plausible_revision(&self, revision: &str) -> Result<bool> {
         let name = starting_name(revision);
         // A short number such as `2024` can match a commit ID by accident.
         let is_known = if name.len() < MIN_ID_LENGTH && name.parse::<u32>().is_ok() {

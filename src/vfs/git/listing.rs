@@ -167,7 +167,7 @@ impl Repository {
         // `-v` prefixes each record with a status letter.
         let mut args = vec!["ls-files", "-z", "-v", "--stage"];
         // Hooks skip untracked files, which won't be committed.
-        if !self.environment.is_hook() {
+        if !self.environment.is_pre_commit() {
             args.extend(["--others", "--exclude-standard"]);
         }
         args
@@ -231,7 +231,7 @@ impl Repository {
     }
 
     /// Returns the files omitted by a sparse checkout.
-    pub fn left_out_files(&self) -> Result<&BTreeSet<PathBuf>> {
+    pub fn omitted_by_sparse_checkout(&self) -> Result<&BTreeSet<PathBuf>> {
         if let Some(known) = self.left_out.get() {
             return Ok(known);
         }
@@ -252,7 +252,7 @@ impl Repository {
     pub fn index_files(self: &Arc<Self>) -> Result<FileIndex> {
         let top = self.directory();
         let listing = self.work_tree_files()?;
-        let left_out = self.left_out_files()?;
+        let left_out = self.omitted_by_sparse_checkout()?;
 
         // If the directory `api` was replaced with a symlink and that change is not staged, the index
         // still lists `api/order.proto`. Skip such entries, because the symlink provides those paths
@@ -303,7 +303,7 @@ impl Repository {
             (file.is_tracked_symlink() || file.status == Some(UNTRACKED))
                 && !self.file_types.is_schema(file.path.as_ref())
         });
-        let is_sparse = !self.left_out_files()?.is_empty();
+        let is_sparse = !self.omitted_by_sparse_checkout()?.is_empty();
 
         let mut symlinks = Vec::new();
         for (file, file_type) in zip(&candidates, self.types_on_disk(&candidates)?) {

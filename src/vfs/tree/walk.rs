@@ -6,7 +6,7 @@ use super::FileTree;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::parallel;
 use crate::vfs::disk;
-use crate::vfs::linked_files::is_installed;
+use crate::vfs::linked_files::is_in_node_modules;
 use crate::vfs::paths::{Child, FileFilter, is_in_git_directory};
 
 /// The maximum directory depth of one walk.
@@ -137,7 +137,8 @@ impl DirectoryWalk<'_> {
             if is_dir {
                 let is_symlink = tree.is_symlink(&path)?;
                 if is_symlink
-                    && (is_installed(relative.as_ref()) || !self.should_follow(&path, directory)?)
+                    && (is_in_node_modules(relative.as_ref())
+                        || !self.should_follow(&path, directory)?)
                 {
                     continue;
                 }

@@ -102,7 +102,7 @@ impl ProtobufEngine {
 
         // A brief report only shows the number of additions, so no violations are built for them.
         let counts_additions =
-            self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
+            self.options.is_brief && request.levels.level_of_class(&added::RULE) == Level::Info;
         let inherits_reuse = Cell::new(false);
         let options = RuleOptions {
             directions: request.directions(),

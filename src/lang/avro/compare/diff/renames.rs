@@ -61,7 +61,7 @@ pub(super) fn unpaired_fields(
 /// Evidence that a removed field was renamed to an added field. All variants except `Spelling` also
 /// require the fields to have similar types.
 #[derive(Clone, Copy)]
-enum RenameEvidence {
+enum FieldRenameEvidence {
     /// The names differ only in case and underscores, like `user_id` and `userId`.
     Spelling,
     /// One name starts or ends with the other, like `amount` and `amount_cents`.
@@ -86,11 +86,13 @@ struct RenameCandidate<'a> {
 
 impl RenameCandidate<'_> {
     /// Returns this field's lookup key for `evidence`. Only fields with the same key can be paired.
-    fn key(&self, evidence: RenameEvidence) -> (&str, Option<usize>) {
+    fn key(&self, evidence: FieldRenameEvidence) -> (&str, Option<usize>) {
         match evidence {
-            RenameEvidence::Spelling => (&self.name, None),
-            RenameEvidence::Position => (&self.type_family, self.previous_pair),
-            RenameEvidence::ExtendedName | RenameEvidence::Resemblance => (&self.type_family, None),
+            FieldRenameEvidence::Spelling => (&self.name, None),
+            FieldRenameEvidence::Position => (&self.type_family, self.previous_pair),
+            FieldRenameEvidence::ExtendedName | FieldRenameEvidence::Resemblance => {
+                (&self.type_family, None)
+            }
         }
     }
 
@@ -153,10 +155,10 @@ impl<'a> AvroRenameGuesser<'a> {
 
         let mut guesses = Vec::new();
         for evidence in [
-            RenameEvidence::Spelling,
-            RenameEvidence::ExtendedName,
-            RenameEvidence::Position,
-            RenameEvidence::Resemblance,
+            FieldRenameEvidence::Spelling,
+            FieldRenameEvidence::ExtendedName,
+            FieldRenameEvidence::Position,
+            FieldRenameEvidence::Resemblance,
         ] {
             for guess in self.pair_by(evidence, &left, budget) {
                 left.old.remove(&guess.old);
@@ -195,7 +197,7 @@ impl<'a> AvroRenameGuesser<'a> {
     /// Pairs each removed field with the first free added field for which `evidence` holds.
     fn pair_by(
         &self,
-        evidence: RenameEvidence,
+        evidence: FieldRenameEvidence,
         candidates: &OldNew<BTreeMap<usize, RenameCandidate<'_>>>,
         budget: &mut AvroBudget,
     ) -> Vec<OldNew<usize>> {
@@ -214,13 +216,13 @@ impl<'a> AvroRenameGuesser<'a> {
             };
             let mut tried = queue.iter().take(MAX_CANDIDATES);
             let found = tried.position(|(_, added)| match evidence {
-                RenameEvidence::Spelling => true,
-                RenameEvidence::ExtendedName => {
+                FieldRenameEvidence::Spelling => true,
+                FieldRenameEvidence::ExtendedName => {
                     (removed.is_named_after(added) || added.is_named_after(removed))
                         && self.have_related_types(removed, added, budget)
                 }
-                RenameEvidence::Position => self.have_related_types(removed, added, budget),
-                RenameEvidence::Resemblance => {
+                FieldRenameEvidence::Position => self.have_related_types(removed, added, budget),
+                FieldRenameEvidence::Resemblance => {
                     removed.resembles(added) && self.have_related_types(removed, added, budget)
                 }
             });

@@ -49,7 +49,7 @@ pub struct Suggester<'h> {
 impl Suggester<'_> {
     /// Whether an edit reported by `rule` still passes the check.
     pub(super) fn passes(&self, rule: &Rule) -> bool {
-        self.levels.highest_level(rule) < Level::Error
+        self.levels.level_of_class(rule) < Level::Error
     }
 
     /// Returns an unused number above `floor` for the member at `node` or its replacement. Each
