@@ -240,9 +240,10 @@ fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> Ver
 fn describe_broker(result: ResultView<'_>) -> Option<String> {
     let check = result.as_check()?;
     let subject = &check.subject;
-    let accepts = subject
-        .registry_accepts
-        .filter(|_| subject.profile.mirrors_broker())?;
+    if !subject.profile.mirrors_broker() {
+        return None;
+    }
+    let accepts = subject.registry_accepts?;
     let verb = if accepts { "accepts" } else { "rejects" };
     let object = match &subject.root {
         Some(_) => "it",

@@ -51,7 +51,8 @@ impl ProtobufEngine {
         };
         if has_changed_broken_file(files) {
             if self.options.is_found(request.indices.old) {
-                // Nobody can repair an old commit, and the search has noted what it lacks.
+                // A branch cannot repair the errors in an old commit, so they must not leave the check
+                // undecided. The search for found versions reports its own gaps.
                 let violations = &mut result.violations;
                 violations.retain(|violation| *violation.rule != not_compared::RULE);
             } else {
@@ -97,8 +98,9 @@ impl ProtobufEngine {
         let mut diagnostics = Diagnostics::default();
         let earlier_in_git = self.search_git(request, &diff, &mut diagnostics);
 
+        // A brief report only shows the number of additions, so no violations are built for them.
         let counts_additions =
-            self.options.is_brief && request.levels.highest_level(&added::RULE) == Level::Info;
+            self.options.is_brief && request.levels.level_of_class(&added::RULE) == Level::Info;
         let options = RuleOptions {
             directions: request.directions(),
             is_wanted: &|rule| {
@@ -166,7 +168,10 @@ impl ProtobufEngine {
     ) -> &[Earlier] {
         let is_needed =
             self.options.mode == Mode::Check && request.is_latest() && request.applies_edit_rules;
-        let Some(old) = self.sources(request.indices.old).filter(|_| is_needed) else {
+        if !is_needed {
+            return &[];
+        }
+        let Some(old) = self.sources(request.indices.old) else {
             return &[];
         };
 
@@ -182,7 +187,8 @@ impl ProtobufEngine {
         }
     }
 
-    /// Returns the members to reserve, excluding any added by another branch.
+    /// Returns the members that the fix for `node` should reserve, excluding any added by another
+    /// branch. Returns `None` if no fix is offered.
     fn removed_by_branch(
         &self,
         forks: &mut ForkPoints<'_>,
@@ -212,6 +218,7 @@ impl ProtobufEngine {
             .map(Some)
     }
 
+    /// Returns the error to report for an incomplete matching, or `None` if it is an ordinary change.
     fn matching_error(
         &self,
         indices: OldNew<usize>,
@@ -234,9 +241,10 @@ impl ProtobufEngine {
             return None;
         }
 
-        // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen
-        // with a git baseline, where both versions have the same path. For the broker, they are
-        // a removed root.
+        // Unrelated schemas usually mean that the user passed the wrong file. That cannot happen with a
+        // git baseline, where both versions have the same path. A profile that mirrors the broker
+        // reports a removed root instead. Files that were not read, or that have errors, may hold the
+        // common types.
         let files = self.files_of_both(indices);
         if old.origin.is_in_git()
             || (self.options.levels.profile.mirrors_broker()

@@ -36,8 +36,10 @@ type FindReuse<'r> = &'r dyn Fn(OldNew<Target>, Member<'_>) -> Option<Reuse>;
 /// How a member came to have the number of another one.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Reuse {
+    /// The reuse is reported as a violation.
     Break,
-    /// A version before the checked one took the number, and no later version can undo that.
+    /// A version before the proposed one already took the number. The proposed version cannot undo
+    /// that, so a check does not report it. An audit does.
     Inherited,
 }
 
