@@ -9,21 +9,19 @@ use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, OldNew, Str
 use crate::registry::{CheckRequest, ComparedVersions, SelectedComparisons, compare_language};
 
 /// Compares the proposed version with the existing versions, which are selected by the registry for
-/// a topic and by the strategy otherwise.
+/// a topic and by the strategy otherwise. Skips unusable versions. If the strategy itself rejects every
+/// schema, that is one of the results.
 pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedComparisons {
     let engines = match context.versions() {
         ComparedVersions::Topic(topic) => return topic.compare(request),
         ComparedVersions::Files(engines) => engines,
     };
-    if !context.is_readable(request.proposed) {
+    if !context.is_usable(request.proposed) {
         return SelectedComparisons::default();
     }
 
     let mut results = Vec::from_iter(rejection_by_strategy(context, request));
-    for existing in request
-        .compared()
-        .filter(|&index| context.is_readable(index))
-    {
+    for existing in request.compared().filter(|&index| context.is_usable(index)) {
         // If this version equals the previous one, in which nothing was found, skip the comparison. The
         // latest version is always compared, because more rules apply to it.
         let is_latest = existing + 1 == request.proposed;
@@ -62,7 +60,7 @@ pub fn repeats_previous(context: &CheckContext<'_>, index: usize) -> bool {
         new: index,
     };
     let schemas = indices.map(|index| context.history.versions[index].schemas());
-    context.are_readable(indices)
+    context.are_usable(indices)
         && schemas
             .both()
             .is_some_and(|schemas| schemas.old.is_same(schemas.new))
@@ -110,8 +108,8 @@ fn rejection_by_strategy(
     Some(ComparisonResult::of_version(request.proposed, violation))
 }
 
-/// Summarizes a result for the report, once for each of its directions.
-pub fn summarize(context: &CheckContext<'_>, result: &ComparisonResult) -> Vec<Comparison> {
+/// Returns the report's entry for each direction of a `result`: its verdict, without the violations.
+pub fn comparisons_of(context: &CheckContext<'_>, result: &ComparisonResult) -> Vec<Comparison> {
     let Some(existing) = result.existing else {
         return Vec::new();
     };

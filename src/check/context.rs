@@ -109,6 +109,7 @@ impl<'a> CheckContext<'a> {
         &self.options.levels
     }
 
+    /// Returns the schemas of all versions, ready to be compared as whole files or as a topic.
     pub fn versions(&self) -> &ComparedVersions {
         &self.resolved.versions
     }
@@ -122,23 +123,25 @@ impl<'a> CheckContext<'a> {
         self.version_count().saturating_sub(1)
     }
 
+    /// Returns what identifies a version in reports, such as its origin and number.
     pub fn version(&self, index: usize) -> &Arc<Version> {
         &self.options.versions[index]
     }
 
-    pub fn is_readable(&self, index: usize) -> bool {
+    /// Whether a version can be compared: it was loaded, and has the root if one is needed.
+    pub fn is_usable(&self, index: usize) -> bool {
         self.resolved.errors[index].is_empty()
     }
 
-    pub fn are_readable(&self, indices: OldNew<usize>) -> bool {
-        self.is_readable(indices.old) && self.is_readable(indices.new)
+    pub fn are_usable(&self, indices: OldNew<usize>) -> bool {
+        self.is_usable(indices.old) && self.is_usable(indices.new)
     }
 
     /// Returns the request to check a version against all earlier ones, except those found in git.
     pub fn request(&self, proposed: usize) -> CheckRequest {
         let mut broker = self.subject.broker.unwrap_or_default();
         broker.no_auto_update |= self.history.live.no_auto_update;
-        // An unreadable version may equal the proposed one. The broker would then reuse it even if
+        // A version that failed to load may equal the proposed one. The broker would then reuse it even if
         // automatic updates are off, so a rejection cannot be predicted.
         broker.no_auto_update &= self
             .history

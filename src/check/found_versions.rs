@@ -4,7 +4,7 @@
 //! Each comparison leaves out the [old breaks](super::old_breaks), so that only the branch's own changes
 //! can fail the check.
 
-use super::compare::{compare_with_rejections, summarize};
+use super::compare::{compare_with_rejections, comparisons_of};
 use super::context::CheckContext;
 use super::old_breaks::OldBreaks;
 use crate::lang::ComparisonResult;
@@ -24,7 +24,7 @@ pub struct AllComparisons {
     pub comparisons: Vec<Comparison>,
     /// The name of the oldest version that was compared, if the comparisons reached the limit.
     pub stopped_at: Option<String>,
-    /// Whether old breaks were left out, if there were any.
+    /// Whether the comparisons can have old breaks, which are then left out. True even if there were none.
     pub omits_old_breaks: bool,
 }
 
@@ -53,7 +53,7 @@ pub fn compare_all(
             compared.stopped_at = Some(context.version(existing + 1).name());
             break;
         }
-        if !context.is_readable(existing) {
+        if !context.is_usable(existing) {
             continue;
         }
 
@@ -78,7 +78,8 @@ pub fn stopped_at(context: &CheckContext<'_>, oldest: &str) -> ComparisonResult 
 }
 
 impl AllComparisons {
-    /// Adds the `results` for older versions, and returns the number of their new violations.
+    /// Adds the `results` for older versions without their old breaks, and returns the number of violations
+    /// that remain.
     fn prepend(
         &mut self,
         context: &CheckContext<'_>,
@@ -86,7 +87,9 @@ impl AllComparisons {
         request: &CheckRequest,
         mut results: Vec<ComparisonResult>,
     ) -> usize {
-        let comparisons = results.iter().flat_map(|result| summarize(context, result));
+        let comparisons = results
+            .iter()
+            .flat_map(|result| comparisons_of(context, result));
         self.comparisons.splice(..0, comparisons);
 
         old_breaks.remove(request, &mut results);

@@ -18,7 +18,8 @@ use crate::model::{
 
 /// Groups the violations whose level is not `off`.
 ///
-/// Groups are ordered by descending level, then by rule kind, then by discovery order.
+/// Groups are ordered by [priority](LeveledViolation::priority), which starts with the highest level, and
+/// then by discovery order.
 pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<ViolationGroup<'a>> {
     let mut violations = Vec::new();
     for result in results {
@@ -63,6 +64,7 @@ fn omit_redundant_reuses(violations: &mut Vec<LeveledViolation<'_>>) {
         .map(|leveled| leveled.violation.element.as_str())
         .collect();
     violations.retain(|LeveledViolation { violation, .. }| {
+        // Only `NUMBER_REUSED` fails transitively. Its class is about reading when it is raised to a break.
         let is_reuse = violation.rule.fails_transitively && violation.class.is_about_reading();
         !is_reuse || !failing.contains(violation.element.as_str())
     });
@@ -114,7 +116,7 @@ impl LeveledViolation<'_> {
             RuleClass::Undecided if *self.violation.rule != not_compared::RULE => RuleClass::Break,
             class => class,
         };
-        // Our own rules are more informative than a registry rejection.
+        // Our own rules are more informative than a rejection by a Confluent registry.
         let is_rejection = self.violation.confluent_rejection.is_some();
         (Reverse(self.level), is_rejection, rank)
     }
@@ -137,7 +139,8 @@ impl<'a> ShownViolation<'a> {
     }
 
     /// Whether `other`, from the same comparison, is a duplicate. For example, an enum change shows
-    /// up through every field that uses the enum.
+    /// up through every field that uses the enum. A violation is no duplicate if it has another direction,
+    /// or the same rule with other values.
     fn is_repeated_by(&self, other: &AnyViolation) -> bool {
         let violation = self.leveled.violation;
         let adds_direction = other.direction.is_some() && other.direction != violation.direction;
@@ -230,8 +233,8 @@ impl<'a> ViolationGroup<'a> {
     }
 
     /// Returns the violation against the newest version, which supplies the finding's rule and
-    /// message. If there are directional violations, only the first one's rule is considered, since
-    /// that is the rule the broker would report.
+    /// message. If some violations have a direction or are rejected by the broker, only the first one's
+    /// rule is considered, since that is the rule the broker would report.
     pub fn main(&self) -> LeveledViolation<'a> {
         let rule = self
             .shown_violations()

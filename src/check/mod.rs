@@ -1,19 +1,20 @@
 //! The pipeline from a subject to its report. It reaches languages and registries only through
 //! their traits and enums, but it knows that a subject can be a topic on a broker.
 //!
-//! | stage | module | job |
+//! | stage | module | purpose |
 //! |---|---|---|
 //! | plan | [`source`](crate::source) | decides what to compare |
 //! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
-//! | select | `old_breaks`, `found_versions` | leaves out the breaks that predate the branch, and adds those with earlier commits |
+//! | select | `old_breaks`, `found_versions` | compares with found versions, and leaves out old breaks |
 //! | validate | `validate` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress` | decides which breaks are accepted or allowed |
 //! | describe | `describe` | builds the findings |
+//! | summarize | `summary` | chooses the last line of a passing report |
 //!
-//! Start at `pipeline`, which runs the stages. No stage modifies the result of an earlier one.
+//! Start at `pipeline`, which runs the stages.
 
 mod subject;
 mod allowed_paths;

@@ -54,6 +54,9 @@ impl<'a> OldBreaks<'a> {
 
     /// Whether any comparison can have old breaks. The comparison with the baseline cannot, and it is the
     /// only comparison unless the strategy is transitive.
+    ///
+    /// There is no such baseline if the branch edits the last version or inserts one before it. The last two
+    /// versions can then have old breaks under any strategy.
     pub fn are_possible(&self) -> bool {
         let is_transitive = self.context.options.strategy.is_transitive();
         self.before
@@ -61,6 +64,7 @@ impl<'a> OldBreaks<'a> {
     }
 
     /// Removes the old breaks from the `results` of a `request`, unless they block a deployment.
+    /// Also clears the [`Rollout`] of each result that can have old breaks.
     pub fn remove(&self, request: &CheckRequest, results: &mut [ComparisonResult]) {
         let Some(before) = self.before else {
             return;

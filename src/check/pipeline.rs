@@ -34,7 +34,7 @@ const MAX_FINDINGS: usize = 20_000;
 
 /// Checks whether a subject's proposed schemas are compatible with their earlier versions.
 ///
-/// Never fails. Unreadable inputs are recorded as errors in the report and affect its verdict.
+/// Never fails. Inputs that cannot be loaded become errors in the report, and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
     let plan = plan(slice::from_ref(subject), BranchChanges::default());
     execute(&plan, 0, subject)
@@ -65,10 +65,10 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
     let mut findings = Vec::new();
     if let Some(history) = &loaded.uncompared_files {
         let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
-        let (found, diagnostics) =
+        let (uncompared, diagnostics) =
             report_uncompared_files(&context, &mut Describer::new(&context, &allowed_paths));
         drop(context);
-        findings = found;
+        findings = uncompared;
         loaded.diagnostics.extend(diagnostics);
     }
 
@@ -162,12 +162,13 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let request = context.request(context.last());
     let mut diagnostics = validate::of_check(context, &request);
 
-    let (compared, mut registry) = compare_and_evaluate(context, &request);
+    let (compared, mut evaluation) = compare_and_evaluate(context, &request);
     let mut results = compared.results;
-    results.append(&mut registry.rejections);
-    results.append(&mut registry.warnings);
+    results.append(&mut evaluation.rejections);
+    results.append(&mut evaluation.warnings);
 
-    // A transitive strategy also compares with earlier commits, if no baseline was named.
+    // Add the comparisons with found versions, if there are any, and drop the old breaks from all
+    // comparisons, including those above.
     let all = found_versions::compare_all(context, &request, results);
     let mut results = all.results;
 
@@ -181,11 +182,12 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
 
     let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
-    diagnostics.extend(mem::take(&mut registry.diagnostics));
+    diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
-    let summary = summary::for_check(context, &results, &findings, &registry, &diagnostics);
+    let summary = summary::for_check(context, &results, &findings, &evaluation, &diagnostics);
     let rollout = Rollout::from_results(&results);
+    // A schema that the baseline lacks is not new if it was compared with an earlier commit.
     let is_new = context.history.is_new() && all.comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
@@ -194,17 +196,18 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
             all.comparisons,
             findings,
             diagnostics,
-            registry.verdict,
+            evaluation.verdict,
             summary,
         ),
         compared_with: context.history.provenance.compared_with.clone(),
+        // An inherited reuse of a number is an old break that the engine itself leaves out.
         omits_old_breaks: all.omits_old_breaks || rollout.has_inherited_reuse,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         forbids_order: rollout.forbids_order(context.options.strategy.directions()),
         broker_line: summary::broker_line(context, &results),
-        assumes_pip_246: registry.assumes_pip_246,
-        rejected_consumer: registry.rejected_consumer,
+        assumes_pip_246: evaluation.assumes_pip_246,
+        rejected_consumer: evaluation.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
     }
 }
@@ -262,14 +265,14 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
             results,
             reused: None,
         };
-        let registry = context
+        let evaluation = context
             .registry
             .evaluate(context.versions(), &request, &compared);
-        verdict = verdict.max(registry.verdict);
-        diagnostics.extend(registry.diagnostics);
+        verdict = verdict.max(evaluation.verdict);
+        diagnostics.extend(evaluation.diagnostics);
 
         let mut results = compared.results;
-        results.extend(reported.only_new(registry.rejections));
+        results.extend(reported.only_new(evaluation.rejections));
         if proposed == context.last() {
             results.extend(validate::missing_history(context, &results));
         }
@@ -285,7 +288,7 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
     }
 
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
-    let summary = summary::for_registry(context);
+    let summary = summary::if_registry_accepts_all(context);
     let sources = &context.subject.inputs.against;
     AuditResult {
         accept_command: accept_command(context, &all_findings),
@@ -305,6 +308,8 @@ fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>
 }
 
 /// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].
+///
+/// Also adds the diagnostics of the `results` to `diagnostics`, and reports there if findings were omitted.
 fn findings(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,

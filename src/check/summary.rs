@@ -16,7 +16,7 @@ pub fn for_check(
     context: &CheckContext<'_>,
     results: &[ComparisonResult],
     findings: &[Finding],
-    registry: &Evaluation,
+    evaluation: &Evaluation,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
     // If the branch edits a version in a history directory, or inserts one before the latest, the
@@ -31,13 +31,13 @@ pub fn for_check(
 
     // The settings can make a check pass even though the broker or registry rejects the schema, so
     // report rejections first.
-    if registry.verdict == RegistryVerdict::Reused && registry.rejected_consumer.is_some() {
+    if evaluation.verdict == RegistryVerdict::Reused && evaluation.rejected_consumer.is_some() {
         return Some(Summary::ConsumerRejected);
     }
     if context.history.has_verdict() && broker_line(context, results).is_some() {
         return Some(Summary::BrokerRejects);
     }
-    if registry.verdict == RegistryVerdict::Rejected {
+    if evaluation.verdict == RegistryVerdict::Rejected {
         let is_broker = context.levels().profile.mirrors_broker();
         return Some(if is_broker {
             Summary::BrokerRejects
@@ -47,7 +47,7 @@ pub fn for_check(
     }
 
     if context.options.strategy.directions().is_empty() {
-        return for_registry(context);
+        return if_registry_accepts_all(context);
     }
     if needs_attention(context, results, findings) {
         return None;
@@ -100,6 +100,7 @@ fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<Upgrade
     let has_services = context
         .size(context.last())
         .is_some_and(|size| size.services > 0);
+    // Old readers would replace a new enum value with a default, so readers must go first.
     let directions = match context.options.strategy.directions() {
         [Direction::Forward] if rollout.adds_defaulted_values => return None,
         _ if rollout.adds_defaulted_values => &[Direction::Backward],
@@ -118,7 +119,7 @@ fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<Upgrade
 }
 
 /// Returns a summary if the strategy inherited from the registry accepts every schema.
-pub fn for_registry(context: &CheckContext<'_>) -> Option<Summary> {
+pub fn if_registry_accepts_all(context: &CheckContext<'_>) -> Option<Summary> {
     match context.inherited_strategy() {
         Some(Strategy::AlwaysCompatible) => Some(Summary::RegistryAcceptsAll),
         _ => None,

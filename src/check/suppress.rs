@@ -166,7 +166,7 @@ impl<'a> Suppressor<'a> {
         group: &ViolationGroup<'_>,
     ) -> Option<&'a AcceptFile> {
         // Explicitly denying `SETTINGS_CHANGED` means that the branch is untrusted, so its accept
-        // files cannot suppress that rule.
+        // files cannot suppress that rule. Any other level that is set for the rule has the same effect.
         let rule = leveled.violation.rule;
         if *rule == settings_changed::RULE
             && self.subject.levels.iter().any(|(named, _)| *named == rule)
@@ -214,7 +214,8 @@ impl<'a> Suppressor<'a> {
     /// Whether a violation is in the file named by an accepted break. If several files declare the same
     /// name, accepting a break in one copy must not accept it in the others.
     ///
-    /// Also matches the old file, since the declaration can move before the next release.
+    /// Also matches the old file, since the declaration can move before the next release. True if there is
+    /// no path to compare, because the accepted break names no file or the violation has none.
     fn is_same_copy(
         &self,
         leveled: LeveledViolation<'_>,
@@ -268,6 +269,8 @@ impl<'a> Suppressor<'a> {
         let by_deleted_file = deleted_files(group).map(|files| self.entries_matching(files));
 
         for (index, entry) in entries.iter().enumerate() {
+            // For an entry with `change = "file-deleted"`, `path` matches the deleted file, wherever its
+            // declarations went. An entry for any other class fails `has_class` below.
             let by_path = match &by_deleted_file {
                 Some(matching) if !entry.changes.is_empty() => matching,
                 _ => &by_file,
@@ -311,6 +314,7 @@ impl<'a> Suppressor<'a> {
         let old = self.history.versions.get(leveled.result.existing?)?;
         let new = self.history.versions.get(leveled.result.proposed)?;
         let file = leveled.violation.node.old_file()?;
+        // A commit has the same paths as the new version, and two descriptors only have file names.
         if old.commit.is_some() || !(old.has_source_files() || new.has_source_files()) {
             return Some(file);
         }
@@ -344,7 +348,8 @@ impl<'a> Suppressor<'a> {
     }
 
     /// Returns the paths that settings can use for `file`: relative to the settings directory (or
-    /// else the repository root), and relative to each directly compared directory.
+    /// else the repository root), and relative to each proposed directory, unless `--against` only names
+    /// git revisions. In `check new --against old`, `new/a.proto` is also `a.proto`.
     fn paths_of(&self, file: &Origin) -> Vec<String> {
         let inputs = &self.subject.inputs;
         let from_top = || path_from_directory(&repository_top(Path::new("."))?, file);
@@ -374,7 +379,7 @@ impl SuppressionStatus<'_> {
     }
 }
 
-/// Suggests an `[[allow]]` entry for routine changes.
+/// Suggests an `[[allow]]` entry if `group` reports an added enum value, which is a routine change.
 pub fn suggest_allow_entry(group: &ViolationGroup<'_>) -> Option<String> {
     let class = group
         .change_class()

@@ -26,9 +26,9 @@ const MAX_AUDIT_ERRORS: usize = 100;
 /// `first_compared` may lack the root, since it is not compared.
 pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnostics {
     // If no version contains the root, report a single error.
-    let has_readable = (context.options.found.len()..context.version_count())
-        .any(|index| context.is_readable(index));
-    let first_needed = if has_readable {
+    let has_usable = (context.options.found.len()..context.version_count())
+        .any(|index| context.is_usable(index));
+    let first_needed = if has_usable {
         first_compared
     } else {
         context.last()
@@ -88,6 +88,9 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
                  versions, or omit `--against` to compare with the commits before this branch"
             ));
         }
+        // The user named several versions, but the default strategy only compares the latest. No other
+        // strategy is suggested for a deployment, where the registry's strategy is the one that counts, or
+        // for a changelog, which only covers the latest version.
         Baseline::Versions([_, .., latest])
             if context.subject.strategy.is_none()
                 && !context.subject.is_deployment()
@@ -111,7 +114,7 @@ fn names_one_commit(context: &CheckContext<'_>) -> bool {
 }
 
 /// Returns the diagnostics for an audit that are known before comparing. Every version is treated
-/// as proposed, so errors in all files are reported.
+/// as proposed, so the errors in its files are reported, except those in test and vendor files.
 pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     let mut diagnostics = of_history(context, 0);
     for index in 0..context.version_count() {
@@ -148,7 +151,9 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     diagnostics
 }
 
-/// Returns the proposed version's file-level violations, and adds its file errors to `diagnostics`.
+/// Returns the violations for what a `request` could not compare, such as a changed submodule or an invalid
+/// file in an existing version. The errors in the proposed version's files go to `diagnostics` instead,
+/// except those in test and vendor files.
 pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -205,6 +210,8 @@ pub fn missing_history(
         let is_known_unchanged = result.is_latest() && result.is_unchanged();
         result.existing.is_some() && !result.is_identical && !is_known_unchanged
     };
+    // If nothing changed, the missing commits cannot hide a new break. But a new schema has no comparison
+    // that would show a change, and an audit is about every version.
     let has_changes = results.iter().any(is_changed)
         || context.history.is_new()
         || context.options.mode == Mode::Audit;
@@ -221,7 +228,7 @@ pub fn missing_history(
 }
 
 /// Turns an incomplete check into an error if the user has denied a rule that needs the missing
-/// data.
+/// data. Also removes duplicate diagnostics.
 pub fn enforce_denied_rules(diagnostics: Diagnostics, context: &CheckContext<'_>) -> Diagnostics {
     let enforce = |diagnostic| {
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
@@ -283,8 +290,8 @@ fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
 }
 
 /// Returns a rule that the user has made an error, but that cannot run without the missing data.
-fn denied_rule_that_needs(part: &MissingData, context: &CheckContext<'_>) -> Option<&'static Rule> {
-    match part {
+fn denied_rule_that_needs(data: &MissingData, context: &CheckContext<'_>) -> Option<&'static Rule> {
+    match data {
         // Only `--deny` counts: a level in the settings would fail every addition in a shallow clone.
         MissingData::EarlierVersions => [&number_reused::RULE, &name_reused::RULE]
             .into_iter()
@@ -308,13 +315,13 @@ fn load_time_results(context: &CheckContext<'_>, request: &CheckRequest) -> Vec<
         let named_version = violation.node.existing.as_ref();
         let existing = named_version.and_then(|version| existing_index(context, version));
 
-        let counts = match (existing, context.options.mode) {
+        let applies = match (existing, context.options.mode) {
             (Some(index), Mode::Check) => request.compared().contains(&index),
             // Attribute each change to the version that introduced it.
             (Some(index), Mode::Audit) => index + 1 == request.proposed,
-            (None, _) => counts_without_existing(context, request, violation),
+            (None, _) => applies_without_existing(context, request, violation),
         };
-        if counts {
+        if applies {
             results.push(ComparisonResult::file_level(
                 existing,
                 request.proposed,
@@ -332,7 +339,7 @@ fn existing_index(context: &CheckContext<'_>, version: &Arc<Version>) -> Option<
 
 /// Whether a violation that is not tied to a loaded existing version applies to the proposed
 /// version.
-fn counts_without_existing(
+fn applies_without_existing(
     context: &CheckContext<'_>,
     request: &CheckRequest,
     violation: &FileViolation,

@@ -35,7 +35,8 @@ pub struct ResolvedHistory {
     pub versions: ComparedVersions,
     /// For each version, the errors that make it unusable.
     pub errors: Vec<Vec<InputError>>,
-    /// The full name of the root in the latest usable version. `None` if whole files are compared.
+    /// The full name of the root in the latest usable version, or else the name that the user specified. A
+    /// single Avro schema is its own root. `None` if there is no root, as when directories are compared.
     pub root: Option<String>,
 }
 
@@ -141,6 +142,7 @@ impl RootOptions<'_> {
         if inputs.iter().any(|input| input.stored().is_some()) {
             return true;
         }
+        // Files only stand for a topic if an option asks for that, and if there is a schema to find a root in.
         if (self.name.is_none() && self.broker.is_none()) || history.has_no_schema() {
             return false;
         }
@@ -332,7 +334,7 @@ impl<'a> RootSearch<'a> {
     /// Finds the root in a version where it has a different name.
     fn find_under_other_name(&self, input: &LoadedVersion) -> Option<StoredSchema> {
         let name = self.name.as_deref()?;
-        let start = self.start?.declarations().unwrap_or_default();
+        let start = self.start?.files_or_reconstructed().unwrap_or_default();
         let files = OldNew {
             old: &**input.files()?,
             new: &*start,

@@ -104,8 +104,8 @@ pub enum HistoryKind {
 #[derive(Clone, Debug)]
 pub enum HistoryGap {
     /// Some versions were skipped because they fail to load.
-    LeftOut,
-    /// A transitive strategy needs older commits, but the clone is shallow or partial.
+    InvalidVersions,
+    /// The clone is shallow or partial, and lacks the older commits or their files.
     NotFetched(Incomplete),
     /// A transitive strategy needs older commits, but reading them would exceed a limit.
     TooLong,
@@ -242,7 +242,8 @@ impl History {
         self.provenance.kind == HistoryKind::Explicit
     }
 
-    /// Whether a registry could hold earlier versions than these.
+    /// Whether the only existing version is a saved Pulsar response with a version number above 0, so that
+    /// the topic probably has earlier versions. Does not look at [`Provenance::gap`].
     pub fn is_partial(&self) -> bool {
         // `pulsar-admin schemas get` saves only the latest version.
         let is_latest_only = matches!(&self.versions[..], [only, _]
@@ -274,7 +275,8 @@ impl History {
         self.restarts = true;
     }
 
-    /// Appends the versions from a later source, and merges its notes and registry answers.
+    /// Appends the versions from a later source, and merges its notes and registry answers. If `newer`
+    /// [restarts](Self::restarts), its versions replace the current ones.
     pub fn append(&mut self, newer: Self) {
         if newer.restarts {
             self.restart();

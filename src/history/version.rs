@@ -101,13 +101,14 @@ impl LoadedVersion {
         }
     }
 
-    /// Estimates the memory that the schemas need.
+    /// Estimates the memory that the schemas need. Pulsar registry data counts as zero.
     pub fn estimated_bytes(&self) -> u64 {
         let sets = self.schemas().into_iter().flat_map(Schemas::contents);
         sets.map(SetContents::estimated_bytes).sum()
     }
 
-    /// Whether there is at least one schema, and all schemas are in test or vendor directories.
+    /// Whether there is at least one schema, and all schemas are in test or vendor directories. In a
+    /// directory, excluded files count as tests. Always false for a single Avro file.
     pub fn has_only_tests(&self) -> bool {
         if let Some(directory) = self
             .schemas()
@@ -199,8 +200,9 @@ impl LoadedVersion {
             .is_some_and(|schemas| confluent::avro::are_same(schemas.map(AsRef::as_ref)))
     }
 
-    /// Whether the input defines its own root type, because it consists of a single type and its
-    /// dependencies.
+    /// Whether this is Pulsar registry data or a single Avro file, which normally consist of one root type
+    /// and its dependencies. Also true for an [IDL file or protocol](Self::is_avro_collection) whose root has
+    /// yet to be selected.
     pub fn names_root(&self) -> bool {
         self.stored().is_some() || self.avro_document().is_some()
     }
@@ -213,10 +215,10 @@ impl LoadedVersion {
                 .is_some_and(|schema| schema.schema_type().is_avro())
     }
 
-    /// Returns the full names of the candidate root messages.
+    /// Returns the full names of the candidate roots.
     ///
-    /// Registry data has a single root (the value, for a key/value schema). For files, the
-    /// candidates are the top-level messages of every file that is not imported.
+    /// An Avro schema and registry data have at most one (the value, for a key/value schema). For Protobuf
+    /// files, the candidates are the top-level messages of every file that is not imported.
     pub fn roots(&self) -> Vec<String> {
         if let Some(files) = self.files() {
             let roots = files.roots().into_iter();
@@ -230,7 +232,7 @@ impl LoadedVersion {
 
     /// Returns the Protobuf files. For registry data, reconstructs them from the message or value
     /// schema.
-    pub fn declarations(&self) -> Option<Arc<FileSet>> {
+    pub fn files_or_reconstructed(&self) -> Option<Arc<FileSet>> {
         if let Some(files) = self.files() {
             return Some(Arc::clone(files));
         }

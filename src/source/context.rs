@@ -56,7 +56,7 @@ impl<'a> LoadContext<'a> {
     }
 
     /// Locates a source if it is a directory that may hold versions.
-    pub fn locate_versions(&self, source: &Source) -> Result<Option<TreePath>> {
+    pub fn locate_version_directory(&self, source: &Source) -> Result<Option<TreePath>> {
         if source.may_list_versions()
             && let Some(place) = self.locate(source)?
             && place.is_dir()?

@@ -36,8 +36,9 @@ pub(super) fn may_rewrite_files(directory: &Path) -> Result<bool> {
         .any(|word| text.contains(word)))
 }
 
-/// Returns the contents of a file as they would be committed, given its contents `on_disk`. Fails if
-/// `working-tree-encoding` applies to the file, and the file differs from its staged version.
+/// Returns the staged contents of a file if only `ident` can have changed them, and otherwise the contents
+/// `on_disk`. Fails if the file differs from its staged version, and has a `working-tree-encoding` other than
+/// UTF-8.
 pub(super) fn undo_rewrites(
     repositories: &Repositories,
     path: &Path,

@@ -34,7 +34,8 @@ pub struct ChangedFiles {
 }
 
 impl ChangedFiles {
-    /// Compares `old` with `new`, or with the working tree if that is `None`.
+    /// Compares `old` with `new`. If `new` is `None`, compares with the working tree, including the untracked
+    /// files that git lists.
     pub(super) fn in_git(old: &Snapshot, new: Option<&Snapshot>) -> Result<Self> {
         let mut changes = Self::default();
         for changed in old.diff(new)? {
@@ -55,8 +56,10 @@ impl ChangedFiles {
         let repository = &old.repository;
         let work_tree = repository.work_tree_files()?;
         for path in work_tree.untracked() {
-            changes.add_new(path.into());
+            changes.add_untracked(path.into());
         }
+        // `git diff` does not look at files that are marked `--assume-unchanged`, for example, so assume that
+        // they changed. A file that a sparse checkout omits is not deleted.
         for path in work_tree.hidden_from_diff().map(PathBuf::from) {
             if !repository.work_tree_lacks(&path)? {
                 changes.paths.entry(path).or_insert(FileChange::Edited);
@@ -120,7 +123,7 @@ impl ChangedFiles {
 
     /// Records an untracked file. After `git rm --cached`, git lists a file as both deleted and untracked,
     /// which makes it an edit.
-    fn add_new(&mut self, path: PathBuf) {
+    fn add_untracked(&mut self, path: PathBuf) {
         self.paths
             .entry(path)
             .and_modify(|change| *change = FileChange::Edited)

@@ -28,7 +28,7 @@ pub(super) enum CiFact {
     Ref,
 }
 
-/// If several variables hold the same fact, the first one wins.
+/// If several variables hold the same branch, tag or commit fact, the first one that is set wins.
 pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("CI", IsCi),
     // https://docs.github.com/en/actions/reference/workflows-and-actions/variables

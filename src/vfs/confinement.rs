@@ -68,7 +68,7 @@ impl Repositories {
         Ok(disk::real(directory)?.unwrap_or(real))
     }
 
-    /// Fails if a file is untracked and has no input extension. A pull request must not be able to make
+    /// Fails if a file is untracked and `is_input` rejects its name. A pull request must not be able to make
     /// us read arbitrary files, because findings would reveal names and values from them.
     pub fn reject_secret(&self, path: &Path, is_input: FileFilter) -> Result<()> {
         let Some(real) = disk::real(path)? else {
@@ -123,8 +123,8 @@ impl Repositories {
         Ok(is_in_repository && self.is_tracked(symlink)? != Some(false))
     }
 
-    /// Whether the canonical path `real` is an untracked regular file. Pipes are exempt because they
-    /// come from the user's shell.
+    /// Whether the canonical path `real` is an untracked regular file, as is every file outside a usable
+    /// repository. Pipes are exempt because they come from the user's shell.
     fn is_untracked_file(&self, real: &Path) -> Result<bool> {
         Ok(real.is_file() && self.is_tracked(real)? != Some(true))
     }

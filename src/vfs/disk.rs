@@ -48,7 +48,7 @@ fn is_from_shell(path: &Path) -> bool {
     matches!(directory, Some("/dev/fd" | "/proc/self/fd"))
 }
 
-/// Reads standard input. Fails if called twice.
+/// Reads standard input. Fails if it is blank or too large, or if called twice.
 pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     static IS_READ: AtomicBool = AtomicBool::new(false);
 

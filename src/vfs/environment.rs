@@ -1,4 +1,4 @@
-//! A snapshot of the environment variables, used to detect CI systems and git hooks.
+//! The environment variables of a run, used to detect CI systems and git hooks.
 
 use std::ffi::{OsStr, OsString};
 use std::fmt;
@@ -50,13 +50,15 @@ impl Environment {
             .any(|value| value != "false" && value != "0")
     }
 
-    /// Whether the program is running under the [pre-commit](https://pre-commit.com) framework.
+    /// Whether the program is running under the [pre-commit](https://pre-commit.com) framework, at any
+    /// stage. For git's own `pre-commit` hook, see [`Self::is_commit_hook`].
     pub fn is_pre_commit(&self) -> bool {
         self.get_os("PRE_COMMIT").is_some()
     }
 
     /// Whether the program is running in a `git commit` or `git merge` hook. Always false in CI,
-    /// where a stray variable must not disable the check.
+    /// where a stray variable must not disable the check. Also false if the pre-commit framework runs on a
+    /// range of existing commits, as with `--to-ref`.
     pub fn is_commit_hook(&self) -> bool {
         self.get("GIT_INDEX_FILE").is_some() && !self.is_ci() && self.end_of_range().is_none()
     }

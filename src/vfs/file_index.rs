@@ -104,6 +104,7 @@ impl FileIndex {
         &self.files
     }
 
+    /// Returns the symlinks to files, and the files behind symlinks to directories.
     pub fn symlinks(&self) -> &[IndexedSymlink] {
         &self.symlinks
     }
@@ -124,7 +125,7 @@ impl FileIndex {
             .or_else(|| self.symlink_to_file(path)?.target.as_deref())
     }
 
-    /// Whether there is a file or symlink under `directory`.
+    /// Whether there is an indexed file, or a symlink that is listed as one, under `directory`.
     pub fn has_any_below(&self, directory: &str) -> bool {
         let mut files = sorted_below(&self.files, String::as_str, directory);
         files.next().is_some() || symlinks_below(&self.symlinks, directory).next().is_some()
@@ -157,7 +158,8 @@ impl FileIndex {
     ///
     /// Prefers the file sharing the most directories with `importer`, then the shallowest, then the
     /// first by name. Test fixtures are a last resort unless `importer` is in the same test
-    /// directory.
+    /// directory. The result is never `importer` itself. If no path ends with `import`, falls back to
+    /// [`Self::find_above_root`].
     pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
         Some(self.find_match(import, importer)?.path)
     }
@@ -221,7 +223,8 @@ impl FileIndex {
         Some(self.entry((*index)?).name)
     }
 
-    /// Returns the indices of the files whose trailing path components match `import` in any case.
+    /// Returns the indices of the files whose trailing path components match `import` in any case. A symlink
+    /// only counts if its target is indexed too.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {
         let by_ending = self.by_ending.get_or_init(|| {
             (0..self.files.len() + self.symlinks.len())
@@ -269,6 +272,7 @@ impl FileIndex {
                     continue;
                 }
                 let best = nearest.entry(directory.to_owned()).or_default();
+                // The second entry must be a different file, and not a symlink to the first.
                 if best.len() < 2 && best.iter().all(|&other| self.entry(other).path != path) {
                     best.push(index);
                 }
@@ -341,7 +345,8 @@ fn compare_ends(one: &str, other: &str) -> Ordering {
     one.cmp(other.bytes().rev().map(lowercase))
 }
 
-/// Returns the ancestors of `path`, from its parent up to the root.
+/// Returns the ancestors of `path`, from its parent up to the root: `a/b`, `a` and the empty string for
+/// `a/b/c.proto`.
 pub fn directories(path: &str) -> impl Iterator<Item = &str> {
     let slashes = path.rmatch_indices('/');
     slashes.map(|(slash, _)| &path[..slash]).chain([""])

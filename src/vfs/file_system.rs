@@ -105,7 +105,7 @@ impl FileSystem {
     pub(super) fn list(&self, directory: &Path) -> Result<Vec<Child>> {
         let on_disk = match self.stand_in(directory)? {
             Some(StandIn::Target(target)) => return self.list(&target),
-            Some(StandIn::Staged(..)) => return self.left_out_children(directory),
+            Some(StandIn::Staged(..)) => return self.omitted_children(directory),
             None if directory.as_os_str().is_empty() => Path::new("."),
             None => directory,
         };
@@ -119,13 +119,13 @@ impl FileSystem {
             .checkout
             .is_some_and(|checkout| checkout.may_be_sparse)
         {
-            children.extend(self.left_out_children(on_disk)?);
+            children.extend(self.omitted_children(on_disk)?);
         }
         Ok(children)
     }
 
     /// Lists the entries of `directory` that a sparse checkout omits.
-    fn left_out_children(&self, directory: &Path) -> Result<Vec<Child>> {
+    fn omitted_children(&self, directory: &Path) -> Result<Vec<Child>> {
         let Some(LocatedPath { repository, path }) = self.repositories.try_locate(directory)?
         else {
             return Ok(Vec::new());
@@ -237,9 +237,9 @@ impl FileSystem {
     fn facts(&self, directory: &Path) -> Result<Arc<DirectoryFacts>> {
         cached(&self.directories, directory, || {
             let directory: PathBuf = directory.components().collect();
-            let is_plain = disk::file_type(&directory)?.is_some_and(|found| found.is_dir());
+            let is_real_dir = disk::file_type(&directory)?.is_some_and(|found| found.is_dir());
             let mut facts = match (directory.parent(), directory.file_name()) {
-                (Some(parent), Some(name)) if is_plain => {
+                (Some(parent), Some(name)) if is_real_dir => {
                     let outer = self.facts(parent)?;
                     DirectoryFacts {
                         real: outer.real.join(name),

@@ -1,6 +1,6 @@
 //! File trees on disk, in memory and in git, behind one interface: [`FileTree`].
 //!
-//! Start with `tree`, which defines that interface. The other modules fall into four groups:
+//! Start with `tree`, which defines that interface. Most other modules fall into four groups:
 //!
 //! - Storage: `file_system` (on top of `disk` and `attributes`), `memory` and `git` hold the files.
 //! - Listings: `file_index` and `linked_files` list the schemas of a tree, and `changed_files` lists the

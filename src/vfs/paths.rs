@@ -56,7 +56,7 @@ impl RepoPaths {
     }
 
     /// Returns the `/`-separated path relative to the repository root. Paths outside the repository
-    /// are unchanged. Returns `None` for stdin and registries.
+    /// are unchanged. Returns `None` for stdin, registries and [embedded](Origin::Embedded) schemas.
     pub fn path(&self, origin: &Origin) -> Option<String> {
         if origin.is_in_git() {
             return Some(origin.path().to_owned());
@@ -97,7 +97,8 @@ pub type FileFilter = fn(&Path) -> bool;
 pub struct FileTypes {
     /// The suffixes of schema sources, each with its dot.
     pub schema_suffixes: &'static [&'static str],
-    /// Selects schema sources, and all other files that can contain a schema.
+    /// Selects the *inputs*: schema sources, and all other files that can contain a schema, such as
+    /// descriptor sets.
     pub is_input: FileFilter,
 }
 
@@ -174,7 +175,7 @@ pub fn without_dots(path: &Path) -> Option<PathBuf> {
     Some(resolved)
 }
 
-/// Makes `path` relative to the working directory.
+/// Makes `path` relative to the working directory, as [`relative_to`] does.
 pub fn relative_to_here(path: &Path) -> PathBuf {
     let Some(working) = working_directory() else {
         return path.to_owned();
@@ -182,7 +183,8 @@ pub fn relative_to_here(path: &Path) -> PathBuf {
     absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
 }
 
-/// Makes `path` relative to `working`. Both must be absolute.
+/// Makes `path` relative to `working`. Both must be absolute. The result stays absolute if they share no
+/// directory but the root.
 pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
     // Most paths are below the working directory, and comparing strings is much faster.
     if let (Some(working), Some(path)) = (working.to_str(), path.to_str())
@@ -198,7 +200,7 @@ pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
         .zip(path.components())
         .take_while(|(one, other)| one == other)
         .count();
-    // If only the root is shared, the absolute path is shorter.
+    // `/srv/a.proto` is shorter than `../../srv/a.proto`.
     if shared <= 1 {
         return path.to_owned();
     }

@@ -91,6 +91,7 @@ impl VersionOrder {
         &self.numbers
     }
 
+    /// Whether several numbers were written, including trailing zeros: true for `2.0`, false for `2`.
     pub(super) fn has_several_numbers(&self) -> bool {
         self.precision > 1
     }

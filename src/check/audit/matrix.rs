@@ -17,13 +17,14 @@ const MAX_WORK: usize = 200_000_000;
 /// Minimum cost of comparing two versions, in declarations.
 const MIN_WORK_PER_PAIR: usize = 100;
 
-const READABLE: Cell = Cell {
+const COMPATIBLE: Cell = Cell {
     verdict: Verdict::Compatible,
     impact: Some(Impact::None),
     rule: None,
     is_about_calls: false,
 };
-const UNREADABLE: Cell = Cell {
+/// The cell for a version that failed to load, or that lacks the root.
+const NOT_LOADED: Cell = Cell {
     verdict: Verdict::Invalid,
     impact: None,
     rule: None,
@@ -91,12 +92,12 @@ impl MatrixRow {
         }
     }
 
-    /// Appends placeholder cells for two versions that cannot be compared because one failed to
-    /// load.
-    pub fn add_unreadable(&mut self) {
+    /// Appends placeholder cells for two versions that cannot be compared because one is not
+    /// [usable](CheckContext::is_usable).
+    pub fn add_not_loaded(&mut self) {
         self.cells.push(BothWays {
-            backward: UNREADABLE,
-            forward: UNREADABLE,
+            backward: NOT_LOADED,
+            forward: NOT_LOADED,
         });
     }
 }
@@ -140,8 +141,8 @@ fn cell(
     let compared = match writer.cmp(&reader) {
         Ordering::Less => rows[writer].cells[reader - writer - 1].backward,
         Ordering::Greater => rows[reader].cells[writer - reader - 1].forward,
-        Ordering::Equal if context.is_readable(writer) => READABLE,
-        Ordering::Equal => UNREADABLE,
+        Ordering::Equal if context.is_usable(writer) => COMPATIBLE,
+        Ordering::Equal => NOT_LOADED,
     };
     if compared.verdict != Verdict::Compatible {
         return compared;
@@ -200,7 +201,7 @@ fn worst_cell(
         .iter()
         .map(|result| result.cell(context.levels(), direction))
         .max_by_key(|cell| (cell.verdict, cell.impact))
-        .unwrap_or(READABLE)
+        .unwrap_or(COMPATIBLE)
 }
 
 /// Returns the first few incompatibilities in `direction`.

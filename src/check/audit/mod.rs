@@ -36,7 +36,7 @@ pub struct Audit {
     /// For each version, the results selected by the strategy, with only the violations that the
     /// version introduced.
     pub results_by_version: Vec<Vec<ComparisonResult>>,
-    /// Summaries of those results, including violations introduced by earlier versions.
+    /// The verdicts of those results, which also count the violations that earlier versions introduced.
     pub comparisons: Vec<Comparison>,
     /// The compatibility matrix, or `None` if the history is too large.
     pub matrix: Option<Matrix>,
@@ -55,10 +55,10 @@ impl Audit {
         let rows = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
             let new_row = |existing| AuditRow::new(existing, has_matrix.then(MatrixRow::default));
             let mut rows: Vec<AuditRow> = runs[index].clone().map(new_row).collect();
-            for proposed in runs[index..].iter().take(reach) {
+            for run in runs[index..].iter().take(reach) {
                 let mut shared = SharedResults::default();
                 for row in &mut rows {
-                    row.compare_with_run(context, proposed.clone(), &mut shared);
+                    row.compare_with_run(context, run.clone(), &mut shared);
                 }
             }
             rows

@@ -12,7 +12,8 @@ use crate::model::Change;
 pub struct ReportedRejections(HashSet<RejectionKey>);
 
 impl ReportedRejections {
-    /// Filters out the rejections that the previous version already had.
+    /// Filters out the rejections that the previous version already had, and remembers those in `results`
+    /// for the next call. Versions must be passed oldest first.
     pub fn only_new(&mut self, mut results: Vec<ComparisonResult>) -> Vec<ComparisonResult> {
         let reported = mem::replace(&mut self.0, rejection_keys(&results));
         for result in &mut results {

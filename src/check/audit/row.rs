@@ -7,7 +7,7 @@ use std::ops::Range;
 use foldhash::HashSet;
 
 use super::matrix::MatrixRow;
-use crate::check::compare::{compare, summarize};
+use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
 use crate::check::violation_key::{ViolationKey, keys_of};
 use crate::lang::ComparisonResult;
@@ -17,11 +17,11 @@ use crate::registry::CheckRequest;
 /// The comparisons of one existing version with all later versions.
 pub struct AuditRow {
     existing: usize,
-    /// The violations of the latest readable version that this row has compared so far.
+    /// The violations of the latest usable version that this row has compared so far.
     known: HashSet<ViolationKey>,
     /// The results selected by the strategy, with only newly introduced violations.
     pub results: Vec<ComparisonResult>,
-    /// Summaries of the compared results, including violations introduced by earlier versions.
+    /// The verdicts of the results, which also count the violations that earlier versions introduced.
     pub comparisons: Vec<Comparison>,
     /// `None` if the audit has no matrix.
     pub matrix_row: Option<MatrixRow>,
@@ -88,12 +88,12 @@ impl AuditRow {
             add_to_matrix(matrix_row, context, indices, &results, shared);
         }
         for result in &results {
-            self.comparisons.extend(summarize(context, result));
+            self.comparisons.extend(comparisons_of(context, result));
         }
 
-        // Keep `known` unchanged across an unreadable version, so that its changes are not
+        // Keep `known` unchanged across an unusable version, so that its changes are not
         // reported again afterwards.
-        let made_earlier = if context.are_readable(indices) {
+        let made_earlier = if context.are_usable(indices) {
             mem::replace(&mut self.known, keys_of(context, &results))
         } else {
             HashSet::default()
@@ -120,7 +120,9 @@ impl AuditRow {
         });
         violations.shrink_to_fit();
 
-        // There can be hundreds of thousands of results, and most contain nothing new.
+        // There can be hundreds of thousands of results, and most contain nothing new. An incomplete
+        // result is kept for its diagnostics, and that of adjacent versions for the advice, which uses its
+        // `rollout` and `opposite`.
         if !violations.is_empty() || result.is_incomplete || result.is_latest() {
             self.results.push(ComparisonResult {
                 violations,
@@ -131,6 +133,9 @@ impl AuditRow {
 }
 
 /// Whether the results of one pair also hold for other pairs with the same schemas.
+///
+/// The results of adjacent versions do not, because more rules apply to them. Incomplete results are not
+/// shared either, since each pair must report its own diagnostics.
 fn can_share(
     context: &CheckContext<'_>,
     indices: OldNew<usize>,
@@ -141,7 +146,7 @@ fn can_share(
     let names = [indices.old, indices.new].map(|index| context.version(index).origin.to_string());
     let mut violations = results.iter().flat_map(|result| &result.violations);
 
-    context.are_readable(indices)
+    context.are_usable(indices)
         && !results
             .iter()
             .any(|result| result.is_incomplete || result.is_latest())
@@ -165,8 +170,8 @@ fn add_to_matrix(
     selected: &[ComparisonResult],
     shared: &mut SharedResults,
 ) {
-    if !context.are_readable(indices) {
-        row.add_unreadable();
+    if !context.are_usable(indices) {
+        row.add_not_loaded();
         return;
     }
     if is_selected(context, indices) && context.options.strategy.directions() == Direction::BOTH {

@@ -39,15 +39,18 @@ impl<'a> Advice<'a> {
 
         let all: Vec<_> = violations_by_key.values().flatten().copied().collect();
         let rollout = Rollout::from_results(results);
-        // A removal normally makes every upgrade order unsafe. The exception is a removal that is
-        // among these violations, since the suggested order accounts for it.
-        let has_passing_removal = (rollout.removals != Removals::None
+        // A removal normally makes every upgrade order unsafe, and so does a number that was reused in an
+        // earlier version. The exception is a removal that is among these violations, since the suggested
+        // order accounts for it.
+        let has_unsafe_removal = (rollout.removals != Removals::None
             || rollout.has_inherited_reuse)
-            && !all.iter().any(|violation| is_removal(violation));
+            && !all.iter().any(|violation| has_removal(violation));
         let mut steps = HashMap::default();
         let mut safe_for_responses = Vec::new();
         for direction in Direction::BOTH {
-            if has_passing_removal
+            // Readers fail on a type that their Avro union lacks. `Forward` means that clients go first, and
+            // they would call endpoints that old servers do not have.
+            if has_unsafe_removal
                 || rollout.changes_union
                 || (direction == Direction::Forward && rollout.adds_endpoints)
             {
@@ -86,7 +89,8 @@ impl<'a> Advice<'a> {
 
         // Every strategy checks responses in both directions, so switching strategies does not
         // help.
-        if harmful(violations).any(|violation| violation.is_in_response) {
+        if maybe_harmful(violations).any(|violation| violation.is_in_response) {
+            // The advice is to accept the change, which has no effect if it blocks a deployment.
             if group.blocks_deployment() || !self.safe_for_responses.contains(&safe) {
                 return None;
             }
@@ -129,7 +133,7 @@ fn how_to_pass(
         || errors
             .iter()
             .any(|error| error.confluent_rejection.is_some());
-    if is_rejected || harmful(&errors).next().is_some() {
+    if is_rejected || maybe_harmful(&errors).next().is_some() {
         return None;
     }
 
@@ -191,10 +195,11 @@ fn errors_in<'v>(
 /// `requests` direction and responses in the opposite direction.
 fn breaks_calls(levels: &LevelPolicy, violations: &[&AnyViolation], requests: Direction) -> bool {
     let errors = errors_in(levels, violations, requests);
-    harmful(&errors).any(|error| error.direction != Some(requests) || !is_only_in_responses(error))
+    maybe_harmful(&errors)
+        .any(|error| error.direction != Some(requests) || !is_only_in_responses(error))
 }
 
-fn is_removal(violation: &AnyViolation) -> bool {
+fn has_removal(violation: &AnyViolation) -> bool {
     violation
         .changes
         .iter()
@@ -211,8 +216,8 @@ fn is_only_in_responses(violation: &AnyViolation) -> bool {
 
 /// Returns the safe direction, if values are known to be affected in exactly one direction.
 fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
-    let broken = harmful(violations).next()?.direction?;
-    for violation in harmful(violations) {
+    let broken = maybe_harmful(violations).next()?.direction?;
+    for violation in maybe_harmful(violations) {
         if violation.direction != Some(broken) || violation.impact.is_none() {
             return None;
         }
@@ -220,9 +225,9 @@ fn safe_direction(violations: &[&AnyViolation]) -> Option<Direction> {
     Some(broken.opposite())
 }
 
-/// Returns the violations not known to be harmless. Skips registry rejections, which do not
+/// Returns the violations not known to be harmless. Skips a Confluent registry's rejections, which do not
 /// indicate the impact on values.
-fn harmful<'c>(violations: &[&'c AnyViolation]) -> impl Iterator<Item = &'c AnyViolation> {
+fn maybe_harmful<'c>(violations: &[&'c AnyViolation]) -> impl Iterator<Item = &'c AnyViolation> {
     violations.iter().copied().filter(|violation| {
         violation.impact != Some(Impact::None) && violation.confluent_rejection.is_none()
     })

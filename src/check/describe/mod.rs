@@ -91,6 +91,7 @@ impl<'a> Describer<'a> {
             findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
+        // Only whole files have a size, and a version without any schemas counts as whole files, too.
         if size.is_some() || context.history.versions[proposed].is_empty() {
             findings.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
         }
@@ -159,15 +160,15 @@ impl<'a> Describer<'a> {
         main.violation.node.signature().map(Box::new)
     }
 
-    /// Describes the `shown` violation, with help text for the whole group.
+    /// Describes one violation of `group`, with help text for the whole group.
     fn description(
         &mut self,
         group: &ViolationGroup<'_>,
-        shown: LeveledViolation<'_>,
+        leveled: LeveledViolation<'_>,
         alternative: Option<String>,
     ) -> Description {
-        let node = &shown.violation.node;
-        let mut description = node.describe(shown.violation);
+        let node = &leveled.violation.node;
+        let mut description = node.describe(leveled.violation);
         if let Some(edit) = node.backward_repair() {
             description = description.or(advice::with_backward_strategy(self.context, edit));
         }
@@ -259,7 +260,7 @@ impl<'a> Describer<'a> {
                 .contains(&key)
         };
 
-        let later = (old + 1..result.proposed).filter(|&index| context.is_readable(index));
+        let later = (old + 1..result.proposed).filter(|&index| context.is_usable(index));
         let later: Vec<_> = later.collect();
         let (&latest, between) = later.split_last()?;
         // Use a binary search, because each probe is a full comparison. If the break was added, undone
@@ -310,7 +311,8 @@ impl<'a> Describer<'a> {
             return None;
         }
 
-        // An accepted finding does not need fixing.
+        // An accepted finding does not need its own fix. The fix of another violation is still offered: a
+        // field whose removal was accepted should be reserved anyway.
         if group.main().violation.node.fixable().is_some() && *status != Status::Open {
             return None;
         }
@@ -332,10 +334,11 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// Returns the files of a group's errors and warnings, except the one that the finding points at.
+/// Returns the other files in which the main violation's rule reports an error or warning against the same
+/// version. Leaves out the file of `location`, which the finding points at.
 ///
 /// A repository can keep one schema twice. Without these names, the author would repair one copy, and fail again.
-fn files_of_copies(group: &ViolationGroup<'_>, shown: Option<&Location>) -> Vec<Origin> {
+fn files_of_copies(group: &ViolationGroup<'_>, location: Option<&Location>) -> Vec<Origin> {
     let file_of = |leveled: LeveledViolation<'_>| {
         let node = &leveled.violation.node;
         Some(node.new_location().or_else(|| node.old_location())?.file)
@@ -346,11 +349,11 @@ fn files_of_copies(group: &ViolationGroup<'_>, shown: Option<&Location>) -> Vec<
             && leveled.violation.rule == main.violation.rule
     });
     let mut files = copies.filter_map(file_of).unique().collect_vec();
-    let shown = shown
+    let main_file = location
         .map(|location| &location.file)
         .or(files.first())
         .cloned();
-    files.retain(|file| Some(file) != shown.as_ref());
+    files.retain(|file| Some(file) != main_file.as_ref());
     files
 }
 

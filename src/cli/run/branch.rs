@@ -82,7 +82,7 @@ fn changed_baselines(
             let keeps_versions = LazyCell::new(|| {
                 !denies_changed_settings(selection)
                     && subject.strategy.is_some_and(Strategy::is_transitive)
-                    && holds_histories(inputs, &branch.on_target(baseline)) == Ok(true)
+                    && holds_histories(inputs, &branch.in_base_commit(baseline)) == Ok(true)
             });
             let counts = |change| change != FileChange::Added || !*keeps_versions;
             violations.extend(branch.changed_baseline(baseline, &inputs.proposed, counts)?);

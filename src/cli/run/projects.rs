@@ -71,7 +71,7 @@ impl Project {
         // Only the target branch's accept files apply. Read them from there, since the current
         // branch may have edited them.
         match Branch::find(inputs, None)? {
-            BranchSearch::Found(branch) => Ok(Some(branch.on_target(&on_disk))),
+            BranchSearch::Found(branch) => Ok(Some(branch.in_base_commit(&on_disk))),
             BranchSearch::BaseNotFetched(Incomplete { why, .. }) if directory.exists() => {
                 let what = MissingData::AcceptedBreaks;
                 let incomplete = Incomplete { what, why };

@@ -136,7 +136,8 @@ pub trait CopyComparer: Sized {
     fn site(&self, definition: &Self::Definition) -> CopySite;
 
     /// Compares the `ambiguities` under every reading, and adds the violations to `certain`, the result
-    /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`].
+    /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`]. Uncertain renames are
+    /// then skipped silently, since they only add warnings.
     fn settle(
         &self,
         ambiguities: &[Ambiguity<Self::Definition>],
@@ -212,7 +213,7 @@ impl<C: CopyComparer> Readings<'_, C> {
             });
             if ambiguity.is_service
                 && ambiguity.kind == AmbiguityKind::Deleted
-                && let Some(sites) = self.unreported(variants)
+                && let Some(sites) = self.mark_reported(variants)
             {
                 self.report(copy_conflict::deleted_service(sites));
             }
@@ -230,6 +231,7 @@ impl<C: CopyComparer> Readings<'_, C> {
         };
 
         let mut reading = self.compare(variants)?;
+        // Keep the violations about reading a member. The type itself is already reported as removed.
         reading.violations.retain(|violation| {
             let kind = violation.node.element().kind;
             violation.class.is_about_reading()
@@ -354,7 +356,7 @@ impl<C: CopyComparer> Readings<'_, C> {
     ) {
         if self.request.is_wanted(&copy_conflict::RULE)
             && let Some(first) = self.first_break(reading)
-            && let Some(mut sites) = self.unreported(variants)
+            && let Some(mut sites) = self.mark_reported(variants)
         {
             sites.old.location = first.node.old_location().or(sites.old.location);
             sites.new.location = first.node.new_location().or(sites.new.location);
@@ -365,9 +367,9 @@ impl<C: CopyComparer> Readings<'_, C> {
         }
     }
 
-    /// Returns the sites of two variants, and marks their pair of files as reported. `None` if it already
-    /// was.
-    fn unreported(
+    /// Returns the sites of two variants, and marks their pair of files as reported. `None` if the pair
+    /// already was.
+    fn mark_reported(
         &mut self,
         variants: OldNew<&Variant<C::Definition>>,
     ) -> Option<OldNew<CopySite>> {
@@ -382,7 +384,8 @@ impl<C: CopyComparer> Readings<'_, C> {
     }
 }
 
-/// Whether a violation is an error, regardless of `--deny warnings`.
+/// Whether a violation is an error under the user's level for its rule, or else under the profile. Ignores
+/// `--deny warnings`.
 fn is_break(request: &ComparisonRequest<'_>, violation: &AnyViolation) -> bool {
     match request.levels.level_of(violation.rule) {
         Some(level) => level == Level::Error || violation.is_undecided,

@@ -39,7 +39,7 @@ pub trait Definition: Copy {
     fn file_digest(self) -> u64;
 }
 
-/// Whether a file can hold the live copy of a production type.
+/// Whether a file can hold the copy of a type that production programs use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum FileRole {
     Production,
@@ -98,16 +98,16 @@ impl<D: Definition> Pairing<D> {
     /// Only call this for a change that [merges](Self::has_merges) copies. If `a/` and `b/` are merged
     /// into `common/`, the users of a copy that stays in `c/` may be meant to switch to `common/`, too.
     pub fn add_left_behind(&mut self, copies: &OldNew<Vec<D>>) {
-        let live = copies.as_ref().map(|side| {
+        let checked = copies.as_ref().map(|side| {
             side.iter()
                 .copied()
                 .filter(|copy| copy.is_selected() && copy.role() == FileRole::Production)
                 .collect_vec()
         });
-        let displaced = displaced(&live);
+        let displaced = displaced(&checked);
         let gone: HashSet<_> = displaced.old.iter().map(|old| old.path()).collect();
         if !gone.is_empty() {
-            let stayed = live
+            let stayed = checked
                 .old
                 .into_iter()
                 .filter(|old| !gone.contains(&old.path()))
@@ -116,44 +116,46 @@ impl<D: Definition> Pairing<D> {
         }
     }
 
-    /// Runs steps 3 and 4 for the definitions of one name that are `left` after the search for renames.
+    /// Runs steps 3 and 4 for the definitions of one name that are still `unpaired` after the search for
+    /// renames.
     ///
     /// `copies` has all definitions of that name. `is_deleted` tells whether the whole file of an old
     /// definition is gone.
     pub fn add_leftovers(
         &mut self,
-        mut left: OldNew<Vec<D>>,
+        mut unpaired: OldNew<Vec<D>>,
         copies: &OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
         let others = OtherCopies::new(copies);
-        // A definition that was moved to an archive counts as deleted with its file.
+        // If the name has a backup in an archive, all of its old definitions count as deleted with their files.
         let is_deleted = |old| is_deleted(old) || !others.backups.0.is_empty();
-        let production = left
+        let production = unpaired
             .as_ref()
             .map(|side| others.backups.with_role(side, FileRole::Production));
-        self.add_gone(production.old, &others, &mut left, is_deleted);
-        self.add_appeared(production.new, &others, &mut left);
+        self.add_gone(production.old, &others, &mut unpaired, is_deleted);
+        self.add_appeared(production.new, &others, &mut unpaired);
 
         // Deleting a test or vendored file is no removal if a checked file still declares the name.
         if copies.new.iter().any(|new| new.is_selected()) {
-            left.old
+            unpaired
+                .old
                 .retain(|old| old.role() == FileRole::Production || !is_deleted(*old));
         }
-        self.unpaired.old.extend(left.old);
-        self.unpaired.new.extend(left.new);
+        self.unpaired.old.extend(unpaired.old);
+        self.unpaired.new.extend(unpaired.new);
     }
 
     /// Step 3: pairs the `gone` production definitions with the production copies that remain or, if
     /// there are none, with auxiliary copies that appeared. Removes the definitions that this explains
-    /// from `left`.
+    /// from `unpaired`.
     fn add_gone(
         &mut self,
         mut gone: Vec<D>,
         OtherCopies {
-            live, auxiliary, ..
+            checked, auxiliary, ..
         }: &OtherCopies<D>,
-        left: &mut OldNew<Vec<D>>,
+        unpaired: &mut OldNew<Vec<D>>,
         is_deleted: impl Fn(D) -> bool,
     ) {
         // If a service is removed from a file that still exists, its clients lose it. That stays a
@@ -164,41 +166,41 @@ impl<D: Definition> Pairing<D> {
             return;
         }
 
-        if !live.new.is_empty() {
+        if !checked.new.is_empty() {
             gone.retain(|old| old.is_selected());
-            self.add_ambiguity(AmbiguityKind::Deleted, &gone, &live.new);
-            left.old.retain(|old| !is_deleted(*old));
+            self.add_ambiguity(AmbiguityKind::Deleted, &gone, &checked.new);
+            unpaired.old.retain(|old| !is_deleted(*old));
         } else if !auxiliary.new.is_empty() {
             self.add_successors(&gone, &auxiliary.new);
             gone.retain(|old| old.is_service() && old.is_selected());
             self.add_ambiguity(AmbiguityKind::Deleted, &gone, &auxiliary.new);
-            left.old.retain(is_lost);
-            left.new.clear();
+            unpaired.old.retain(is_lost);
+            unpaired.new.clear();
         }
     }
 
     /// Step 4: pairs the production definitions that `appeared` with the old production copies or, if
     /// there are none, with auxiliary copies that are gone. Removes the definitions that this explains
-    /// from `left`.
+    /// from `unpaired`.
     fn add_appeared(
         &mut self,
         mut appeared: Vec<D>,
         OtherCopies {
-            live, auxiliary, ..
+            checked, auxiliary, ..
         }: &OtherCopies<D>,
-        left: &mut OldNew<Vec<D>>,
+        unpaired: &mut OldNew<Vec<D>>,
     ) {
         if appeared.is_empty() {
             return;
         }
 
-        if !live.old.is_empty() {
+        if !checked.old.is_empty() {
             appeared.retain(|new| new.is_selected());
-            self.add_ambiguity(AmbiguityKind::Added, &live.old, &appeared);
+            self.add_ambiguity(AmbiguityKind::Added, &checked.old, &appeared);
         } else if !auxiliary.old.is_empty() {
             self.add_successors(&auxiliary.old, &appeared);
-            left.new.retain(|new| new.role() == FileRole::Auxiliary);
-            left.old.clear();
+            unpaired.new.retain(|new| new.role() == FileRole::Auxiliary);
+            unpaired.old.clear();
         }
     }
 
@@ -211,6 +213,7 @@ impl<D: Definition> Pairing<D> {
             return;
         }
 
+        // A pair of two unchecked files is not reported, so there is nothing to choose.
         if !gone.iter().chain(appeared).any(|copy| copy.is_selected()) {
             return;
         }
@@ -307,8 +310,8 @@ impl<D: Definition> Pairing<D> {
 
 /// The copies that steps 3 and 4 can pair with the unpaired definitions of one name.
 struct OtherCopies<D: Definition> {
-    /// The selected production copies.
-    live: OldNew<Vec<D>>,
+    /// The production copies in [checked](Definition::is_selected) files.
+    checked: OldNew<Vec<D>>,
     /// The auxiliary copies that are gone or appeared.
     auxiliary: OldNew<Vec<D>>,
     backups: Backups<D>,
@@ -318,13 +321,13 @@ impl<D: Definition> OtherCopies<D> {
     fn new(copies: &OldNew<Vec<D>>) -> Self {
         let displaced = displaced(copies);
         let backups = Backups::among(&displaced);
-        let live = copies.as_ref().map(|side| {
+        let checked = copies.as_ref().map(|side| {
             let mut production = backups.with_role(side, FileRole::Production);
             production.retain(|copy| copy.is_selected());
             production
         });
         Self {
-            live,
+            checked,
             auxiliary: displaced.map(|side| backups.with_role(&side, FileRole::Auxiliary)),
             backups,
         }
@@ -373,6 +376,8 @@ struct Backups<D: Definition>(HashSet<D::Path>);
 impl<D: Definition> Backups<D> {
     fn among(OldNew { old, new }: &OldNew<Vec<D>>) -> Self {
         let in_archive = |copy: &&D| is_archived(copy.path().as_ref());
+        // If a gone definition was already in an archive, as in a move within `legacy/`, the new one may be
+        // its successor rather than a backup.
         if old.iter().any(|old| in_archive(&old)) {
             return Self(HashSet::default());
         }

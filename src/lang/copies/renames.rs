@@ -16,8 +16,9 @@ use crate::model::OldNew;
 /// The evidence for a possible rename. Greater is stronger, and earlier fields outweigh later ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RenameEvidence {
-    /// False if the package [gains a version](super::gains_version), as from `shop` to `shop.v2`.
-    pub is_same_series: bool,
+    /// False if the package [gains a version](super::gains_version), as from `shop` to `shop.v2`. That is
+    /// more likely to be a copy for a new major version than a rename.
+    pub gains_no_version: bool,
     /// Whether the members are the same.
     pub is_identical: bool,
     /// Breaks ties, in a unit that the caller chooses, such as the number of types that two files share.
@@ -63,7 +64,8 @@ pub struct RenameChoice<T> {
 
 impl<T> RenameChoice<T> {
     /// Goes through the `possible` renames from the strongest `evidence` to the weakest, and settles each
-    /// convincing one that has no equally strong rival.
+    /// convincing one that has no equally strong rival. Among equally strong rivals with identical members,
+    /// the first one is settled.
     ///
     /// `names` returns the old and the new name of a rename. Renames with the same two names are copies
     /// of each other, and not rivals.
@@ -85,15 +87,15 @@ impl<T> RenameChoice<T> {
                 .push(rename);
         }
 
-        for (evidence, mut rivals) in by_evidence.into_iter().rev() {
-            rivals.retain(|rename| is_free(&claimed, names(rename)));
-            let distinct = rivals.iter().map(&names).unique().collect_vec();
-            let successors = distinct.iter().counts_by(|names| names.old);
-            let predecessors = distinct.iter().counts_by(|names| names.new);
+        for (evidence, mut renames) in by_evidence.into_iter().rev() {
+            renames.retain(|rename| is_free(&claimed, names(rename)));
+            let distinct = renames.iter().map(&names).unique().collect_vec();
+            let count_by_old = distinct.iter().counts_by(|names| names.old);
+            let count_by_new = distinct.iter().counts_by(|names| names.new);
 
-            for rename in rivals {
+            for rename in renames {
                 let names = names(&rename);
-                let has_rival = successors[&names.old] > 1 || predecessors[&names.new] > 1;
+                let has_rival = count_by_old[&names.old] > 1 || count_by_new[&names.new] > 1;
                 // Identical rivals are interchangeable, so the first one wins.
                 if has_rival && evidence.is_identical && !is_free(&claimed, names) {
                     continue;

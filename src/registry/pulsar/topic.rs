@@ -203,7 +203,7 @@ fn engines(
     let profile = options.levels.profile;
     let messages = parts.iter().cloned().map(|part| match part {
         Some(schema) => ProtobufVersion::Rooted(Box::new(StoredMessage { schema, profile })),
-        None => ProtobufVersion::Unreadable,
+        None => ProtobufVersion::FailedToLoad,
     });
 
     Engines {

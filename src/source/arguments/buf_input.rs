@@ -27,7 +27,7 @@ struct BufInput<'a> {
     options: &'a str,
 }
 
-/// Suggests the protoward equivalent of a buf input. Returns `None` for other arguments.
+/// Suggests the protoward equivalent of a buf input or a URL. Returns `None` for other arguments.
 pub fn correction(argument: &str) -> Option<String> {
     let (location, options) = argument.split_once('#').unwrap_or((argument, ""));
     let input = BufInput { location, options };

@@ -31,7 +31,7 @@ pub struct Inputs {
     pub against: Vec<Source>,
     /// Whether to read paths from the git index instead of the working tree.
     pub staged: bool,
-    /// Whether the run covers every subject rather than an explicit selection.
+    /// Whether the command line names no path or subject to check, so that the run covers the whole branch.
     pub(crate) covers_branch: bool,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
@@ -102,7 +102,7 @@ impl Inputs {
         })
     }
 
-    /// Whether the check targets the next commit, which won't include untracked files.
+    /// Whether the check probably guards a commit: it has `--staged`, or the pre-commit framework runs it.
     pub(crate) fn is_for_commit(&self) -> bool {
         self.staged || self.environment.is_pre_commit()
     }

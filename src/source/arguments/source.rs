@@ -1,5 +1,5 @@
 //! Parses source arguments: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC`,
-//! `persistent://TOPIC` and `confluent:SUBJECT`. No other module depends on this syntax.
+//! `persistent://TOPIC` and `confluent:SUBJECT`.
 
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
@@ -132,7 +132,8 @@ impl Source {
         }
     }
 
-    /// Whether this source, as a baseline, can be a directory of versions.
+    /// Whether this source, as a baseline, can be a directory of versions. A range or a tag pattern cannot,
+    /// because its commits are the versions.
     pub(crate) fn may_list_versions(&self) -> bool {
         match self {
             Self::Path(_) => true,
@@ -169,8 +170,8 @@ impl Source {
         }
     }
 
-    /// Returns a source for `path` in the same file tree. Git paths are relative to the repository
-    /// root.
+    /// Returns a source for `path` at the same git revision, relative to the repository root. For any other
+    /// kind of source, `path` is on disk.
     pub(crate) fn with_path(&self, path: PathBuf) -> Self {
         match self {
             Self::Git { revision, .. } => Self::Git {

@@ -1,5 +1,5 @@
 //! Detects a file's format. Contents take precedence over the name, because downloads and pipes
-//! have arbitrary names.
+//! have arbitrary names. The main exception is an Avro extension.
 
 use std::path::Path;
 
@@ -59,19 +59,22 @@ impl InputType {
         }
         let path = Path::new(input.path());
         let named = Self::of_name(path);
+        // Trust an Avro extension, because schemas such as `["null", "string"]` and `{"type": "string"}`
+        // would look like registry responses below. An upload file is only a wrapper around a schema, so
+        // it must be read as a response, whatever its name.
         if named == Some(Self::Avro) && !envelope::is_upload(bytes) {
             return Ok(Self::Avro);
         }
 
         // An invalid source can start with `[` or `{`, and a template with `{{`. A `.proto` file is
         // therefore only treated as JSON if its second character also looks like JSON, as in `{"`.
-        let is_named_source = named == Some(Self::Proto);
+        let is_named_proto = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
             [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
-            [b'['] | [b'[', b']'] if !is_named_source => return Ok(Self::Registry),
+            [b'['] | [b'[', b']'] if !is_named_proto => return Ok(Self::Registry),
             [b'{', b'"'] => return detect_object(bytes, input),
-            [b'{', ..] if !is_named_source => return detect_object(bytes, input),
+            [b'{', ..] if !is_named_proto => return detect_object(bytes, input),
             _ => {}
         }
         if named.is_none() && starts_like_idl(bytes) {
@@ -81,7 +84,7 @@ impl InputType {
             return Ok(Self::DescriptorSet);
         }
         // `<<` starts a conflict marker, not a tag.
-        if !is_named_source && start.starts_with(b"<") && start != b"<<" {
+        if !is_named_proto && start.starts_with(b"<") && start != b"<<" {
             return Err(markup_error(bytes, input));
         }
 

@@ -24,19 +24,19 @@ pub struct Reader<'a> {
     context: &'a LoadContext<'a>,
     tree: FileTree,
     /// The files to read from a directory, along with their imports. `None` selects all files.
-    chosen: Option<&'a LoadSelection>,
+    selection: Option<&'a LoadSelection>,
 }
 
 impl<'a> Reader<'a> {
     pub fn new(
         context: &'a LoadContext<'a>,
         tree: FileTree,
-        chosen: Option<&'a LoadSelection>,
+        selection: Option<&'a LoadSelection>,
     ) -> Self {
         Self {
             context,
             tree,
-            chosen,
+            selection,
         }
     }
 
@@ -92,7 +92,9 @@ impl Reader<'_> {
                 tree: &self.tree,
                 path,
                 bytes,
-                move_candidates: self.chosen.map_or(&[], |chosen| &chosen.move_candidates),
+                move_candidates: self
+                    .selection
+                    .map_or(&[], |selection| &selection.move_candidates),
             };
             Content::Schemas(language.load_file(loader, file)?.into())
         } else if input_type == InputType::Native {
@@ -114,7 +116,10 @@ impl Reader<'_> {
     /// Reads the sources in a directory. If the selection has move candidates, `path` can also be a single
     /// file or missing, because the types that moved must still be compared.
     pub fn directory(&self, path: &Path, version: &Arc<Version>) -> HistoryOrErrors {
-        if let Some(listing) = self.chosen.and_then(|chosen| chosen.listing.as_ref()) {
+        if let Some(listing) = self
+            .selection
+            .and_then(|selection| selection.listing.as_ref())
+        {
             return self.load_languages(listing, version);
         }
         let listing = if self.tree.is_dir(path)? {
@@ -136,13 +141,14 @@ impl Reader<'_> {
     ) -> Vec<&'l DirectoryFile> {
         let mut files = Vec::from_iter(&listing.files);
         files.retain(|file| language.owns(&file.name));
-        if let Some(chosen) = self.chosen {
-            files.retain(|file| !chosen.omitted.contains(Path::new(&file.name)));
+        if let Some(selection) = self.selection {
+            files.retain(|file| !selection.omitted.contains(Path::new(&file.name)));
         }
         files
     }
 
-    /// Loads the files of each language. Fails if no language has a valid file.
+    /// Loads the files of each language. An invalid file is recorded in its set, and only fails the whole
+    /// version if every language is known to have no valid file.
     fn load_languages(
         &self,
         listing: &DirectoryListing,
@@ -156,12 +162,15 @@ impl Reader<'_> {
                 tree: &self.tree,
                 path,
                 files: self.files_to_load(listing, language),
-                scope: self.chosen.map(|chosen| chosen.scope).unwrap_or_default(),
-                selection: self.chosen,
+                scope: self
+                    .selection
+                    .map(|selection| selection.scope)
+                    .unwrap_or_default(),
+                selection: self.selection,
             };
             if self
-                .chosen
-                .is_some_and(|chosen| chosen.includes(language, path))
+                .selection
+                .is_some_and(|selection| selection.includes(language, path))
                 || !directory.files.is_empty()
             {
                 sets.push(language.load_directory(&self.context.loader, &directory)?);

@@ -92,6 +92,8 @@ impl<'a> JobLoader<'a> {
 
     /// Puts the commits before the baseline in front of a history that ends with the proposed version.
     fn add_found_versions(&self, job: &Job, history: &mut History) {
+        // If a version failed to load, or there is no usable baseline, the breaks that the branch adds cannot
+        // be told from old breaks.
         let baseline = match history.baseline() {
             _ if history
                 .versions
@@ -100,7 +102,6 @@ impl<'a> JobLoader<'a> {
             {
                 return;
             }
-            // Without a usable baseline, the breaks that the branch adds cannot be told from old breaks.
             Baseline::New(NewSchema::Skipped) | Baseline::Missing => return,
             Baseline::New(_) => None,
             Baseline::Versions(existing) => existing.last().map(|last| last.version.origin.clone()),
@@ -115,14 +116,16 @@ impl<'a> JobLoader<'a> {
         history.former_state = baseline.map(FormerState::Baseline);
     }
 
-    /// Selects the files that the change can affect. The findings are the same as with all files.
+    /// Decides which files to load on each side: those that the change can affect, which yield the same
+    /// findings as all files, and those that types may have moved to or from. Leaves out the files that
+    /// another job or a violation accounts for.
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
         let mut omitted = job.omitted.clone();
         if let Some(changes) = job.changes() {
             // An error can be ignored here, because `links::uncompared` reports it later.
-            omitted
-                .old
-                .extend(links::replaced_files(self.context, &changes).unwrap_or_default());
+            omitted.old.extend(
+                links::files_moved_behind_links(self.context, &changes).unwrap_or_default(),
+            );
         }
 
         // On error, fall back to reading every file, which attributes the error to the right version.
@@ -178,6 +181,8 @@ impl<'a> JobLoader<'a> {
         LoadSelection::affected(loader, directories, listings, job.directory_diff.as_ref())
     }
 
+    /// Loads the existing versions. Also reports the submodules and symlinks that changed between them, and
+    /// version numbers that are out of order.
     fn load_existing(
         &self,
         job: &Job,
@@ -200,8 +205,8 @@ impl<'a> JobLoader<'a> {
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
                 match links::uncompared(self.context, changes, last) {
-                    Ok(found) => history.notes.violations.extend(
-                        found
+                    Ok(links) => history.notes.violations.extend(
+                        links
                             .into_iter()
                             .map(|violation| violation.against(Some(Arc::clone(&last.version)))),
                     ),
@@ -270,7 +275,7 @@ impl<'a> JobLoader<'a> {
             }
 
             let history = self.read_shared(planned, selection, query);
-            // The commits that the user named are exempt, because a pull request cannot add any.
+            // Earlier commits of the checked path are exempt, because a pull request cannot add any.
             if planned.commit.is_none() {
                 size += history
                     .versions
@@ -291,6 +296,7 @@ impl<'a> JobLoader<'a> {
         selection: &LoadSelection,
         query: RegistryQuery<'_>,
     ) -> History {
+        // The cache key includes neither the selection, nor the commit that `read` records, nor the query.
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
             || planned.commit.is_some()
@@ -305,7 +311,8 @@ impl<'a> JobLoader<'a> {
         })
     }
 
-    /// Reports the changes that may concern schemas, but that `proposed` does not include.
+    /// Reports the changes that may concern schemas, but that `proposed` does not include: submodules,
+    /// symlinks and `.json` files. Links are not examined for Pulsar data or a single Avro file.
     fn report_uncovered(
         &self,
         job: &Job,

@@ -16,7 +16,7 @@ use crate::source::formats::is_json_schema;
 use crate::source::plan::ChangeScope;
 use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
 
-/// Reports changed files that contain a named Avro schema, if the project has other Avro files. The
+/// Reports changed `.json` files that contain a named Avro schema, if the project has other Avro files. The
 /// `confluent` profile also reports JSON Schemas.
 pub(super) fn skipped(
     context: &LoadContext<'_>,
@@ -74,6 +74,7 @@ pub(super) fn skipped(
         } else {
             continue;
         };
+        // A file that moved without an edit has no change to report.
         if !moved.contains(&*scope.checked.join(&name)) {
             violations.push(violation.affecting([SourceFile::new(name, outline.namespace())]));
         }

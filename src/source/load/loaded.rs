@@ -9,8 +9,8 @@ use crate::model::{Diagnostics, Exclusions};
 /// Everything loaded for one subject.
 #[derive(Debug, Default)]
 pub struct Loaded {
-    /// One history per proposed schema. Can be empty without an error when a hook runs in a
-    /// repository without schemas.
+    /// One history per job. Can be empty without an error, as when a hook runs in a repository without
+    /// schemas.
     pub histories: Vec<History>,
     /// The violations that belong to no job, such as a changed file that no subject checks. They are
     /// wrapped in a history without schemas, so that they pass through the same pipeline as the others.

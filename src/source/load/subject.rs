@@ -79,7 +79,7 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
     notes.violations.extend(subject.violations.iter().cloned());
     for changes in &subject.outer_changes {
         match links::uncompared(context, changes, &no_schemas) {
-            Ok(found) => notes.violations.extend(found),
+            Ok(violations) => notes.violations.extend(violations),
             Err(error) => notes.diagnostics.push(error),
         }
     }

@@ -25,7 +25,8 @@ use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath, shell_
 use crate::wording;
 
 /// Plans one job per history in a directory, one for the commits of a single file, or otherwise one in
-/// which the arguments are the versions.
+/// which the arguments are the versions. In the last case, further jobs cover the versions that those
+/// arguments add to history directories.
 pub(super) fn audit_jobs(
     context: &LoadContext<'_>,
     options: LoadOptions<'_>,
@@ -41,7 +42,7 @@ pub(super) fn audit_jobs(
         }
     }
     if let [only] = &sources[..] {
-        let jobs = match context.locate_versions(only)? {
+        let jobs = match context.locate_version_directory(only)? {
             Some(directory) => of_directory(context, &directory, roots, diagnostics)?,
             None => Vec::from_iter(of_tracked_file(context, only)?),
         };
@@ -62,8 +63,8 @@ pub(super) fn audit_jobs(
 }
 
 /// Returns the directory `h` if `sources` look like the shell's expansion of `h/*`, and `h` contains a
-/// document such as `README.md`, or several histories. The arguments are then not the versions of one
-/// schema, so the directory is audited instead.
+/// document such as `README.md`, or several histories that are not [one sequence](is_one_sequence). The
+/// arguments are then not the versions of one schema, so the directory is audited instead.
 fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Option<TreePath>> {
     let Ok(Some(parent)) = sources
         .iter()
@@ -221,10 +222,10 @@ fn is_first_version(
         }
     }
     // The `v1/` of the package `shop.v1` is edited in place, so its history is in git.
-    Ok(!only.latest().is_package(context))
+    Ok(!only.latest().is_package_dir(context))
 }
 
-/// Plans the commits that changed a source file, followed by its uncommitted state.
+/// Plans the commits that changed a source file, followed by its uncommitted edits, if any.
 fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<Job>> {
     let disk = context.workspace().disk();
     let Some(path) = source.path().filter(|path| is_schema(path)) else {
@@ -310,7 +311,7 @@ fn of_added_versions(
             let VersionChange::Added(added) = change else {
                 continue;
             };
-            if added.index == 0 || !added.history.declares(options.roots) {
+            if added.index == 0 || !added.history.matches_roots(options.roots) {
                 continue;
             }
             let previous = &added.history.entries[added.index - 1];

@@ -44,8 +44,9 @@ impl Operands {
             .proposed
             .iter()
             .any(|source| source.path().is_some());
+        // A user who names paths, or checks only commits, expects no verdict on the working directory.
         if inputs.proposed.is_empty() || (inputs.covers_branch && reads_checkout) {
-            ensure_start_is_not_ignored(context)?;
+            ensure_working_directory_is_not_ignored(context)?;
         }
         if inputs.staged {
             operands.read_from_index(context)?;
@@ -67,12 +68,12 @@ impl Operands {
         }
         operands.proposed = operands.proposed.into_iter().unique().collect();
 
-        let named = operands.proposed[0].commit();
+        let first_commit = operands.proposed[0].commit();
         if inputs.against.is_empty()
             && let Some(other) = operands
                 .proposed
                 .iter()
-                .find(|source| source.commit() != named)
+                .find(|source| source.commit() != first_commit)
         {
             let help = "put `--against` before the older one, or check one at a time";
             return Err(usage(other, "these schemas are from different revisions").help(help));
@@ -136,7 +137,7 @@ impl Operands {
 fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseCommit>> {
     let checked = match source.commit() {
         Some(name) if context.inputs.environment.end_of_range() == Some(name) => {
-            CheckedRevision::Pushed(name)
+            CheckedRevision::PreCommitRangeEnd(name)
         }
         Some(name) => CheckedRevision::Named(name),
         None => CheckedRevision::WorkTree,
@@ -180,7 +181,7 @@ fn is_in_submodule(path: &Path, workspace: &Workspace) -> Result<bool> {
     }
 }
 
-/// Whether a path is ignored, or outside any repository.
+/// Whether a path is outside any repository, or has ignored files and none in the index.
 fn is_never_staged(path: &Path, workspace: &Workspace) -> Result<bool> {
     let Some(LocatedPath { repository, path }) = workspace.repositories().try_locate(path)? else {
         return Ok(true);
@@ -229,7 +230,7 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
 /// Fails if the working directory is ignored by git and contains schemas, such as a scratch copy of a
 /// project. The check would cover the enclosing repository, and the user would take its result for a
 /// verdict on the ignored schemas.
-fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
+fn ensure_working_directory_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
     let here = Path::new(".");
     if repository_top(here).is_none_or(|top| Some(top) == absolute_path(here)) {
         return Ok(());
@@ -245,6 +246,7 @@ fn ensure_start_is_not_ignored(context: &LoadContext<'_>) -> Result<()> {
 
     let repository = &start.repository;
     let project = repository.path_from_top(&context.inputs.project_directory);
+    // If the project itself is in the ignored directory, its subjects are checked, and not the repository.
     let has_own_subjects = !context.inputs.proposed.is_empty()
         && project.is_some_and(|path| path.starts_with(directory));
     let ignored = repository.ignored_files(directory)?;

@@ -90,7 +90,8 @@ impl BaselinePlanner<'_> {
         Ok(())
     }
 
-    /// Adds the versions in a history directory. Returns whether `place` is one.
+    /// Adds the versions in a history directory. Returns whether `place` is one. An empty directory counts
+    /// as a history without versions.
     fn add_if_history(&mut self, place: &TreePath) -> Result<bool> {
         if !place.is_dir()? {
             return Ok(false);
@@ -117,9 +118,10 @@ impl BaselinePlanner<'_> {
             self.job.provenance.kind = HistoryKind::Commits;
         }
         let tracked = self.find_in_git(path)?;
-        let checked = self
+        let checked_revision = self
             .proposed
             .map(|source| source.commit().unwrap_or("HEAD"));
+        // In the audit of a range, a commit that only changes an imported file is a version, too.
         let imports = match revision {
             Revision::Range(_, end) if self.proposed.is_none() => {
                 let end = tracked.repository.snapshot(name_or_head(end))?;
@@ -139,7 +141,7 @@ impl BaselinePlanner<'_> {
                 first_parent_only: self.proposed.is_none(),
                 ..self.context.checked(&tracked.path)
             },
-            checked,
+            checked_revision,
         )?;
         self.job
             .notes
@@ -211,7 +213,8 @@ impl BaselinePlanner<'_> {
         }
     }
 
-    /// Describes the commit that `revision` resolved to, where the user may expect another one.
+    /// Tells the user where `revision` may not be the baseline that they expect: if it is the checked commit
+    /// itself, a merge base, or a branch that has moved ahead.
     fn explain_baseline(&mut self, revision: &Revision, latest: &Snapshot) -> Result<()> {
         let Snapshot {
             repository,

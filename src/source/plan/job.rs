@@ -31,8 +31,10 @@ pub struct Job {
     /// The files whose contents may differ, if the job compares two directories and git provides no diff,
     /// as in `check new --against old`.
     pub directory_diff: Option<TreeDiff>,
+    /// How far a type may have moved between the versions.
     pub scope: SearchScope,
-    /// The changed files outside the checked path that types may have moved to or from, relative to the repository.
+    /// The changed files outside the checked path that types may have moved to or from, or that an import
+    /// could confuse with each other. Relative to the repository.
     pub move_candidates: Vec<PathBuf>,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
     /// its remaining changes would go unchecked.
@@ -79,7 +81,8 @@ pub enum VersionRole {
     Proposed,
     /// The user asked for this version, so it must be valid.
     Required,
-    /// The latest commit. If it is invalid, it is skipped with a warning, so that the fix can be merged.
+    /// The latest commit of a baseline without `:PATH`. If it is invalid, it is skipped with a warning, so
+    /// that the fix can be merged.
     LatestCommit,
     /// Like `LatestCommit`, but the warning only concerns audits and transitive strategies.
     EarlierCommit,
@@ -105,7 +108,8 @@ impl ChangeScope {
     }
 
     /// Whether a submodule, a symlink or an input changed, other than `files`, which are relative to the
-    /// checked path. Schemas outside the checked path count too, because they may be imported.
+    /// checked path. Schemas outside the checked path count too, because they may be imported. If the
+    /// checked path is a file, it is an input whatever its extension.
     pub fn has_changes_besides(&self, files: &BTreeSet<PathBuf>) -> bool {
         let counts = |file: &Path| match file.strip_prefix(&self.checked) {
             Ok(inside) => (is_input_name(file) || file == self.checked) && !files.contains(inside),

@@ -212,7 +212,8 @@ impl Planner<'_> {
             }
         }
 
-        // A new version in a history directory is compared with its predecessor, not with git.
+        // A new version in a history directory is compared with its predecessor, not with git. The prefix
+        // `tree:` turns off the detection of history directories.
         let histories = match &changes {
             Some(scope) if !source.is_tree() => {
                 HistoryPlanner::new(self.context, self.options, source)?.plan_changes(scope)?
@@ -300,10 +301,11 @@ impl Planner<'_> {
             ..proposed
         });
 
-        // Without git, the changed files come from comparing the two directories.
         if let (None, Some(directories)) = (followed, job.directories()) {
             job.notes.diagnostics.extend(note_on_hidden(directories)?);
         }
+        // Without git, the changed files come from comparing the two directories. That diff would say
+        // nothing about a third version, and a root selects its own files.
         if let Some(directories) = job.directories()
             && job.versions.len() == 2
             && extent == Extent::Files
@@ -315,7 +317,7 @@ impl Planner<'_> {
         Ok(job)
     }
 
-    /// Adds the job of `source` to the plan.
+    /// Completes the job of `source` and adds it to the plan, unless a hook finds no schemas to check.
     ///
     /// Fails if `source` only looks new because git ignores it or spells it in a different case. A new
     /// schema always passes, so either mistake would disable the check.

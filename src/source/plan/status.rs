@@ -359,6 +359,7 @@ impl<'p> Claims<'p> {
         }
     }
 
+    /// Gives each candidate its status. Drops duplicates, and edited files whose contents are equal.
     fn describe(
         &self,
         candidates: impl Iterator<Item = ChangedSchema<'p>>,
@@ -401,7 +402,7 @@ impl<'p> Claims<'p> {
         files: impl Iterator<Item = ChangedSchema<'p>>,
     ) -> impl Iterator<Item = ChangedSchema<'p>> {
         let mut uploads = files.collect_vec();
-        uploads.retain(|file| self.should_be_compared(file) && file.is_changed_upload());
+        uploads.retain(|file| self.lacks_comparison(file) && file.is_changed_upload());
         if let Some(first) = uploads.first() {
             let moved = first.diff.moved_files(may_be_upload);
             uploads.retain(|file| !moved.contains(file.path));
@@ -409,8 +410,9 @@ impl<'p> Claims<'p> {
         uploads.into_iter()
     }
 
-    /// Whether a file is in the checked paths, but no job reads it directly.
-    fn should_be_compared(&self, file: &ChangedSchema<'_>) -> bool {
+    /// Whether a possible upload file needs a comparison that it does not get: it is in the checked paths or
+    /// the project, is not excluded, and no job names it as a version.
+    fn lacks_comparison(&self, file: &ChangedSchema<'_>) -> bool {
         let is_selected = match self.skip_reason(file) {
             None | Some(SkipReason::InputError) => true,
             // A schema file without a subject already gets a `FILE_SKIPPED` warning.

@@ -88,7 +88,7 @@ impl Branch {
     }
 
     /// Maps an on-disk source to the same path in the base commit.
-    pub fn on_target(&self, source: &Source) -> Source {
+    pub fn in_base_commit(&self, source: &Source) -> Source {
         let commit = self.base.commit.as_deref().map(str::to_owned);
         source.at_revision(&commit.map_or(Revision::Index, Revision::Commit))
     }
@@ -117,7 +117,7 @@ impl Branch {
         let mut violations = Vec::new();
         let tracked = LazyCell::new(|| repository.tracked_paths());
         for path in paths {
-            let old = read_settings(&self.diff.roots.old.join(path))?;
+            let old = read_if_exists(&self.diff.roots.old.join(path))?;
             if old.is_none()
                 && !tracked
                     .as_ref()
@@ -132,7 +132,7 @@ impl Branch {
                 }
                 _ => (
                     SettingsRole::Other,
-                    read_settings(&self.diff.roots.new.join(path))?,
+                    read_if_exists(&self.diff.roots.new.join(path))?,
                 ),
             };
 
@@ -247,7 +247,7 @@ impl Branch {
 
 /// Returns a hash of the contents of a file. For a symlink that leads to no file, hashes its target path.
 fn fingerprint(file: &TreePath) -> Result<String> {
-    let mut contents = match read_settings(file) {
+    let mut contents = match read_if_exists(file) {
         // A partial clone lacks the old file, which is not needed to report the edit.
         Err(_) if file.tree.may_be_unfetched(&file.path)? => Some(Vec::new()),
         contents => contents?,
@@ -284,9 +284,9 @@ fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<S
     }
 }
 
-/// Reads a settings file, if it exists. An unreadable file counts as empty, so that a change to it is still
-/// reported.
-fn read_settings(file: &TreePath) -> Result<Option<Vec<u8>>> {
+/// Returns `None` for a missing file or a directory. An unreadable file counts as empty, so that a change to
+/// it is still reported.
+fn read_if_exists(file: &TreePath) -> Result<Option<Vec<u8>>> {
     match file.read(MaxSize::default()) {
         Err(error) if error.kind == ErrorKind::NotFound || file.is_dir()? => Ok(None),
         Err(error) if error.kind == ErrorKind::Unreadable => Ok(Some(Vec::new())),
@@ -330,8 +330,8 @@ fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<
     let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
         return Ok(None);
     };
-    // A release cannot be the branch's base, because the changes since then include work from other
-    // branches.
+    // A range or a tag pattern names no single commit. A release cannot be the branch's base either, because
+    // the changes since then include work from other branches.
     if revision.is_list() || repository.is_tag(&revision.to_string())? {
         return Ok(None);
     }

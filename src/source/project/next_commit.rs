@@ -21,7 +21,7 @@ pub struct NextCommit<'a> {
 }
 
 impl<'a> NextCommit<'a> {
-    /// Returns `None` unless the working directory and all `checked` paths are in the same
+    /// Returns `None` if the working directory is in no repository, or a `checked` path is in another
     /// repository. `others` are additional inputs, which can be anywhere.
     pub fn find(
         workspace: &Workspace,
@@ -54,7 +54,8 @@ impl<'a> NextCommit<'a> {
         }))
     }
 
-    /// Whether the commit changes a schema, the settings or the accepted breaks.
+    /// Whether the commit changes a schema, the settings, the accepted breaks or a file named in the
+    /// arguments. Any symlink or submodule counts too, because schemas may be behind it.
     pub fn affects_check(&self) -> Result<bool> {
         let changes = self.repository.staged_changes()?;
         Ok(changes.iter().any(|change| {
@@ -138,6 +139,8 @@ impl<'a> NextCommit<'a> {
     }
 }
 
+/// Whether `bytes` is clearly a schema. [`InputType::Registry`] is not enough, because detection also returns
+/// it for unrelated JSON, such as a `package.json` with a `type` key.
 fn is_schema_data(bytes: &[u8]) -> bool {
     is_json_schema(bytes)
         || is_upload(bytes)

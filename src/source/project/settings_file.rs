@@ -47,7 +47,7 @@ impl SettingsFile {
     }
 
     /// Reads the first of `names` found in `directory`. If there is no match, searches
-    /// subdirectories up to `depth` levels deep.
+    /// subdirectories up to `depth` levels deep, except symlinks and hidden, test or third-party directories.
     pub fn below(
         directory: &Path,
         names: &[&str],

@@ -16,8 +16,8 @@ pub enum CheckedRevision<'a> {
     WorkTree,
     /// A commit specified by the user.
     Named(&'a str),
-    /// The commit being pushed, as reported by the pre-commit tool.
-    Pushed(&'a str),
+    /// The last commit that the pre-commit framework checks, during `git push` or with `--to-ref`.
+    PreCommitRangeEnd(&'a str),
 }
 
 impl<'a> CheckedRevision<'a> {
@@ -25,7 +25,7 @@ impl<'a> CheckedRevision<'a> {
     pub fn name(self) -> &'a str {
         match self {
             Self::WorkTree => "HEAD",
-            Self::Named(name) | Self::Pushed(name) => name,
+            Self::Named(name) | Self::PreCommitRangeEnd(name) => name,
         }
     }
 }
@@ -41,7 +41,7 @@ impl Repository {
         // During a merge, the working tree already contains the changes of the merged branches. Given
         // extra commits, `git merge-base` acts as if they had been merged into `head`.
         let merged = if checked == CheckedRevision::WorkTree {
-            self.merged_commits()?
+            self.commits_being_merged()?
         } else {
             Vec::new()
         };
@@ -188,6 +188,8 @@ impl<'r> Branches<'r> {
 }
 
 /// Whether anything suggests that this repository has exchanged commits with a remote.
+///
+/// A CI checkout or a shallow clone came from a remote, even if it has no remote branches.
 fn may_have_used_remote(repository: &Repository) -> Result<bool> {
     let fetch_head = repository.git_dir.join("FETCH_HEAD");
     let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);

@@ -3,8 +3,9 @@
 //! | what is checked | base |
 //! |---|---|
 //! | a pull request | its fork point from the target branch, or the base that CI reports |
-//! | a push to the default branch | the commit before the push |
+//! | a push to the default branch, in CI | the commit before the push |
 //! | a tag | the previous release |
+//! | a merge, in a commit hook | the commit being merged, and the latest release on the branch |
 //! | any other branch | the newest of the candidates below |
 //!
 //! A *fork point* is the merge base of the checked commit and another branch. The candidates are:
@@ -69,7 +70,7 @@ impl BaseCommit {
     pub fn find(
         repository: &Arc<Repository>,
         checked: CheckedRevision<'_>,
-        has_changes: ChangeTest<'_>,
+        has_changes_since: ChangeTest<'_>,
     ) -> Result<Vec<Self>> {
         // List the working tree in the background while choosing the base.
         repository.prefetch_work_tree_files();
@@ -101,11 +102,11 @@ impl BaseCommit {
             revision: checked,
             head,
         };
-        branch.bases(has_changes)
+        branch.bases(has_changes_since)
     }
 
-    /// Explains why `what` is unavailable after [`Self::find`] has failed for the working tree.
-    /// Returns `None` unless the target branch or its history is missing from the clone.
+    /// Returns a diagnostic that `what` is unavailable if the clone is shallow, or if the target branch
+    /// of the working tree is missing or possibly outdated.
     pub(crate) fn incomplete(
         repository: &Arc<Repository>,
         what: MissingData,
@@ -162,8 +163,8 @@ impl OtherBranches {
         }
         tips.extend(Branches::default_tips(repository, &branch.build)?);
         for tip in tips {
-            let is_known = found.tips.iter().any(|known| known.id == tip.id);
-            if !is_known && branch.has_diverged_from(&tip, base)? {
+            let is_duplicate = found.tips.iter().any(|known| known.id == tip.id);
+            if !is_duplicate && branch.has_diverged_from(&tip, base)? {
                 found.tips.push(tip);
             }
         }
@@ -280,7 +281,7 @@ enum BaseKind {
 }
 
 impl CheckedBranch<'_> {
-    fn bases(&self, has_changes: ChangeTest<'_>) -> Result<Vec<BaseCommit>> {
+    fn bases(&self, has_changes_since: ChangeTest<'_>) -> Result<Vec<BaseCommit>> {
         if let Some(base) = self.base_named_by_ci()? {
             return Ok(vec![base]);
         }
@@ -289,7 +290,7 @@ impl CheckedBranch<'_> {
         let tip = self.target_tip(target_branch.as_deref())?;
         let fork_point = self.fork_point(&tip)?;
         if let Some(base) = self.base_in_hook(fork_point.as_deref())? {
-            return self.with_latest_release(base, fork_point.as_deref(), has_changes);
+            return self.with_latest_release(base, fork_point.as_deref(), has_changes_since);
         }
         let Some(id) = fork_point else {
             let message = format!("cannot find where this branch forked from `{}`", tip.name);
@@ -305,7 +306,7 @@ impl CheckedBranch<'_> {
         let others = if is_only_candidate {
             Vec::new()
         } else {
-            self.other_candidates(&id, has_changes)?
+            self.other_candidates(&id, has_changes_since)?
         };
 
         let mut newest = vec![PossibleBase {
@@ -344,6 +345,7 @@ impl CheckedBranch<'_> {
 
     /// Returns the full ID of the base that CI names for the checked commit, if the clone has it.
     fn commit_named_by_ci(&self) -> Result<Option<String>> {
+        // An explicit `--from-ref` takes precedence, and CI's base only applies to the commit that CI builds.
         if self.start_of_pre_commit_range().is_some() || !self.is_built_by_ci()? {
             return Ok(None);
         }
@@ -362,7 +364,7 @@ impl CheckedBranch<'_> {
     fn other_candidates(
         &self,
         fork_point: &str,
-        has_changes: ChangeTest<'_>,
+        has_changes_since: ChangeTest<'_>,
     ) -> Result<Vec<PossibleBase>> {
         let mut candidates = Vec::new();
         for tip in Branches::default_tips(self.repository, &self.build)? {
@@ -374,7 +376,7 @@ impl CheckedBranch<'_> {
             }
         }
 
-        candidates.extend(self.latest_release(fork_point, has_changes)?);
+        candidates.extend(self.latest_release(fork_point, has_changes_since)?);
         Ok(candidates)
     }
 
@@ -382,14 +384,14 @@ impl CheckedBranch<'_> {
     fn latest_release(
         &self,
         fork_point: &str,
-        has_changes: ChangeTest<'_>,
+        has_changes_since: ChangeTest<'_>,
     ) -> Result<Option<PossibleBase>> {
         for release in self.repository.releases_between(fork_point, &self.head)? {
             // Comparing a release with itself would always pass, so a tag at the checked commit only
             // counts if there are uncommitted changes.
             let is_earlier = release.id != self.head
                 || (self.revision == CheckedRevision::WorkTree
-                    && has_changes(&self.repository.snapshot("HEAD")?)?);
+                    && has_changes_since(&self.repository.snapshot("HEAD")?)?);
             if is_earlier {
                 return Ok(Some(PossibleBase {
                     id: release.id,
@@ -402,17 +404,17 @@ impl CheckedBranch<'_> {
 
     /// Returns `base`, followed by the latest release on this branch, if any.
     ///
-    /// While `main` is being merged into `release/1.x`, `base` is the tip of `main`. That commit does
-    /// not contain `v1.4.1`, so comparing with it alone would miss a break of that release.
+    /// While `fix` is being merged into `release/1.x`, `base` is the tip of `fix`. If that commit does
+    /// not contain `v1.4.1`, comparing with it alone would miss a break of that release.
     fn with_latest_release(
         &self,
         base: BaseCommit,
         fork_point: Option<&str>,
-        has_changes: ChangeTest<'_>,
+        has_changes_since: ChangeTest<'_>,
     ) -> Result<Vec<BaseCommit>> {
         let mut bases = vec![base];
         if let Some(fork_point) = fork_point
-            && let Some(release) = self.latest_release(fork_point, has_changes)?
+            && let Some(release) = self.latest_release(fork_point, has_changes_since)?
         {
             bases.push(self.base_for(release, None)?);
         }
@@ -467,7 +469,8 @@ impl CheckedBranch<'_> {
         }
 
         // The target branch already contains the checked commit. If the user named that commit,
-        // comparing it with itself would be pointless.
+        // comparing it with itself would be pointless. The commit that CI builds is exempt, because it
+        // can be compared with the commit before the push.
         if let CheckedRevision::Named(name) = self.revision
             && !self.is_built_by_ci()?
         {
@@ -478,7 +481,7 @@ impl CheckedBranch<'_> {
         self.base_without_own_commits(&tip, target_branch)
     }
 
-    /// Returns the baseline to use in a commit hook during a merge or on an orphan branch, where
+    /// Returns the baseline to use in a commit hook during a merge or without a fork point, where
     /// the usual baseline would wrongly block the commit.
     fn base_in_hook(&self, fork_point: Option<&str>) -> Result<Option<BaseCommit>> {
         if !self.repository.environment.is_commit_hook()
@@ -486,13 +489,13 @@ impl CheckedBranch<'_> {
         {
             return Ok(None);
         }
-        match (&self.repository.merged_commits()?[..], fork_point) {
+        match (&self.repository.commits_being_merged()?[..], fork_point) {
             // Compare with the branch being merged, so that breaks it already contains don't block
-            // the merge.
+            // the merge. If that commit is the fork point, the usual baseline already does this.
             ([merged], _) if fork_point != Some(merged) => self
                 .base_at(merged, "MERGE_HEAD", "the merged commit")
                 .map(Some),
-            // An orphan branch has no fork point.
+            // An orphan branch has no fork point, and a shallow clone may not show one.
             (_, None) => self
                 .base_at(&self.head, "HEAD", "the last commit")
                 .map(Some),
@@ -532,7 +535,8 @@ impl CheckedBranch<'_> {
             return self.repository.is_shallow();
         };
         if common == self.head {
-            // `tip` contains the checked commit, but not any uncommitted changes.
+            // `tip` contains the checked commit, but not any uncommitted changes. Those are all that is
+            // being checked if the base is the checked commit itself.
             return Ok(self.revision == CheckedRevision::WorkTree && base == self.head);
         }
         Ok(common != tip.id)
@@ -553,6 +557,7 @@ impl CheckedBranch<'_> {
         tip: &BranchTip,
         target_branch: Option<&str>,
     ) -> Result<BaseCommit> {
+        // Outside CI, only the uncommitted changes are new.
         if !self.repository.environment.is_ci() {
             return self.base_at(&self.head, &tip.name, "the last commit");
         }

@@ -29,7 +29,7 @@ pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
     Some(tag)
 }
 
-/// CI metadata for a branch build. Outside CI, nothing is set.
+/// CI metadata for the build of a push or a pull request. Outside CI, nothing is set.
 pub(super) struct CiBuild {
     /// The branch that a pull request or a merge queue merges into.
     pub(super) target_branch: Option<String>,

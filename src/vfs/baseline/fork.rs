@@ -9,8 +9,9 @@ use crate::vfs::git::{Repository, Snapshot, short_id};
 impl Repository {
     /// Returns the commit where `checked` and `other` diverged.
     ///
-    /// Returns `None` unless `other` has commits left to merge.
-    pub fn fork_from(
+    /// Returns `None` if `checked` already contains `other`, if either is unknown, or if their histories
+    /// are unrelated. If a shallow clone has no common ancestor, returns the checked commit.
+    pub fn fork_point_with(
         self: &Arc<Self>,
         other: &str,
         checked: CheckedRevision<'_>,

@@ -36,11 +36,11 @@ impl<'t> Release<'t> {
         })
     }
 
-    /// Finds the release before this one among `tags`. Pre-releases are skipped, unless this
-    /// release is a pre-release itself.
+    /// Finds the release of the same product that comes before this one among `tags`. Pre-releases are
+    /// skipped, unless this release is a pre-release itself.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
         tags.filter_map(Self::parse)
-            .filter(|other| other.is_in_same_series(self) && other.version < self.version)
+            .filter(|other| other.is_comparable_with(self) && other.version < self.version)
             .filter(|other| self.is_prerelease() || !other.is_prerelease())
             .max()
     }
@@ -66,7 +66,7 @@ impl<'t> Release<'t> {
 
     /// Whether two releases belong to the same product and use the same kind of version (date or
     /// number).
-    fn is_in_same_series(&self, other: &Self) -> bool {
+    fn is_comparable_with(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.is_date() == other.is_date()
     }
 

@@ -99,7 +99,7 @@ fn is_new_enough(repository: &Repository, build: &CiBuild, tip: &BranchTip) -> R
 
     let named_base = build.merge_base.as_deref().filter(|id| is_commit_id(id));
     match repository.commit_id(named_base.unwrap_or("HEAD"))? {
-        Some(newest) => repository.is_ancestor(&newest, &tip.id),
+        Some(required) => repository.is_ancestor(&required, &tip.id),
         None => Ok(false),
     }
 }

@@ -59,6 +59,7 @@ impl<'a> CheckedPath<'a> {
 
         Ok(move |file: &ChangedFile| {
             let path = Path::new(&file.path);
+            // A symlink or a submodule can lead to schemas, whatever its name is.
             let is_input =
                 file.is_link() || types.is_schema(path) || (!has_sources && (types.is_input)(path));
             path == self.path
@@ -85,8 +86,10 @@ pub struct NamedCommits {
 impl NamedCommits {
     /// Resolves `revision`. A range only includes commits that changed a schema in `path`.
     ///
-    /// `checked_commit` only affects patterns such as `v*`: if it is a release, only earlier
-    /// releases are returned.
+    /// `checked_commit` only affects patterns such as `v*`, where it excludes the releases that are
+    /// newer. If it is a release itself, it is excluded too.
+    ///
+    /// Fails if `revision` names a target branch that a reused CI clone has not updated.
     pub fn find(
         repository: &Arc<Repository>,
         revision: &Revision,
@@ -236,14 +239,14 @@ fn snapshots_in_range(
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
-    let branches = if checked.first_parent_only {
+    let traversal = if checked.first_parent_only {
         "--first-parent"
     } else {
         // Keep the commits of merged branches, and the merges that dropped their changes.
         "--full-history"
     };
     // List parents before children, regardless of commit dates.
-    let options = [branches, "--topo-order", "--reverse"];
+    let options = [traversal, "--topo-order", "--reverse"];
     let range = format!("{from_id}..{to_id}");
     let path = with_slashes(checked.path);
     let paths: Vec<&str> = checked
@@ -253,15 +256,16 @@ fn snapshots_in_range(
         .map(String::as_str)
         .collect();
     let log = repository.log(&options, &range, &paths)?;
-    let is_checked = checked.file_filter(&start, &log)?;
+    let affects_schemas = checked.file_filter(&start, &log)?;
 
     let mut snapshots = vec![start];
     for commit in &log {
         let mut changed = commit
             .files
             .iter()
-            .filter(|file| is_checked(file))
+            .filter(|file| affects_schemas(file))
             .peekable();
+        // The log can list a merge several times in a row, once for each parent.
         if changed.peek().is_none() || commit.id == previous {
             continue;
         }
@@ -276,7 +280,7 @@ fn snapshots_in_range(
             if !repository
                 .files_changed_between(ids)?
                 .iter()
-                .any(&is_checked)
+                .any(&affects_schemas)
             {
                 continue;
             }

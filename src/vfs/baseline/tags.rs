@@ -37,8 +37,8 @@ pub(super) enum Releases {
 
 /// Returns the releases matching `pattern` in version order, starting at the tag `first`.
 ///
-/// If `checked_commit` is itself a release, only earlier releases are returned. It is `None` in an
-/// audit.
+/// If `checked_commit` is itself a release, only earlier releases are returned. If it is another commit,
+/// [`without_newer_releases`] applies. It is `None` if no commit limits the releases, as in an audit.
 ///
 /// Fails if nothing matches, except when that is expected, as for a project's first release.
 pub(super) fn releases(
@@ -138,6 +138,7 @@ impl<'r> CheckedTag<'r> {
         let name = revision
             .trim_start_matches("refs/")
             .trim_start_matches("tags/");
+        // `HEAD` always means the checkout, even if a tag has that name.
         let is_tag = revision != "HEAD" && repository.is_tag(name)?;
         if is_tag {
             return Ok(Some(Self {
@@ -189,8 +190,8 @@ struct ReleaseSearch<'a> {
     pattern: &'a str,
     /// The first release to include, if specified.
     first: Option<Release<'a>>,
-    /// Whether there is a proposed schema. False in an audit.
-    has_proposed: bool,
+    /// Whether the releases are compared with a checked commit. False in an audit, for example.
+    has_checked_commit: bool,
     checked_tag: Option<CheckedTag<'a>>,
     /// One line per matching tag in the format of [`ListedTag::parse`]. Omits tags that
     /// contain the checked tag.
@@ -233,7 +234,7 @@ impl<'a> ReleaseSearch<'a> {
             repository,
             pattern,
             first: first_release,
-            has_proposed: checked_commit.is_some(),
+            has_checked_commit: checked_commit.is_some(),
             checked_tag,
             listing,
         })
@@ -248,6 +249,7 @@ impl<'a> ReleaseSearch<'a> {
         let mut tags: Vec<ListedTag<'_>> = self.listed_tags().collect();
         tags.sort();
         remove_floating_tags(&mut tags);
+        // If there is a `first` release, the filter below keeps only its series.
         if self.first.is_none() {
             self.keep_one_series(&mut tags)?;
         }
@@ -325,7 +327,7 @@ impl<'a> ReleaseSearch<'a> {
 
         // An audit needs at least one tag, and a shallow clone may simply not have fetched the
         // tags.
-        if !self.has_proposed || self.repository.is_shallow()? {
+        if !self.has_checked_commit || self.repository.is_shallow()? {
             return Ok(None);
         }
 
@@ -341,7 +343,8 @@ impl<'a> ReleaseSearch<'a> {
             return Ok(Some(reason));
         }
 
-        // The user is checking the oldest matching tag.
+        // The user is checking the oldest matching tag. This does not apply if CI named the tag, because
+        // its clone may lack the earlier ones, or if the tag does not match, which suggests a wrong pattern.
         if let Some(checked_tag) = &self.checked_tag
             && !checked_tag.is_built_by_ci
             && wording::matches(self.pattern, &checked_tag.name)
@@ -472,8 +475,8 @@ pub(super) struct TaggedCommit {
 impl Repository {
     /// Returns the final releases that `head` contains and `start` does not, highest version first.
     ///
-    /// If the repository has several series of tags, such as `v1.2` and `sdk/v0.3`, only `v1.2` and
-    /// bare versions like `1.2` count.
+    /// Tags that do not clearly name a version, such as `backup-1`, are ignored. If the repository has
+    /// several series of tags, such as `v1.2` and `sdk/v0.3`, only `v1.2` and bare versions like `1.2` count.
     pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
         let refs = self.refs()?;
         let mut releases = Vec::new();
@@ -517,12 +520,13 @@ impl Repository {
     fn commits_ahead_of(&self, checked: &str, pattern: &str) -> Result<HashSet<String>> {
         let tips = Branches::default_tips(self, &CiBuild::new(&self.environment))?;
         let mut heads = Vec::from_iter(self.commit_id(checked)?);
-        // A shallow clone cannot tell what a branch lacks.
+        // Telling what `checked` lacks requires that commit, a default branch, and the full history.
         if heads.is_empty() || tips.is_empty() || self.is_shallow()? {
             return Ok(HashSet::new());
         }
+        // During a merge, the working tree already contains the commits being merged.
         if checked == "HEAD" {
-            heads.extend(self.merged_commits()?);
+            heads.extend(self.commits_being_merged()?);
         }
         let not_checked = chain!(["--not"], heads.iter().map(String::as_str), ["--"]);
 

@@ -90,6 +90,7 @@ impl Snapshot {
             if self.is_index() || new.is_index() {
                 args.push("--cached");
             }
+            // `--cached` treats the index as the new side, so swap the sides if it is the old one.
             if self.is_index() {
                 args.push("-R");
             }
@@ -145,11 +146,11 @@ impl Snapshot {
 impl Repository {
     /// Returns the staged changes.
     ///
-    /// During a merge, this includes the differences from every parent. A conflict that is resolved
-    /// with `--ours` leaves the file equal to `HEAD`, but undoes the changes of the merged branch.
+    /// During a merge, this includes the differences from the commits being merged. A conflict that is
+    /// resolved with `--ours` leaves the file equal to `HEAD`, but undoes the changes of the merged branch.
     pub fn staged_changes(&self) -> Result<Vec<ChangedPath>> {
         let mut changes = self.staged_since(None)?;
-        for commit in self.merged_commits()? {
+        for commit in self.commits_being_merged()? {
             changes.extend(self.staged_since(Some(&commit))?);
         }
         Ok(changes)

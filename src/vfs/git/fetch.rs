@@ -111,7 +111,8 @@ impl Repository {
         };
 
         if !is_known && let Some(remote) = self.main_remote()? {
-            // CI clones are often missing the target branch and tags.
+            // CI clones often lack the target branch, such as `main` or `origin/release`. A tag such as
+            // `v1.2` is only likely to be missing from a shallow clone.
             let is_usual_branch = ["main", "master", "develop", "trunk"].contains(&name)
                 || Path::new(name).starts_with(&remote);
             let is_usual_tag = name.starts_with('v') && name.contains('.') && self.is_shallow()?;
@@ -127,7 +128,7 @@ impl Repository {
         InputError::new(ErrorKind::NoRevision, &self.origin(), message)
     }
 
-    /// Like [`Self::revision_error`], for a commit that a shallow clone may have cut off.
+    /// Like [`Self::revision_error`], but in a shallow clone, suggests fetching the whole history.
     pub fn missing_history_error(&self, message: String) -> Result<InputError> {
         let remote = self.quoted_remote()?;
         let mut error = self.revision_error(message);

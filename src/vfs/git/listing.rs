@@ -126,8 +126,8 @@ impl Listing {
             .map(|file| file.path)
     }
 
-    /// Returns the tracked files that `git diff` skips because they are marked `--assume-unchanged`
-    /// or `--skip-worktree`, or have conflicts.
+    /// Returns the files marked `--assume-unchanged` or `--skip-worktree`, whose edits `git diff` does
+    /// not see, and the files with merge conflicts.
     pub fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
         self.files()
             .filter(|file| !matches!(file.status, Some(TRACKED | UNTRACKED)))
@@ -146,7 +146,8 @@ impl Listing {
 }
 
 impl Repository {
-    /// Lists the files in the working tree, excluding ignored files.
+    /// Lists the tracked files, even those that are missing on disk, and the untracked files that are
+    /// not ignored. Under the pre-commit framework, no untracked files are listed.
     pub fn work_tree_files(&self) -> Result<Listing> {
         Ok(Listing {
             text: self.output(&self.work_tree_listing_args())?,
@@ -166,7 +167,8 @@ impl Repository {
     fn work_tree_listing_args(&self) -> Vec<&'static str> {
         // `-v` prefixes each record with a status letter.
         let mut args = vec!["ls-files", "-z", "-v", "--stage"];
-        // Hooks skip untracked files, which won't be committed.
+        // The pre-commit framework stashes unstaged edits so that the working tree shows the next commit,
+        // but it leaves untracked files in place. Skip them, because they won't be committed.
         if !self.environment.is_pre_commit() {
             args.extend(["--others", "--exclude-standard"]);
         }
@@ -297,8 +299,10 @@ impl Repository {
         linked_files::add_to(index, directory_symlinks, &self.origin())
     }
 
-    /// Resolves the symlinks in the working tree that are not named like a schema.
+    /// Resolves the symlinks in the working tree that are not named like a schema, and so may lead to a
+    /// directory of schemas.
     fn directory_symlinks(self: &Arc<Self>, listing: &Listing) -> Result<Vec<IndexedSymlink>> {
+        // Git lists no mode for untracked files, so any of them can be a symlink.
         let candidates = listing.select(|file| {
             (file.is_tracked_symlink() || file.status == Some(UNTRACKED))
                 && !self.file_types.is_schema(file.path.as_ref())
@@ -307,12 +311,12 @@ impl Repository {
 
         let mut symlinks = Vec::new();
         for (file, file_type) in zip(&candidates, self.types_on_disk(&candidates)?) {
-            let exists = match file_type {
+            let is_symlink = match file_type {
                 Some(file_type) if file_type.is_file() => self.is_text_symlink(file)?,
                 Some(file_type) => file_type.is_symlink(),
                 None => file.status == Some(SKIP_WORKTREE),
             };
-            if !exists {
+            if !is_symlink {
                 continue;
             }
 
@@ -412,9 +416,9 @@ impl Snapshot {
         }
     }
 
-    /// Whether a file is outside the sparse checkout of a partial clone, and is identical in this
-    /// snapshot and the index.
-    pub fn is_outside_sparse_checkout(&self, path: &Path) -> Result<bool> {
+    /// Whether a partial clone is expected to lack the contents of a file: the file is missing from the
+    /// working tree, as outside a sparse checkout, and is identical in this snapshot and the index.
+    pub fn may_be_unfetched(&self, path: &Path) -> Result<bool> {
         let repository = &self.repository;
         if !repository.is_partial()? || !repository.work_tree_lacks(path)? {
             return Ok(false);
@@ -461,19 +465,19 @@ impl Snapshot {
     /// Resolves a symlink that may lead to a directory.
     ///
     /// A sparse partial clone has not fetched the symlinks outside its checkout. If such a symlink is
-    /// unchanged, it counts as broken. Otherwise, an unrelated symlink such as `docs/latest` would fail
+    /// unchanged, it counts as broken, so that an unrelated symlink such as `docs/latest` does not fail
     /// the check.
     fn directory_target(&self, symlink: &str, source: SymlinkSource) -> Result<Option<String>> {
         match self.real_path_with(symlink.as_ref(), source) {
-            Err(_) if self.is_outside_sparse_checkout(symlink.as_ref())? => Ok(None),
+            Err(_) if self.may_be_unfetched(symlink.as_ref())? => Ok(None),
             target => Ok(target?.as_deref().map(with_slashes)),
         }
     }
 
     /// Converts an on-disk directory to a repository-relative path.
     ///
-    /// Returns `None` if the directory is outside the working tree, in a submodule, or ignored
-    /// (such as downloaded dependencies).
+    /// Returns `None` if the directory is outside the working tree or in a submodule. Also returns `None`
+    /// if it exists only on disk and git lists no file in it, as with ignored, downloaded dependencies.
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
         let Some(path) = self.repository.path_from_top(on_disk) else {
             return Ok(None);

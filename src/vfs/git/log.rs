@@ -176,8 +176,8 @@ impl Repository {
         Ok(changed)
     }
 
-    /// Returns the blob ID at `path` in `commit`. Returns `None` for directories, submodules and
-    /// missing paths.
+    /// Returns the blob ID at `path` in `commit`, following symlinks. Returns `None` for directories,
+    /// submodules and missing paths.
     pub fn file_id(self: &Arc<Self>, commit: &str, path: &str) -> Result<Option<Arc<str>>> {
         let snapshot = Snapshot::of_commit(self, commit, commit, &self.tree_of(commit)?);
         let path = Path::new(path);

@@ -44,7 +44,7 @@ impl CommandCache {
     pub fn start(&self, command: Command) {
         let slot = self.slot(&command);
         if slot.get().is_none() {
-            // If spawning fails, the command runs on demand instead.
+            // If the thread cannot be created, the command runs on demand instead.
             let _ = thread::Builder::new().spawn(move || _ = slot.get_or_init(|| run(command)));
         }
     }

@@ -15,7 +15,7 @@ use crate::model::Result;
 /// The minimum number of hex digits for a name to be treated as a commit ID.
 pub(super) const MIN_ID_LENGTH: usize = 7;
 
-/// The number of hex digits in a full commit ID.
+/// The number of hex digits in a full SHA-1 commit ID. SHA-256 IDs are longer.
 pub(super) const FULL_ID_LENGTH: usize = 40;
 
 /// The characters that select an ancestor of a commit, as in `main~2` and `main^`.

@@ -1,8 +1,8 @@
 //! Queries against a git repository.
 //!
-//! User-supplied names always follow `--end-of-options` or `--` so that git never parses them as
-//! options. A failed command is an error, never an empty result. Output is cached, so repeating a
-//! query doesn't spawn a process.
+//! User-supplied names follow `--end-of-options` or `--`, or are the value of an option, so that git
+//! never parses them as options. A failed command is an error rather than an empty result, except in the
+//! cases that [`Repository::query`] lists. Output is cached, so repeating a query doesn't spawn a process.
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
@@ -48,7 +48,7 @@ pub struct Repository {
     pub(super) left_out: OnceLock<BTreeSet<PathBuf>>,
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
     /// apply to it.
-    is_current: bool,
+    uses_hook_variables: bool,
     commands: Arc<CommandCache>,
     /// The `git cat-file` process, started when the first object is read.
     object_reader: Mutex<Option<ObjectReader>>,
@@ -68,7 +68,7 @@ impl Repository {
         commands: Arc<CommandCache>,
     ) -> Self {
         let directory = top.as_ref().unwrap_or(&git_dir);
-        let is_current = match environment.get_os("GIT_DIR") {
+        let uses_hook_variables = match environment.get_os("GIT_DIR") {
             Some(hook_git_dir) => canonical(&directory.join(hook_git_dir)) == git_dir,
             None => canonical(Path::new(".")).starts_with(directory),
         };
@@ -79,7 +79,7 @@ impl Repository {
             environment: environment.clone(),
             file_types,
             left_out: OnceLock::new(),
-            is_current,
+            uses_hook_variables,
             commands,
             object_reader: Mutex::default(),
             unfetched: OnceLock::new(),
@@ -114,6 +114,7 @@ impl Repository {
         Origin::from(self.display_path(path).as_deref().unwrap_or(path))
     }
 
+    /// Returns the repository's own location, for diagnostics. Unrelated to the remote `origin`.
     pub(super) fn origin(&self) -> Origin {
         Origin::from(&*relative_to_here(self.directory()))
     }
@@ -146,8 +147,9 @@ impl Repository {
         Ok(output.trim().to_owned())
     }
 
-    /// Returns the ids of the commits that are being merged into `HEAD`.
-    pub(in crate::vfs) fn merged_commits(&self) -> Result<Vec<String>> {
+    /// Returns the IDs of the commits that are being merged into `HEAD`. If they are read from
+    /// `MERGE_HEAD`, an octopus merge only yields the first one.
+    pub(in crate::vfs) fn commits_being_merged(&self) -> Result<Vec<String>> {
         // In a `pre-merge-commit` hook, `MERGE_HEAD` does not exist yet.
         let mut names: Vec<_> = self.environment.merged_commits().collect();
         if names.is_empty() && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
@@ -237,6 +239,7 @@ impl Repository {
     /// Adds help to an error about a missing object: a fetch command in a partial clone, and `git fsck`
     /// otherwise.
     pub(super) fn with_fetch_help(&self, error: InputError) -> InputError {
+        // A missing file without a schema suffix, such as `api.binpb`, must be added to the command.
         let path = error.input.path();
         let is_non_schema_file = error.input.is_in_git()
             && !path.is_empty()
@@ -411,7 +414,7 @@ impl Repository {
         }
 
         // A hook's index and object directories only apply to its own repository.
-        if self.is_current {
+        if self.uses_hook_variables {
             for name in HOOK_VARIABLES {
                 if let Some(value) = self.environment.get_os(name) {
                     command.env(name, value);

@@ -36,7 +36,7 @@ pub struct ArchivedText {
     pub bytes: Vec<u8>,
 }
 
-/// A repository's history, bounded by the clone's contents and the search limits.
+/// Reads a repository's commits for one history search, and records why the search is incomplete, if it is.
 pub struct Archive {
     repository: Arc<Repository>,
     /// The full ID of the baseline.
@@ -75,7 +75,7 @@ impl Archive {
 
     /// Returns the commit where the checked branch left the baseline, if the baseline has advanced.
     pub(in crate::vfs) fn fork_point(&self) -> Result<Option<Snapshot>> {
-        self.repository.fork_from(&self.base, self.checked())
+        self.repository.fork_point_with(&self.base, self.checked())
     }
 
     fn checked(&self) -> CheckedRevision<'_> {
@@ -104,6 +104,7 @@ impl Archive {
     /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
     /// if data is missing or a limit is reached.
     pub(super) fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
+        // A log is useless once the file versions that it lists can no longer be read.
         if self.log_count >= MAX_LOGS || self.is_exhausted(ReadPurpose::Version) {
             self.note_limit();
             return Ok(None);
@@ -157,8 +158,8 @@ impl Archive {
         }
     }
 
-    /// Maps errors caused by oversized output or a partial clone to `None`, and propagates the
-    /// rest.
+    /// Maps an error to `None` and marks the search as incomplete, if the output was too large or the clone
+    /// is partial. In a partial clone, any error is taken to mean a missing object.
     fn if_available<T>(&mut self, answer: Result<T>) -> Result<Option<T>> {
         let error = match answer {
             Ok(value) => return Ok(Some(value)),
@@ -182,7 +183,7 @@ impl Archive {
         self.has_reached_limit = true;
     }
 
-    /// Records that the search needed the parent of `oldest`, but the log ended there.
+    /// Marks the search as incomplete if `oldest` only lacks a parent because the clone is shallow.
     pub(super) fn note_end_of_log(&mut self, oldest: &LoggedCommit) -> Result<()> {
         if self.repository.is_root_commit(&oldest.id)? {
             return Ok(());

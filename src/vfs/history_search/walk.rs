@@ -34,7 +34,7 @@ pub trait Trace {
 
     /// Searches the older of two `commits` for the declarations that the newer commit `added` to their
     /// files. Updates the path and presence of each declaration that was only moved or renamed.
-    fn find_origins(
+    fn find_moves(
         &mut self,
         archive: &mut Archive,
         commits: OldNew<&str>,
@@ -42,7 +42,8 @@ pub trait Trace {
     ) -> Result<()>;
 }
 
-/// A declaration at the current point of a walk.
+/// A declaration that the history search follows, at the current point of the walk. Unrelated to the
+/// followed types of a found version.
 pub struct Followed<D> {
     pub declaration: D,
     /// The file in which the walk last saw the declaration, relative to the repository root.
@@ -155,7 +156,7 @@ impl<T: Trace> CommitWalk<'_, T> {
                 old: parent.as_str(),
                 new: &commit.id,
             };
-            self.trace.find_origins(self.archive, commits, &mut added)?;
+            self.trace.find_moves(self.archive, commits, &mut added)?;
             added.retain(|followed| followed.presence != Presence::Irrelevant);
             for followed in added {
                 match files.get_mut(&followed.path) {
@@ -184,7 +185,7 @@ impl<T: Trace> CommitWalk<'_, T> {
         if let Some(id) = &change.ids.old {
             match self.archive.read(&change.path, id, ReadPurpose::Version)? {
                 Some(text) => self.trace.search_version(text, declarations, commit),
-                // All older versions are unavailable, too.
+                // Give up on these declarations. The archive has recorded that the search is incomplete.
                 None => declarations.clear(),
             }
         } else {

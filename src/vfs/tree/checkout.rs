@@ -17,7 +17,7 @@ use crate::vfs::revision::GitPath;
 /// them from git.
 const MANY_FILES: usize = 200;
 
-/// A path in a working tree, the index or a commit. It need not exist.
+/// A path in a working tree, the git index or a commit. It need not exist, and git need not track it.
 #[derive(Clone, Debug)]
 pub struct TrackedPath {
     pub repository: Arc<Repository>,
@@ -108,7 +108,8 @@ impl TrackedPath {
         self.top().join(&self.path)
     }
 
-    /// Lists every file of the repository that is not ignored.
+    /// Lists every file of the repository that is not ignored. Under the pre-commit framework, untracked
+    /// files are omitted.
     pub fn all_files(&self) -> Result<Listing> {
         match self.tree.snapshot() {
             Some(snapshot) => snapshot.all_files(),
@@ -147,7 +148,8 @@ impl TrackedPath {
         Ok(symlink.and_then(|symlink| Some(symlink.target.as_ref()?.into())))
     }
 
-    /// Returns the schema sources that were renamed since `old`, anywhere in the repository.
+    /// Returns the schema sources that were renamed since `old`, anywhere in the repository. In a working
+    /// tree, only staged renames are found.
     ///
     /// Renames of other inputs, such as descriptor sets, are only included if this path is a single file,
     /// or a subdirectory without schema sources.
@@ -286,6 +288,8 @@ impl FileTree {
         let Some(snapshot) = self.snapshot() else {
             return Ok(self.clone());
         };
+        // A tree from `part_of` exists to avoid listing the whole commit, and a bare repository has no working
+        // tree.
         if count < MANY_FILES || self.0.listed.is_some() || snapshot.repository.top.is_none() {
             return Ok(self.clone());
         }
@@ -297,8 +301,8 @@ impl FileTree {
         })))
     }
 
-    /// Whether a file of this tree no longer exists in the working tree.
-    pub fn was_deleted_since(&self, path: &Path) -> Result<bool> {
+    /// Whether this tree is a snapshot, and the working tree has nothing at `path`.
+    pub fn is_missing_on_disk(&self, path: &Path) -> Result<bool> {
         match self.snapshot() {
             Some(snapshot) => snapshot.repository.work_tree_lacks(path),
             None => Ok(false),
@@ -315,13 +319,11 @@ impl FileTree {
             return Ok(false);
         };
         let index = Snapshot::of_index(&repository)?;
-        self.snapshot()
-            .unwrap_or(&index)
-            .is_outside_sparse_checkout(&path)
+        self.snapshot().unwrap_or(&index).may_be_unfetched(&path)
     }
 
     /// Explains why `count` files around `path` are unreadable, if this is a partial clone.
-    pub fn unfetched_files(&self, path: &Path, count: usize) -> Result<Option<Incomplete>> {
+    pub fn explain_unfetched(&self, path: &Path, count: usize) -> Result<Option<Incomplete>> {
         match self.track(path)? {
             Some(tracked) => tracked
                 .repository

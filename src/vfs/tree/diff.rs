@@ -28,8 +28,8 @@ pub struct TreeDiff {
 }
 
 impl TreeDiff {
-    /// Compares two directories. A file that is in both counts as edited, unless both copies are [cheap to
-    /// read](super::FileTree::is_cheap_to_read) and are equal.
+    /// Compares two directories. A file that is in both counts as edited, unless both versions are [read
+    /// from disk](super::FileTree::is_read_from_disk) and are equal.
     pub fn of_directories(roots: OldNew<TreePath>, max_size: MaxSize) -> Result<Self> {
         let names = list_both(&roots)?;
         let limit_for_both = 2 * max_size.bytes();
@@ -37,7 +37,7 @@ impl TreeDiff {
         let read = |root: &TreePath, name: &str| {
             let path = root.path.join(name);
             // Stop reading at the size limit. The error is reported later, when the directory is loaded.
-            if !root.tree.is_cheap_to_read(&path) || total_size.load(Relaxed) > limit_for_both {
+            if !root.tree.is_read_from_disk(&path) || total_size.load(Relaxed) > limit_for_both {
                 return None;
             }
             let text = root.tree.read(&path, max_size).ok()?;
@@ -58,8 +58,8 @@ impl TreeDiff {
         Ok(Self { roots, files })
     }
 
-    /// Compares the listings of all files that match `filter`, whether or not git ignores them. No file is
-    /// read, so every file that is in both directories counts as edited.
+    /// Compares the listings of the files that match `filter` and are not hidden, whether or not git ignores
+    /// them. No file is read, so every file that is in both directories counts as edited.
     pub fn of_matching(roots: OldNew<TreePath>, filter: FileFilter) -> Result<Self> {
         let names = OldNew {
             old: walk_files(&roots.old.tree, &roots.old.path, filter)?,
@@ -69,7 +69,8 @@ impl TreeDiff {
         Ok(Self { roots, files })
     }
 
-    /// Compares the whole repository, if two paths are in different states of the same one.
+    /// Compares the whole repository, if both paths are in the same repository, and the old path is in a
+    /// commit or the git index.
     pub fn of_repository(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
         if let Some(old) = paths.old.tree.snapshot()
             && let Some(new) = paths.new.tree.track(&paths.new.path)?
@@ -101,8 +102,8 @@ impl TreeDiff {
             .filter(|(file, change)| *change != FileChange::Edited || self.differs(file))
     }
 
-    /// Whether a submodule or symlink was changed or removed, and git cannot show which schemas were behind
-    /// it. An example is a symlink into an ignored `build/` directory.
+    /// Whether a changed or removed submodule or symlink had no schemas that git lists. It may still have led
+    /// to schemas, for example if it was a symlink into an ignored `build/` directory.
     pub fn changes_unknown_link(&self) -> bool {
         let TreePath { tree, path } = &self.roots.old;
         let had_schemas = |link: &str| {
@@ -115,6 +116,7 @@ impl TreeDiff {
     }
 
     /// Returns the old and new paths of the files that match `filter` and were moved without being edited.
+    /// Line endings may differ.
     pub fn moved_files(&self, filter: impl Fn(&Path) -> bool) -> HashSet<&Path> {
         let hasher = RandomState::new();
         let mut by_contents: HashMap<_, OldNew<Vec<_>>> = HashMap::default();
@@ -189,7 +191,9 @@ impl TrackedPath {
     /// read from. See [`BaseCommit::find`].
     pub fn bases(&self, checked: CheckedRevision<'_>) -> Result<Vec<BaseCommit>> {
         let is_input = self.tree.repositories().file_types.is_input;
-        let has_changes = |head: &Snapshot| {
+        // A release tag at `HEAD` is only a baseline if the checked files come after that release. They do if
+        // they differ from `HEAD`, and always in a commit hook, which checks a child of `HEAD`.
+        let is_newer_than = |head: &Snapshot| {
             let diff = self.diff_since(head)?;
             // Inputs other than schema sources only count if they were edited. A new `.json` file is more
             // likely a generated report than a schema.
@@ -207,7 +211,7 @@ impl TrackedPath {
             self.repository.git_dir.join(checked.name()),
         );
         cached(&self.tree.workspace().0.bases, &key, || {
-            BaseCommit::find(&self.repository, checked, &has_changes)
+            BaseCommit::find(&self.repository, checked, &is_newer_than)
         })
     }
 }

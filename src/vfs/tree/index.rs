@@ -20,7 +20,7 @@ pub struct TreeIndex {
     /// The indexed directory, as an [absolute](FileTree::absolute) path.
     pub top: TreePath,
     pub files: Arc<FileIndex>,
-    /// The requested path relative to `top`, if the index covers its whole repository.
+    /// The path for which the index was requested, relative to `top`. `None` unless git listed the files.
     pub path_in_git: Option<PathBuf>,
 }
 
@@ -112,8 +112,8 @@ impl FileTree {
 }
 
 impl TreePath {
-    /// Returns the hidden directories below this one that the index skips, although they have files that
-    /// match `filter` or cannot be listed.
+    /// Returns the hidden directories below this one that the [index](FileTree::index) skips, except those
+    /// that are known to have no file that matches `filter`. An index from git's listing skips none.
     pub fn skipped_directories(&self, filter: FileFilter) -> Result<Vec<Self>> {
         let index = self.tree.index(&self.path)?.files;
         let is_empty = |hidden: &Self| {

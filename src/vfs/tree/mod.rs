@@ -133,7 +133,8 @@ pub struct TreePath {
     pub path: PathBuf,
 }
 
-/// Identifies the contents of a file without reading it. Equal keys imply equal contents.
+/// Identifies the contents of a file without reading it. On disk and in git, equal keys imply equal contents.
+/// The key of an in-memory file is only its path, so such keys must not be compared between trees.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ContentKey {
     location: PathBuf,
@@ -147,7 +148,7 @@ impl FileTree {
         match &self.0.storage {
             Storage::Disk => self.file_system().read(path, max_size),
             Storage::Memory(files) => files.read(path, max_size),
-            Storage::Git(_) if self.is_cheap_to_read(path) => {
+            Storage::Git(_) if self.is_read_from_disk(path) => {
                 self.file_system().read(&self.location(path), max_size)
             }
             Storage::Git(snapshot) => snapshot.read(path, max_size),
@@ -169,8 +170,9 @@ impl FileTree {
         self.read(path, max_size)
     }
 
-    /// Whether reading a file again is cheaper than keeping it in memory.
-    pub fn is_cheap_to_read(&self, path: &Path) -> bool {
+    /// Whether [`Self::read`] takes a file from disk, and not from git or memory. This also holds for the
+    /// unchanged files of a snapshot that [`Self::for_reading`] has optimized.
+    pub fn is_read_from_disk(&self, path: &Path) -> bool {
         match &self.0.changed_on_disk {
             Some(changed) => !changed.contains(path),
             None => self.0.storage == Storage::Disk,
@@ -180,7 +182,7 @@ impl FileTree {
     /// Returns a key under which the trees of a repository can share the work of loading a file.
     pub fn content_key(&self, path: &Path) -> Result<ContentKey> {
         let blob = match self.snapshot() {
-            Some(snapshot) if !self.is_cheap_to_read(path) => snapshot.object_id(path)?,
+            Some(snapshot) if !self.is_read_from_disk(path) => snapshot.object_id(path)?,
             _ => None,
         };
         Ok(ContentKey {
@@ -261,7 +263,7 @@ impl FileTree {
                 .is_ok_and(|found| !found.is_file() && !found.is_dir())
     }
 
-    /// Returns the size of a file in bytes, if it is known without reading it.
+    /// Returns the size in bytes of a file on disk. Returns `None` for other trees.
     pub fn size_hint(&self, path: &Path) -> Option<u64> {
         let metadata = (self.0.storage == Storage::Disk).then(|| path.metadata())?;
         Some(metadata.ok()?.len())
@@ -319,7 +321,7 @@ impl FileTree {
         }
     }
 
-    /// The inverse of [`Self::absolute`].
+    /// The inverse of [`Self::absolute`]. A path on disk [can stay absolute](relative_to).
     pub fn relative(&self, path: &Path) -> PathBuf {
         match self.0.storage {
             Storage::Disk => relative_to(&self.file_system().working_directory, path),

@@ -43,7 +43,7 @@ struct DirectoryWalk<'a> {
 ///
 /// A symlink to a directory is only followed if its target is inside `start` or the repository (outside a
 /// repository, the working directory). Other symlinks, such as `bazel-out`, do not lead to the project's
-/// files.
+/// files. Symlinks in `node_modules`, behind another symlink, or to an ancestor are skipped too.
 pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<Vec<String>> {
     Ok(walk_directory(tree, start, filter)?.files)
 }
@@ -51,7 +51,8 @@ pub fn walk_files(tree: &FileTree, start: &Path, filter: FileFilter) -> Result<V
 /// The result of a walk. Paths are relative to its start.
 pub(super) struct WalkedPaths {
     pub(super) files: Vec<String>,
-    /// The directories that were skipped because they are hidden.
+    /// The directories that were skipped because they are hidden. Callers search these for schemas, so this
+    /// omits `.git`, and symlinks, which could lead anywhere.
     pub(super) hidden: Vec<String>,
 }
 

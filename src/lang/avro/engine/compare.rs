@@ -94,17 +94,17 @@ impl<'a> AvroReadingViolations<'a> {
     /// `collector`.
     fn add(&mut self, direction: Direction, collector: &mut AvroCollector<'_>) {
         let schemas = self.matching.schemas;
-        let mut found = collector.handle_reading(self.read(schemas, direction), direction);
+        let mut violations = collector.handle_reading(self.read(schemas, direction), direction);
 
         // If `Address` was renamed to `Location`, a reader rejects the name and never looks at the
         // fields. Check again with the renames applied, so that the rename does not hide a break inside
         // the type.
-        if found
+        if violations
             .iter()
             .any(|violation| violation.node.is_rejected_by_avro())
             && let Some(old) = &self.matching.apply_renames()
         {
-            let reported: HashSet<_> = found
+            let reported: HashSet<_> = violations
                 .iter()
                 .map(|violation| violation.element.clone())
                 .collect();
@@ -112,9 +112,9 @@ impl<'a> AvroReadingViolations<'a> {
             reading
                 .problems
                 .retain(|problem| !reported.contains(&problem.element));
-            found.extend(collector.handle_reading(reading, direction));
+            violations.extend(collector.handle_reading(reading, direction));
         }
-        self.problems.extend(found);
+        self.problems.extend(violations);
     }
 
     fn read(&mut self, schemas: OldNew<&AvroSchema>, direction: Direction) -> AvroReading {

@@ -117,12 +117,12 @@ impl AvroEngine {
             },
         };
         let is_found = existing.is_some_and(|index| self.options.is_found(index));
-        let baseline = is_found.then(|| self.plan(previous, proposed));
+        let baseline_plan = is_found.then(|| self.plan(previous, proposed));
         let plan = Arc::new(AvroPlan::new(
             &self.options,
             versions,
             previous.and_then(|index| self.set(index)),
-            baseline.as_deref(),
+            baseline_plan.as_deref(),
         ));
         if is_consecutive {
             lock(&self.plans).insert(proposed, Arc::clone(&plan));
@@ -139,6 +139,7 @@ impl AvroEngine {
         let plan = self.plan(Some(request.indices.old), request.indices.new);
 
         let proposed = request.indices.new;
+        // A found version is only loaded in part, so it cannot serve as the latest version.
         let skips_versions =
             request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
         let comparer = Comparer {
@@ -259,6 +260,7 @@ impl Engine for AvroEngine {
             );
         }
 
+        // Files that a partial clone lacks only matter if some schema is new or may have changed.
         let files = self.set(proposed).and_then(AvroSet::files);
         if let Some(files) = files
             && !latest.pairs.is_empty()
@@ -290,6 +292,8 @@ impl Engine for AvroEngine {
             size.excluded = set.checked_files().count().saturating_sub(size.files);
         }
 
+        // Count changed files only if a directory is checked against a single baseline.
+        // If the directory lost its last Avro file, only the old version has a set.
         let is_directory = |index| matches!(self.set(index), Some(AvroSet::Directory(_)));
         let old = self.options.found.len();
         if self.options.mode == Mode::Check
@@ -312,38 +316,37 @@ struct Comparer<'a> {
 
 impl Comparer<'_> {
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
-        let found = compare_schemas(self.request, schemas);
+        let violations = compare_schemas(self.request, schemas);
         let rollout = Rollout {
-            removals: found.iter().map(removal).max().unwrap_or_default(),
-            adds_defaulted_values: found
+            removals: violations.iter().map(removal).max().unwrap_or_default(),
+            adds_defaulted_values: violations
                 .iter()
                 .any(|violation| violation.node.is_added_symbol()),
             ..Rollout::default()
         };
-        let mut result = self.request.result(self.attach_wanted(schemas, found));
+        let mut result = self.request.result(self.attach_wanted(schemas, violations));
         result.rollout = rollout;
         result.skips_changes |= schemas.describes_other_format();
         result
     }
 
-    /// Drops violations that were not requested and attaches the rest to their schemas.
+    /// Attaches violations to their schemas, and marks those that a broker rejects. Violations about
+    /// reading are always kept. The others are dropped unless they were requested and the data is Avro.
     fn attach_wanted(
         &self,
         pair: &Arc<SchemaPair>,
-        found: Vec<Violation<AvroNode>>,
+        candidates: Vec<Violation<AvroNode>>,
     ) -> Vec<AnyViolation> {
         let request = self.request;
-        let has_problem = found
+        let has_problem = candidates
             .iter()
             .any(|violation| violation.node.problem().is_some());
-        let latest = has_problem
-            .then(|| self.latest_version(&pair.new))
-            .flatten();
-        let examples = pair.example_source(&found);
+        let latest = has_problem.then(|| self.latest_schema(&pair.new)).flatten();
+        let examples = pair.example_source(&candidates);
         let is_avro_data = !pair.describes_other_format();
 
         let mut violations = Vec::new();
-        for mut violation in found {
+        for mut violation in candidates {
             // Only report guessed renames against the latest version. Older versions differ too much
             // for the guess to be reliable.
             let is_plausible = request.is_latest() || !violation.node.is_guess();
@@ -365,7 +368,7 @@ impl Comparer<'_> {
 
     /// Returns `new` as the latest existing version has it. Returns `None` if the schema has not
     /// changed since then, or if `self.latest` is not set.
-    fn latest_version(&self, new: &TopLevelSchema) -> Option<Arc<AvroSchema>> {
+    fn latest_schema(&self, new: &TopLevelSchema) -> Option<Arc<AvroSchema>> {
         let mut pairs = self.latest.as_ref()?.pairs.iter();
         let same = pairs.find(|pair| {
             pair.new.schema.name() == new.schema.name() && pair.new.file == new.file

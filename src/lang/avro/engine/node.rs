@@ -274,7 +274,7 @@ impl EngineNode {
     }
 
     /// Returns the element's old name, if the namespace of its `owner` changed.
-    fn in_old_namespace(&self, owner: &AvroType) -> Option<String> {
+    fn name_in_old_namespace(&self, owner: &AvroType) -> Option<String> {
         let old = namespace_of(self.old_owner()?.full_name()?);
         let new = namespace_of(owner.full_name()?);
         if old == new {
@@ -327,6 +327,7 @@ impl Node for EngineNode {
     }
 
     fn fixable(&self) -> Option<&dyn Fixable> {
+        // If the field may have been renamed, a default would replace its stored values with `null`.
         if self.missing_default()?.accepts_null() && self.node.rename.is_none() {
             Some(self)
         } else {
@@ -352,7 +353,7 @@ impl Node for EngineNode {
         Element {
             kind: Some(kind),
             namespace: name.map(|name| namespace_of(name).into()),
-            old_name: self.in_old_namespace(owner),
+            old_name: self.name_in_old_namespace(owner),
             is_file_level: false,
         }
     }

@@ -15,8 +15,8 @@ use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
     AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
-    VersionedType, VersionedTypePair, changes_unshared_union, exclusive_names,
-    has_other_statements, header_violations, list_types, pair_collections, paired_files,
+    VersionedType, VersionedTypePair, changes_unshared_union, exclusive_names, header_violations,
+    list_types, pair_collections, paired_files, statements_changed,
 };
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroSchema, AvroType};
@@ -139,6 +139,8 @@ impl AvroPlanner<'_> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);
         let file_sets = sets.map(|set| set?.files());
+        // Identical versions need no plan, unless there are found versions. Their plans need this plan's
+        // `successors`.
         if let Some(OldNew { old, new }) = file_sets.both()
             && old.checked == new.checked
             && old.index().is_same(new.index())
@@ -379,6 +381,8 @@ impl AvroPlanner<'_> {
         }));
     }
 
+    /// Parses both versions of a type and plans their comparison. Also reports the type if it uses a
+    /// definition that no longer resolves.
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
@@ -411,12 +415,13 @@ impl AvroPlanner<'_> {
         }
     }
 
-    /// Reports changes to an IDL file or protocol, excluding changes to its types.
+    /// Reports changes to an IDL file or protocol, excluding changes to its types. Also reports the file
+    /// if those changes made it invalid.
     fn add_collection(&mut self, pair: &CollectionPair<'_>) -> Result<()> {
         let violations = header_violations(pair)?;
 
         // These changes can invalidate the file even if none of its types changed.
-        if (!violations.is_empty() || has_other_statements(pair))
+        if (!violations.is_empty() || statements_changed(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
             && let Err(error) = self.parse_file(self.versions.new, files, new.file, None)
@@ -499,12 +504,14 @@ impl AvroPlanner<'_> {
         document: &AvroDocument,
         file: Option<&Path>,
     ) -> Result<()> {
+        // Only a proposed version can introduce a name. The first version of an audit counts as existing,
+        // because no earlier version shows which of its unresolved names are external.
         let starts_audit = self.options.mode == Mode::Audit && version.index == 0;
-        let is_baseline = starts_audit || version.index != self.versions.new.index;
+        let is_existing = starts_audit || version.index != self.versions.new.index;
         let Some(set) = version.set else {
             return Ok(());
         };
-        if is_baseline {
+        if is_existing {
             return Ok(());
         }
         if document.missing_imports().is_empty() && document.unresolved_names().next().is_none() {
@@ -584,7 +591,7 @@ fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
         .any(|old| !old.is_unresolved() && unresolved.contains(&old.full_name()))
 }
 
-/// Reports a schema that uses a type that resolves only in the baseline.
+/// Reports a schema that uses a type that resolves only in the old version.
 fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
     let name = user.element();
     let message = format!("`{name}` uses a type that no longer resolves to a single definition");

@@ -165,7 +165,7 @@ impl<'a> Indexer<'a> {
             }
         }
         if unfetched > 0 {
-            self.index.unfetched = tree.unfetched_files(&self.top, unfetched)?;
+            self.index.unfetched = tree.explain_unfetched(&self.top, unfetched)?;
         }
         Ok(())
     }

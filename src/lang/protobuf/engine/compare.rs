@@ -158,8 +158,8 @@ impl ProtobufEngine {
         result
     }
 
-    /// Searches other commits for versions of the changed types. This only runs in check mode,
-    /// starting from the latest existing version.
+    /// Searches other commits for versions of the changed types. This only runs in check mode, starting from
+    /// the latest existing version. A consumer does not edit the schema, so it needs no search.
     fn search_git(
         &self,
         request: &ComparisonRequest<'_>,
@@ -176,9 +176,9 @@ impl ProtobufEngine {
         };
 
         match search_history(&self.options, request.indices, old, diff) {
-            Ok(found) => {
-                diagnostics.extend(found.incomplete);
-                self.earlier_in_git.get_or_init(|| found.earlier)
+            Ok(search) => {
+                diagnostics.extend(search.incomplete);
+                self.earlier_in_git.get_or_init(|| search.earlier)
             }
             Err(error) => {
                 diagnostics.push(error);
@@ -196,6 +196,8 @@ impl ProtobufEngine {
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
+        // An audit edits no files. A found version needs no fix either: any member that the branch removed
+        // is in the baseline, whose comparison offers the fix.
         let is_found = self.options.is_found(request.indices.old);
         if node.fix.is_empty() || self.options.mode == Mode::Audit || is_found {
             return Ok(None);

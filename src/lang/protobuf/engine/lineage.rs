@@ -19,7 +19,8 @@ use crate::vfs::{Cache, memoized};
 /// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
 
-/// The indices of two consecutive readable versions, or of a found version and the proposed one.
+/// The indices of two versions that are consecutive among those that loaded, or of a found version and
+/// the proposed one.
 type Step = OldNew<usize>;
 
 /// Caches the results of matching each [`Step`]. Otherwise, tracing a single type would take as long as
@@ -52,13 +53,14 @@ impl Ancestor {
 }
 
 impl ProtobufEngine {
-    /// Returns the counterparts of `types` in every version before `index`, newest first.
+    /// Returns the counterparts of `types` in the versions before `index`, newest first. Skips found
+    /// versions, and versions that failed to load.
     pub fn earlier_versions_of(&self, types: &[Target], index: usize) -> Vec<Earlier> {
         let Some(start) = self.pool(index) else {
             return Vec::new();
         };
         let mut earlier = Vec::new();
-        for (version, pool) in self.readable_before(index) {
+        for (version, pool) in self.pools_before(index) {
             let when = format!("in {}", self.options.versions[version].name());
             earlier.push(Earlier {
                 pool,
@@ -76,14 +78,14 @@ impl ProtobufEngine {
         earlier
     }
 
-    /// Follows a type of version `index` through the readable versions before it, newest first. Skips
-    /// found versions, and stops at a version in which the name belonged to an unrelated type.
+    /// Follows a type of version `index` through the versions before it, newest first. Skips found
+    /// versions and those that failed to load. Stops where the name belonged to an unrelated type.
     pub(super) fn ancestors(&self, index: usize, target: Target) -> impl Iterator<Item = Ancestor> {
         let start = self.pool(index).unwrap_or_default();
         let mut last_seen = TypeAddress::of(&start, target);
         let (mut new, mut current) = (index, Some(target));
 
-        self.readable_before(index).map_while(move |(old, pool)| {
+        self.pools_before(index).map_while(move |(old, pool)| {
             let step = OldNew { old, new };
             current = current.and_then(|later| self.predecessors(step).get(&later).copied());
             if current.is_none() {
@@ -154,7 +156,7 @@ impl ProtobufEngine {
         substitutes.get(&new).cloned().unwrap_or_default()
     }
 
-    fn readable_before(&self, index: usize) -> impl Iterator<Item = (usize, Arc<Pool>)> {
+    fn pools_before(&self, index: usize) -> impl Iterator<Item = (usize, Arc<Pool>)> {
         let versions = self.options.full_versions_before(index).rev();
         versions.filter_map(|version| Some((version, self.pool(version)?)))
     }
@@ -171,8 +173,8 @@ impl ProtobufEngine {
         types.get(&self.lookup_key(version, address)).copied()
     }
 
-    /// Drops the file from `address` unless the version is a directory. A directory needs the file to
-    /// tell copies of a type apart, whereas a single file can have another name in each version.
+    /// Drops the file from `address` unless the version is a directory or a descriptor set. Those need
+    /// the file to tell copies of a type apart, whereas a single file can have another name in each version.
     fn lookup_key(&self, version: usize, mut address: TypeAddress) -> TypeAddress {
         if !self.files(version).is_some_and(|files| files.is_tree) {
             address.file = Arc::default();
@@ -189,8 +191,8 @@ impl ProtobufEngine {
         })
     }
 
-    /// Matches two versions the same way a comparison does. Returns `None` if either is not
-    /// Protobuf.
+    /// Matches two versions the same way a comparison does. Returns `None` if either failed to load or
+    /// has no valid root message.
     fn with_matching<T>(&self, step: Step, query: impl FnOnce(&Matching<'_>) -> T) -> Option<T> {
         if let Some(files) = self.files_of_both(step) {
             return Some(query(&self.match_files(step, files)));

@@ -47,7 +47,8 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
             continue;
         }
         // If the declaring file is unchanged, it might simply not have been loaded. In that case,
-        // report the type only if the referencing file could resolve it before.
+        // report the type only if the referencing file could resolve it before. A descriptor set has no
+        // text, so its files are never known to be unchanged.
         let is_same = files.old.has_sources() && files.old.has_same_text(files.new, old_file);
         if is_same && !old_uses.contains(&(file, *old_file)) {
             continue;

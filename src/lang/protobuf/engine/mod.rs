@@ -63,7 +63,7 @@ pub enum ProtobufVersion {
     /// The version has no Protobuf files.
     Empty,
     /// The version could not be loaded.
-    Unreadable,
+    FailedToLoad,
 }
 
 /// A schema with a root message, as stored by a registry. Built lazily.
@@ -130,7 +130,7 @@ impl ProtobufEngine {
                 .map(|schemas| match schemas.as_ref().map(Schemas::protobuf) {
                     Some(Some(files)) => ProtobufVersion::Files(Arc::clone(files)),
                     Some(None) => ProtobufVersion::Empty,
-                    None => ProtobufVersion::Unreadable,
+                    None => ProtobufVersion::FailedToLoad,
                 });
         Self::new(options, versions.collect())
     }
@@ -148,7 +148,8 @@ impl ProtobufEngine {
         }
     }
 
-    /// Returns the declarations of two versions, if both are valid.
+    /// Returns the declarations of two versions, or `None` if either failed to load or has no valid root
+    /// message. Errors in single files do not cause `None`.
     pub fn pools(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<Pool>>> {
         indices.map(|index| self.pool(index)).both()
     }
@@ -191,7 +192,7 @@ impl ProtobufEngine {
         match &self.versions[index] {
             ProtobufVersion::Files(files) => Some(files),
             ProtobufVersion::Empty => Some(&self.no_files),
-            ProtobufVersion::Rooted(_) | ProtobufVersion::Unreadable => None,
+            ProtobufVersion::Rooted(_) | ProtobufVersion::FailedToLoad => None,
         }
     }
 

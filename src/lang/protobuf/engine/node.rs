@@ -32,14 +32,14 @@ pub(super) struct EngineNode {
 impl EngineNode {
     /// Returns the declaration in each version, or its container in a version that lacks the
     /// declaration.
-    fn declarations(&self) -> OldNew<Option<ElementId>> {
+    fn declarations_or_containers(&self) -> OldNew<Option<ElementId>> {
         self.node.location.positions()
     }
 
     /// Returns the new package, consistent with the element's name. Services and methods use the
     /// old package, since existing clients call it.
     fn package(&self) -> Option<Arc<str>> {
-        let OldNew { old, new } = self.declarations();
+        let OldNew { old, new } = self.declarations_or_containers();
         let (index, declaration) = match new {
             Some(new) if !old.is_some_and(ElementId::is_about_calls) => (self.indices.new, new),
             _ => (self.indices.old, old?),
@@ -78,7 +78,9 @@ impl EngineNode {
         use ElementKind::{Enum, Extension, File, Message, Service};
 
         if self.node.location.declarations.new.is_none() {
-            return self.declarations().new.is_none()
+            // Either the container is gone too, or a whole type, service or extension was removed. A field
+            // that is removed from a surviving message is an edit of that message, even if the message moved.
+            return self.declarations_or_containers().new.is_none()
                 || matches!(self.node.kind, Some(Message | Enum | Service | Extension));
         }
         match violation.changes.first().map(|change| &change.property) {
@@ -88,28 +90,31 @@ impl EngineNode {
         }
     }
 
+    /// Whether the file of the old declaration was deleted. If file names cannot be compared, assumes so
+    /// when both the declaration and its container are gone.
     fn is_old_file_deleted(&self) -> bool {
         let pool = self.engine.pool(self.indices.old);
         let (Some(pool), Some(id)) = (pool, self.node.location.declarations.old) else {
             return false;
         };
         let is_deleted = self.is_file_deleted(pool.file(id));
-        is_deleted.unwrap_or(self.declarations().new.is_none())
+        is_deleted.unwrap_or(self.declarations_or_containers().new.is_none())
     }
 
     /// Whether a `file` of the old version was deleted. Returns `None` if either version is a single
     /// file, or if only one is a descriptor set, because the same file can then have different names.
     fn is_file_deleted(&self, file: FileId) -> Option<bool> {
         let OldNew { old, new } = self.engine.files_of_both(self.indices)?;
-        let have_same_names = old.is_tree && new.is_tree && old.has_sources() == new.has_sources();
-        have_same_names.then(|| old.is_own(file) && !new.has_own_file(&old.pool()[file].name))
+        let names_are_comparable =
+            old.is_tree && new.is_tree && old.has_sources() == new.has_sources();
+        names_are_comparable.then(|| old.is_own(file) && !new.has_own_file(&old.pool()[file].name))
     }
 
     fn old_name(&self) -> Option<String> {
         Some(
             self.engine
                 .pool(self.indices.old)?
-                .full_name(self.declarations().old?),
+                .full_name(self.declarations_or_containers().old?),
         )
     }
 }
@@ -164,7 +169,10 @@ impl Node for EngineNode {
 
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
         let engine = &self.engine;
-        let (Some(pools), Some(old)) = (engine.pools(self.indices), self.declarations().old) else {
+        let (Some(pools), Some(old)) = (
+            engine.pools(self.indices),
+            self.declarations_or_containers().old,
+        ) else {
             return vec![violation.element.clone()];
         };
 
@@ -199,16 +207,16 @@ impl Node for EngineNode {
 
     fn old_location(&self) -> Option<Location> {
         self.engine
-            .locate(self.indices.old, self.declarations().old?)
+            .locate(self.indices.old, self.declarations_or_containers().old?)
     }
 
     fn new_location(&self) -> Option<Location> {
         self.engine
-            .locate(self.indices.new, self.declarations().new?)
+            .locate(self.indices.new, self.declarations_or_containers().new?)
     }
 
     fn affected_files(&self) -> Vec<SourceFile> {
-        let OldNew { old, mut new } = self.declarations();
+        let OldNew { old, mut new } = self.declarations_or_containers();
         if self.node.kind == Some(ElementKind::Extension) {
             // A removed extension is reported at the extended message, but does not belong to it.
             new = self.node.location.declarations.new;
@@ -268,13 +276,13 @@ impl Node for EngineNode {
     }
 
     fn usage(&self) -> Option<Usage> {
-        let declaration = self.declarations().new?;
+        let declaration = self.declarations_or_containers().new?;
         self.engine
             .with_users(self.indices.new, |users| users.usage(declaration))
     }
 
     fn checked_user(&self) -> Option<String> {
-        let declaration = self.declarations().new?;
+        let declaration = self.declarations_or_containers().new?;
         let files = self.engine.files(self.indices.new)?;
         let pool = files.pool();
         if !files.is_excluded(pool.file(declaration)) {
@@ -341,7 +349,12 @@ impl Fixable for EngineNode {
         };
 
         let files = self.engine.sources(self.indices.new)?;
-        lock(&self.engine.fixer).reserve(files, self.declarations().new?, removed, effect)
+        lock(&self.engine.fixer).reserve(
+            files,
+            self.declarations_or_containers().new?,
+            removed,
+            effect,
+        )
     }
 
     fn also_fixes(&self, other: &dyn Node) -> bool {

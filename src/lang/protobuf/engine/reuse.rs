@@ -41,8 +41,9 @@ impl ProtobufEngine {
         let OldNew { old, new } = request.indices;
         let is_check = self.options.mode == Mode::Check;
         let are_adjacent = request.is_latest() && !self.options.is_found(old);
-        // Between adjacent versions, the number cannot have been free. A consumer does not change the
-        // schema, and the broker accepts a reused number.
+        // Between adjacent versions, the number cannot have been free. That does not hold for a found
+        // version, which other commits may follow. A consumer does not change the schema, and the broker
+        // accepts a reused number.
         let is_consumer = is_check && !request.applies_edit_rules;
         if are_adjacent || is_consumer || request.levels.profile.mirrors_broker() {
             return None;
@@ -51,8 +52,9 @@ impl ProtobufEngine {
         let earlier = memoized(&self.versions_before_reuse, (new, member.id), || {
             self.versions_before_reuse(new, types.new, member)
         })?;
-        let is_earlier = earlier.contains(&old) || self.options.is_found(old);
-        if !is_earlier || !self.is_certainly_same_type(request.indices, types) {
+        // The range never includes found versions, but they precede all versions in it.
+        let predates_reuse = earlier.contains(&old) || self.options.is_found(old);
+        if !predates_reuse || !self.is_certainly_same_type(request.indices, types) {
             return None;
         }
         Some(if is_check && earlier.end < new {

@@ -15,7 +15,8 @@ use crate::model::{Direction, Work};
 /// What the rules found in one diff.
 #[derive(Default)]
 pub struct RuleResults {
-    /// The violations found. Violations of the reading rules come first, ordered by direction.
+    /// The violations found. Those of the reading rules, which ask whether one version can read the
+    /// other's data, come first, ordered by direction.
     pub violations: Vec<ProtobufViolation>,
     /// The number of additions not reported because `ADDED` was not requested.
     pub unlisted_additions: usize,

@@ -17,7 +17,8 @@ use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
 use crate::wording::FIX_THE_CASE;
 
 /// Implements [`Engine::validate`](crate::lang::engine::Engine::validate). An invalid source file is
-/// not reported if an existing version has the same text, either at the same path or before a move.
+/// not reported if an existing version has the same text, either at the same path or before a move,
+/// unless a test file moved into production.
 pub(super) fn validate(
     engine: &ProtobufEngine,
     existing: Range<usize>,
@@ -28,7 +29,7 @@ pub(super) fn validate(
         ..Validation::default()
     };
     // A version with a root message needs no per-file validation, because any invalid source has
-    // already made it unreadable.
+    // already made it fail to load.
     let Some(new) = engine.files(proposed) else {
         return validation;
     };
@@ -121,6 +122,7 @@ fn unresolved_types(
 
     let mut results = Vec::new();
     for index in existing {
+        // A schema from a registry has no source files, so use its compiled declarations.
         let stored = engine
             .root_message(index)
             .map(|root| FileSet::new(Arc::clone(root.pool()), &[]));
@@ -144,17 +146,17 @@ fn unresolved_types(
 /// Returns the names of broken sources that are in a test or third-party directory and are not
 /// imported by production code, even transitively.
 fn test_only_broken_files(files: &FileSet) -> HashSet<&str> {
-    let mut skippable = HashSet::default();
+    let mut candidates = HashSet::default();
     for file in files.broken() {
         if let Some(text) = files.text(&file.name)
             && is_test_or_third_party(&file.name, &FileHeader::scan(&text).package)
         {
-            skippable.insert(&*file.name);
+            candidates.insert(&*file.name);
         }
     }
-    if skippable.is_empty() {
-        return skippable;
+    if candidates.is_empty() {
+        return candidates;
     }
 
-    &skippable - &files.imported_by_production()
+    &candidates - &files.imported_by_production()
 }

@@ -148,7 +148,7 @@ impl<'a> ImportResolver<'a> {
         let path = tree.path_to_read(&file.path);
         let origin = tree.files.editable(&path);
 
-        if !tree.files.is_cheap_to_read(&path) {
+        if !tree.files.is_read_from_disk(&path) {
             return Ok(SourceText::new(origin, tree.files.read(&path, max_size)?));
         }
 
@@ -345,7 +345,7 @@ impl<'a> ImportResolver<'a> {
 
         let path = Path::new(&*file.path);
         let was_deleted =
-            file.is_in_input_tree() && self.input_tree().files.was_deleted_since(path)?;
+            file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?;
         Ok(was_deleted.then_some(file))
     }
 

@@ -23,6 +23,8 @@ pub struct BranchEdits {
 
 /// The types that the edits of a branch affect.
 pub struct AffectedTypes {
+    /// The added and changed types, the remaining copies of a type that lost a copy, and the messages that a
+    /// changed extension extends.
     pub changed: Vec<Declaration>,
     /// The unchanged types that use a changed one, directly or not.
     pub users: Vec<Declaration>,
@@ -92,6 +94,7 @@ impl BranchEdits {
             extended.extend(extension.extended.rsplit('.').next().map(EcoString::from));
         }
 
+        // Drop duplicates, and the types that are not in the graph because no checked type uses them.
         let mut seen = HashSet::default();
         changed
             .retain(|changed| graph.users.contains_key(&changed.id()) && seen.insert(changed.id()));

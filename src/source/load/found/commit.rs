@@ -44,8 +44,8 @@ impl CommitChanges {
         let kept: HashSet<_> = declarations.new.iter().map(Declaration::key).collect();
         for old in &declarations.old {
             if !kept.contains(&old.key()) {
-                let namesakes = changes.removed.entry(old.name().simple.clone());
-                namesakes.or_default().push(old.clone());
+                let entries = changes.removed.entry(old.name().simple.clone());
+                entries.or_default().push(old.clone());
             }
             if !later_names.contains(old.name()) {
                 changes.retired.insert(old.name().clone());
@@ -105,9 +105,9 @@ impl CommitChanges {
         let mut not_renamed = HashSet::default();
         for (key, uses) in &old {
             for &(user, name) in uses {
-                let mut successors = new.get(key).into_iter().flatten();
-                let has_switched = successors.any(|&(_, successor)| {
-                    successor != name && added.contains(simple_name(successor))
+                let mut new_uses = new.get(key).into_iter().flatten();
+                let has_switched = new_uses.any(|&(_, new_name)| {
+                    new_name != name && added.contains(simple_name(new_name))
                 });
                 for used in types.resolve(name, &user.file, &user.name().namespace) {
                     // `Payment.Method` is a use of the nested type, and not of `Payment`.
@@ -195,9 +195,9 @@ fn replaced_types(
         };
         let (old, new) = (simple_names(old), simple_names(new));
         if let Ok(former) = old.difference(&new).exactly_one()
-            && let Ok(successor) = new.difference(&old).exactly_one()
+            && let Ok(new_name) = new.difference(&old).exactly_one()
         {
-            let former_names = replaced.entry(successor.clone()).or_default();
+            let former_names = replaced.entry(new_name.clone()).or_default();
             former_names.insert(former.clone());
         }
     }

@@ -63,13 +63,13 @@ impl RepositoryTypes {
         }
 
         for new in &declarations.new {
-            if let Some(namesakes) = self.by_simple_name.get_mut(&new.name().simple) {
-                namesakes.retain(|other| other.file != new.file);
+            if let Some(entries) = self.by_simple_name.get_mut(&new.name().simple) {
+                entries.retain(|other| other.file != new.file);
             }
         }
         for old in &declarations.old {
-            let namesakes = self.by_simple_name.entry(old.name().simple.clone());
-            namesakes.or_default().push(old.clone());
+            let entries = self.by_simple_name.entry(old.name().simple.clone());
+            entries.or_default().push(old.clone());
         }
         declarations
     }
@@ -90,8 +90,8 @@ impl RepositoryTypes {
 
     /// Returns all copies of a type, that is, its declarations in different files.
     pub fn named(&self, name: &FullName) -> impl Iterator<Item = &Declaration> {
-        let namesakes = self.by_simple_name.get(&name.simple).into_iter().flatten();
-        namesakes.filter(move |declaration| declaration.name() == name)
+        let entries = self.by_simple_name.get(&name.simple).into_iter().flatten();
+        entries.filter(move |declaration| declaration.name() == name)
     }
 
     /// Whether `written` names a type that this commit lacks, but a later one has. Only a name with a
@@ -129,8 +129,8 @@ impl RepositoryTypes {
                 let omitted = strip_last_parts(&declaration.name().namespace, qualifier);
                 omitted.is_some_and(|omitted| is_within(scope, omitted))
             };
-            let namesakes = self.by_simple_name.get(part).into_iter().flatten();
-            found.extend(namesakes.filter(is_in_scope));
+            let entries = self.by_simple_name.get(part).into_iter().flatten();
+            found.extend(entries.filter(is_in_scope));
             start += part.len() + 1;
         }
 

@@ -142,6 +142,7 @@ impl Search<'_> {
         let Some(mut watch) = branch.watch(&is_excluded)? else {
             return Ok(None);
         };
+        // A new schema has no baseline that would show the old breaks of the existing types that it uses.
         if baseline.is_none() {
             watch.keep_only_added();
         }
@@ -172,7 +173,7 @@ impl Search<'_> {
             let snapshot = commit.snapshot(repository);
             let mut changed_files = later.files.iter();
             if changed_files.any(|file| watch.is_hidden_in(&file.path)) {
-                self.skip(&snapshot);
+                self.note_load_failure(&snapshot);
             }
 
             self.keep_if_new(&watch, &snapshot, later)?;
@@ -196,7 +197,7 @@ impl Search<'_> {
             return Ok(());
         }
         if watch.lacks_former_type() {
-            self.skip(snapshot);
+            self.note_load_failure(snapshot);
             return Ok(());
         }
 
@@ -217,7 +218,7 @@ impl Search<'_> {
             self.compared.extend(digests);
         } else {
             self.failed.extend(digests);
-            self.skip(snapshot);
+            self.note_load_failure(snapshot);
         }
         if new.iter().any(|state| loads(&version, &state.file)) {
             self.keep(version);
@@ -290,7 +291,7 @@ impl Search<'_> {
             if version.is_valid() {
                 self.keep(version);
             } else {
-                self.skip(&snapshot);
+                self.note_load_failure(&snapshot);
             }
             self.oldest = snapshot.name;
         }
@@ -337,7 +338,8 @@ impl Search<'_> {
         self.found.push(version);
     }
 
-    fn skip(&mut self, snapshot: &Snapshot) {
+    /// Lists a commit in the note on skipped versions. The types that do load in it can still be compared.
+    fn note_load_failure(&mut self, snapshot: &Snapshot) {
         self.skipped.push(Arc::clone(&snapshot.name));
     }
 
@@ -380,7 +382,7 @@ impl Search<'_> {
             diagnostics.note(format!(
                 "skipped earlier versions that do not load: {names}"
             ));
-            gap.get_or_insert(HistoryGap::LeftOut);
+            gap.get_or_insert(HistoryGap::InvalidVersions);
         }
         history.provenance.gap = gap;
         history.versions = self.found.into_iter().rev().collect();

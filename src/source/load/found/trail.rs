@@ -47,7 +47,8 @@ impl Trail {
         }
     }
 
-    /// Records the other copies among `types`, which must be the current point of the walk.
+    /// Records the other copies among `types`, which must be the current point of the walk. A test fixture
+    /// does not count as a copy of a production type, because [`Self::by_name`] never confuses the two.
     pub fn record_copies(&mut self, types: &RepositoryTypes, is_excluded: IsExcluded<'_>) {
         let is_copy = |other: &&Declaration| {
             other.file != self.oldest.file
@@ -120,7 +121,7 @@ impl Trail {
             .collect()
     }
 
-    /// Returns the declarations with the same full name.
+    /// Returns the declarations with the full name of the trail's oldest or newest declaration.
     ///
     /// A test fixture is never an earlier version of a production type. If the type has copies, such as
     /// `a/order.proto` and `b/order.proto`, the name alone is not enough: a candidate must resemble the

@@ -1,8 +1,11 @@
 //! Watches the affected types during a walk, and detects the commits in which they differ.
 //!
 //! At each commit, [`Watch::states`] hashes everything that a comparison with the branch could see. The
-//! caller only loads the commits that yield a new hash. A *member* is a field or method that refers to a
-//! named type.
+//! caller only loads the commits that yield a new hash.
+//!
+//! A *member* is a field or method that refers to a named type. Its *former types* are those that it had in
+//! older commits, but does not have on the branch. The watched types that a commit has become the followed
+//! types of that found version.
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, Hash};
@@ -237,7 +240,8 @@ impl<'a> Watch<'a> {
         }
     }
 
-    /// Whether a syntax error in a file may hide a watched type.
+    /// Whether `file` has a syntax error, and a watched type that was last seen there is now absent. The
+    /// error may hide that type.
     pub fn is_hidden_in(&self, file: &str) -> bool {
         let has_errors = self.types.file(file).is_some_and(|file| file.has_errors);
         let mut trails = self.watched.iter().map(|watched| &watched.trail);

@@ -73,7 +73,7 @@ impl Link {
     }
 
     /// Returns the imports in `schemas` that may resolve to a file behind this link.
-    pub fn imports<'s>(
+    pub fn incoming_imports<'s>(
         &self,
         symlinks: &[SymlinkPath],
         schemas: &'s Schemas,
@@ -88,6 +88,8 @@ impl Link {
             }
         }
 
+        // An import without a path is a missing type, which any file could define. An unresolved import may
+        // name one of the files that could not be listed.
         let may_resolve = |import: &Dependency<'_>| {
             let path = import.path.map(Path::new);
             path.is_none_or(|path| names.contains(path))
@@ -117,14 +119,14 @@ pub fn changed_links(
     // checkout lacks unchanged files.
     for symlink in new.index.all_symlinks() {
         let path = &*symlink.path;
-        let has_other_target = match old.index.real_file(path) {
+        let target_changed = match old.index.real_file(path) {
             Some(target) => diff.files.contains(target.as_ref()),
             None => {
                 old.index.has_any_below(path)
                     && old.index.symlink_to_file_or_directory(path) != Some(symlink)
             }
         };
-        if has_other_target {
+        if target_changed {
             symlinks.insert(path);
         }
     }

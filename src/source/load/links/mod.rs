@@ -32,16 +32,16 @@ pub(super) fn uncompared(
     changes: &ChangeScope,
     loaded: &LoadedVersion,
 ) -> Result<Vec<FileViolation>> {
-    let Some(found) = ChangedLinks::find(context, changes)? else {
+    let Some(changed) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let symlinks = found.new.symlink_paths()?;
+    let symlinks = changed.new.symlink_paths()?;
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
-    for link in &found.links {
-        if let Some(violation) = found.report(link, &symlinks, &schemas) {
-            let origin = found.new.tracked.repository.origin_on_disk(&link.path);
+    for link in &changed.links {
+        if let Some(violation) = changed.report(link, &symlinks, &schemas) {
+            let origin = changed.new.tracked.repository.origin_on_disk(&link.path);
             violations.push(
                 violation
                     .with_content(link.contents.clone())
@@ -54,26 +54,26 @@ pub(super) fn uncompared(
 
 /// Returns the deleted files that may now be behind a link, relative to the checked path. They are left out
 /// of the baseline, because their types would otherwise be reported as removed.
-pub(super) fn replaced_files(
+pub(super) fn files_moved_behind_links(
     context: &LoadContext<'_>,
     changes: &ChangeScope,
 ) -> Result<Vec<PathBuf>> {
     if changes.diff.files.links.is_empty() {
         return Ok(Vec::new());
     }
-    let Some(found) = ChangedLinks::find(context, changes)? else {
+    let Some(changed) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let files = found
+    let files = changed
         .links
         .iter()
-        .flat_map(|link| found.files_moved_behind(link));
+        .flat_map(|link| changed.files_moved_behind(link));
     let files = files.filter_map(|file| file.strip_prefix(&changes.checked).ok());
     Ok(files.map(Path::to_owned).collect())
 }
 
-/// The changed links that are not excluded, with the facts about the rest of the diff that decide how they
-/// are reported.
+/// The changed links that can hide a break and are not excluded, with the facts about the rest of the diff
+/// that decide how they are reported.
 struct ChangedLinks<'a> {
     context: &'a LoadContext<'a>,
     checked: &'a Path,
@@ -105,9 +105,12 @@ impl<'a> ChangedLinks<'a> {
         let deletes_schemas = has_schema_that_is(FileChange::Deleted);
 
         let mut links = link::changed_links(diff, &states)?;
-        let is_new_source = |link: &Link| link.only_adds() && !link.schemas.files.is_empty();
-        let adds_schemas = has_schema_that_is(FileChange::Added) || links.iter().any(is_new_source);
+        let brings_schemas = |link: &Link| link.only_adds() && !link.schemas.files.is_empty();
+        let adds_schemas =
+            has_schema_that_is(FileChange::Added) || links.iter().any(brings_schemas);
         links.retain(|link| !context.exclusions().excludes_file(&link.path, checked));
+        // A new link cannot hide a break, unless schemas may have moved behind it, or the checked path itself
+        // is now in that submodule.
         links.retain(|link| {
             let is_checked_itself = link.is_submodule_now() && checked.starts_with(&link.path);
             !link.only_adds() || deletes_schemas || is_checked_itself
@@ -135,7 +138,9 @@ impl<'a> ChangedLinks<'a> {
             return Some(may_have_moved(&moved, link));
         }
 
-        let imports = link.imports(symlinks, schemas);
+        let imports = link.incoming_imports(symlinks, schemas);
+        // The violation for a link that production files use lists no affected paths, so that it fails even
+        // if the link is in a test or vendor directory.
         let is_used = imports.iter().any(|import| !import.is_from_tests)
             || (link.schemas.is_incomplete && self.new.reads_from(&link.path, schemas));
         if is_used {
@@ -158,7 +163,8 @@ impl<'a> ChangedLinks<'a> {
         (!paths.is_empty()).then(|| violation.affecting(affected))
     }
 
-    /// Returns the deleted files whose schemas may now be behind a link.
+    /// Returns the deleted files whose schemas may now be behind `link`. Any of them may have moved into a
+    /// submodule. For other links, only the files at or below the link's own path count.
     fn files_moved_behind(&self, link: &Link) -> Vec<&'a Path> {
         let mut files = self.possibly_moved.clone();
         files.retain(|file| link.is_submodule_now() || file.starts_with(&link.path));
@@ -177,15 +183,16 @@ impl<'a> ChangedLinks<'a> {
     fn probably_has_no_schemas(&self, link: &Link, symlinks: &[SymlinkPath]) -> bool {
         let repository = &self.new.tracked.repository;
         let import_paths = self.context.inputs.proto_paths.iter();
-        let mut named = import_paths.filter_map(|path| repository.path_from_top(path));
+        let mut import_paths = import_paths.filter_map(|path| repository.path_from_top(path));
         let is_pointed_at = self.checked.starts_with(&link.path)
-            || named.any(|path| path.starts_with(&link.path))
+            || import_paths.any(|path| path.starts_with(&link.path))
             || symlinks
                 .iter()
                 .any(|symlink| symlink.target.starts_with(&link.path));
 
         let may_have_moved = self.deletes_schemas
             || (self.adds_schemas && link.change == LinkChange::RemovedSubmodule);
+        // If the checked path has no schemas of its own, the submodule is the likely place for them.
         let has_other_schemas = self.new.index.has_any_below(&with_slashes(self.checked));
         link.was_submodule()
             && link.schemas.files.is_empty()

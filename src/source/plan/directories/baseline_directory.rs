@@ -32,21 +32,21 @@ impl BaselineDirectory<'_> {
                 .note(format!("`{}` contains no versions yet", directory.origin()));
             return Ok(true);
         }
-        if self.is_earlier_state(&children)? {
+        if self.is_old_side_of_proposed(&children)? {
             return Ok(false);
         }
 
-        let is_for_file = self
+        let proposes_source_file = self
             .proposed
             .as_ref()
             .is_some_and(|proposed| is_schema(&proposed.path));
-        let series = if is_for_file {
+        let series = if proposes_source_file {
             Series::below(context, directory, Intent::Versions)?
         } else {
             Series::in_directory(context, directory, Intent::Versions, |_| true)?
         };
         let Some(history) = self.select(&series, &children)? else {
-            if is_for_file
+            if proposes_source_file
                 && series.is_empty()
                 && DeclaredTypes::scan(context, directory)?.has_copies
             {
@@ -69,7 +69,7 @@ impl BaselineDirectory<'_> {
             .extend(history.entries[..end].iter().map(plan_entry));
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
-        if !is_for_file && !self.contains_proposed() {
+        if !proposes_source_file && !self.contains_proposed() {
             notes.extend(note_on_other_files(
                 directory,
                 std::slice::from_ref(history),
@@ -86,7 +86,7 @@ impl BaselineDirectory<'_> {
     /// A name that occurs in both directories suggests so. The exception is a directory that has a history
     /// which the proposed one lacks: `v1.proto` and `v2.proto` are still the versions of a proposed
     /// `order.proto` if both directories also have a `common.proto`.
-    fn is_earlier_state(&self, children: &[Child]) -> Result<bool> {
+    fn is_old_side_of_proposed(&self, children: &[Child]) -> Result<bool> {
         let Some(proposed) = &self.proposed else {
             return Ok(false);
         };
@@ -135,7 +135,8 @@ impl BaselineDirectory<'_> {
         })
     }
 
-    /// Finds the series that shares the most types with the proposed schema. Fails on a tie.
+    /// Finds the series that shares the most types with the proposed schema. Among equals, prefers one with
+    /// several entries, and then one directly in this directory. Fails if that leaves a tie.
     fn select_by_types<'s>(&self, series: Vec<&'s Series>) -> Result<Option<&'s Series>> {
         let types = match &self.proposed {
             Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
@@ -144,7 +145,7 @@ impl BaselineDirectory<'_> {
         // If no series has the proposed types but an unnumbered file does, the directory is a single
         // version. If no file has them, all types were renamed, and a series is still chosen.
         if !series.iter().any(|series| series.overlaps(&types))
-            && self.has_earlier_version_of(&types)?
+            && self.declares_proposed_type(&types)?
         {
             return Ok(None);
         }
@@ -167,7 +168,9 @@ impl BaselineDirectory<'_> {
         Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
     }
 
-    fn has_earlier_version_of(&self, types: &DeclaredTypes) -> Result<bool> {
+    /// Whether any file in this directory declares one of the proposed `types`. False if the directory
+    /// contains the proposed schema, which would match itself.
+    fn declares_proposed_type(&self, types: &DeclaredTypes) -> Result<bool> {
         Ok(!self.contains_proposed()
             && !types.names.is_empty()
             && DeclaredTypes::scan(self.context, self.directory)?.overlaps(types))
@@ -199,7 +202,7 @@ impl BaselineDirectory<'_> {
 /// Whether `series` is a history that has only its first version so far.
 ///
 /// A file with a bare name, such as `v1.proto`, always is. `order-v1.proto` next to `user.proto` is not:
-/// the two files are more likely parts of one schema.
+/// the two files are more likely parts of one schema. Neither is a name like `ch07` next to a directory.
 fn is_first_version(series: &Series, children: &[Child]) -> bool {
     let [only] = &series.entries[..] else {
         return false;

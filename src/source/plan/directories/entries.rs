@@ -25,7 +25,8 @@ pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
     planned
 }
 
-/// Whether an entry is excluded, or in a test or vendor directory below the `checked` path.
+/// Whether an entry is excluded, by its path or by all of its packages, or is in a test or vendor directory
+/// below the `checked` path.
 pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &TreePath) -> bool {
     let TreePath { tree, path } = &entry.place;
     let below = |top: &Path| tree.path_below(top, path).map(|path| with_slashes(&path));
@@ -62,6 +63,7 @@ pub fn notes_on_unnumbered(
     for child in other_entries(directory, known)? {
         let place = directory.tree.at(&child.path);
         let types = DeclaredTypes::scan(context, &place)?;
+        // A subdirectory with copies of a type is not one version, so the suggested command would not fit.
         if !types.has_copies && direct.iter().any(|history| history.overlaps(&types)) {
             let [schema, history] = [&place, directory].map(|place| place.origin().argument());
             let command = context
@@ -121,8 +123,9 @@ pub fn note_on_other_files(directory: &TreePath, histories: &[Series]) -> Result
     Ok((!others.is_empty()).then(|| format!("not part of a history, and not checked: {list}")))
 }
 
-/// Selects the histories that a check or an audit of `directory` covers. Fails if one that it
-/// directly contains has no clear order.
+/// Selects the histories that a check or an audit of `directory` covers: those that declare one of the
+/// `roots`, except for [exempt](is_exempt) ones in subdirectories. Fails if a history directly in `directory`
+/// has no clear order.
 pub fn covered_histories(
     context: &LoadContext<'_>,
     directory: &TreePath,
@@ -141,8 +144,8 @@ pub fn covered_histories(
     });
 
     // If no history declares a root, all are kept, so that loading reports the missing root.
-    if series.iter().any(|series| series.declares(roots)) {
-        series.retain(|series| series.declares(roots));
+    if series.iter().any(|series| series.matches_roots(roots)) {
+        series.retain(|series| series.matches_roots(roots));
     }
     Ok(series)
 }

@@ -60,6 +60,7 @@ impl HistoryJobs {
         else {
             return false;
         };
+        // Without jobs of the histories, `whole` is the only result of the check.
         if self.jobs.is_empty() || whole.versions.len() > 2 {
             return false;
         }
@@ -88,12 +89,12 @@ impl<'a> HistoryPlanner<'a> {
         options: LoadOptions<'a>,
         source: &Source,
     ) -> Result<Self> {
-        let is_argument = !context.inputs.proposed.is_empty()
+        let is_argument_compared_with_git = !context.inputs.proposed.is_empty()
             && Source::are_bare_revisions(&context.inputs.against);
         // The job of the source reports a path that cannot be located.
-        let directory = match context.locate_versions(source) {
+        let directory = match context.locate_version_directory(source) {
             Err(error) if error.kind == ErrorKind::Git => return Err(error),
-            Ok(directory) if is_argument => directory,
+            Ok(directory) if is_argument_compared_with_git => directory,
             _ => None,
         };
         // Naming the repository root, as in `check .`, does not say that it is a history directory.
@@ -110,18 +111,19 @@ impl<'a> HistoryPlanner<'a> {
         } else {
             Intent::Discovered
         };
-        let has_baseline = !context.inputs.against.is_empty();
+        let has_named_baseline = !context.inputs.against.is_empty();
         Ok(Self {
             context,
             options,
             named,
-            directory: if has_baseline { None } else { directory },
+            directory: if has_named_baseline { None } else { directory },
             intent,
             planned: HistoryJobs::default(),
         })
     }
 
-    /// Plans the latest version of every history, for a directory that git has no earlier state of.
+    /// Plans the latest version of every history, for a directory that git has no earlier state of. Plans
+    /// nothing unless the user named that directory and gave no `--against`.
     pub fn plan_all(mut self) -> Result<HistoryJobs> {
         let Some(directory) = self.directory.take() else {
             return Ok(self.planned);
@@ -162,7 +164,7 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     /// Adds a job for the latest version of each history. It replaces any job that already compares that
-    /// version with its predecessors.
+    /// version with its predecessors. Also adds notes on the entries that remain unchecked.
     fn add_latest(&mut self, directory: &TreePath, histories: &[Series]) -> Result<()> {
         let latest = histories
             .iter()
@@ -202,7 +204,7 @@ impl<'a> HistoryPlanner<'a> {
         for change in changes {
             match change {
                 VersionChange::Added(new)
-                    if new.index > 0 && new.history.declares(self.options.roots) =>
+                    if new.index > 0 && new.history.matches_roots(self.options.roots) =>
                 {
                     let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
                     if !lost.any(|old| new.history.overlaps(&old.types)) {
@@ -210,9 +212,12 @@ impl<'a> HistoryPlanner<'a> {
                         added.push(new);
                     }
                 }
-                VersionChange::Edited { old, new } if new.history.declares(self.options.roots) => {
+                VersionChange::Edited { old, new }
+                    if new.history.matches_roots(self.options.roots) =>
+                {
                     self.add_edit(scope, old, new);
                 }
+                // If the checked path is itself the deleted version, it is left to the comparison with git.
                 VersionChange::Deleted(old) if old.is_superseded() && old.path != scope.checked => {
                     let TreePath { tree, path } = scope.diff.roots.new.join(&old.path);
                     self.planned.violations.push(
@@ -242,7 +247,7 @@ impl<'a> HistoryPlanner<'a> {
 
         let paths: HashSet<_> = added.iter().map(|new| &new.entry().place.path).collect();
         for new in added {
-            if new.history.declares(self.options.roots) {
+            if new.history.matches_roots(self.options.roots) {
                 self.add_version(new, |entry| paths.contains(&entry.place.path));
             }
         }
@@ -266,9 +271,9 @@ impl<'a> HistoryPlanner<'a> {
         } else {
             1
         };
-        for successor in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
+        for following in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
             self.planned.jobs.push(Job {
-                versions: vec![plan_entry(new.entry()), plan_entry(successor)],
+                versions: vec![plan_entry(new.entry()), plan_entry(following)],
                 former_state: predecessor.map(plan_entry).map(FormerState::Predecessor),
                 ..Job::default()
             });
@@ -356,7 +361,7 @@ impl<'a> HistoryPlanner<'a> {
             let path = checked.join(entry.strip_prefix(&named.path).unwrap_or(&entry));
             let old = diff.roots.old.join(&path);
             let is_affected = has_changed_import || diff.differing_below(&path).next().is_some();
-            if is_affected && old.exists()? && self.declares_root(&old)? {
+            if is_affected && old.exists()? && self.matches_roots(&old)? {
                 compared.push(entry);
             }
         }
@@ -376,7 +381,7 @@ impl<'a> HistoryPlanner<'a> {
             let reason = match change {
                 _ if !is_schema(file) => continue,
                 FileChange::Added => SkipReason::NoEarlierVersion,
-                _ if !self.declares_root(&diff.roots.old.join(file))? => SkipReason::OnlyImported,
+                _ if !self.matches_roots(&diff.roots.old.join(file))? => SkipReason::OnlyImported,
                 FileChange::Deleted if is_in_version(file) => SkipReason::DeletedVersion,
                 FileChange::Deleted | FileChange::Edited => continue,
             };
@@ -385,7 +390,8 @@ impl<'a> HistoryPlanner<'a> {
         Ok(skipped)
     }
 
-    fn declares_root(&self, place: &TreePath) -> Result<bool> {
+    /// Whether the check has no roots, or `place` declares one of them.
+    fn matches_roots(&self, place: &TreePath) -> Result<bool> {
         let roots = self.options.roots;
         let types = DeclaredTypes::scan(self.context, place)?;
         Ok(roots.is_empty() || roots.iter().any(|root| types.contains(root)))

@@ -2,7 +2,8 @@
 //!
 //! A new version is normally compared only with its predecessors. If a branch moves `Money` from
 //! `common.proto` into a new `h/v3.proto`, the comparison with git must see `Money` there too, or it would
-//! report the type as removed. The same holds for a type that has a copy outside the history.
+//! report the type as removed. The same holds for a type that has a copy outside the history. Such types
+//! are called *shared*, because both comparisons see them.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -47,11 +48,11 @@ pub(super) fn find(
             names.retain(|name| gone.remove(name));
 
             for name in scan(context, &place, Language::scan_type_names) {
-                let is_compared = earlier
+                let is_in_earlier_version = earlier
                     .iter()
                     .rev()
                     .any(|entry| entry.types.has_full_name(&name));
-                if !is_compared
+                if !is_in_earlier_version
                     && (may_have_renames || flow.lost.contains(&name) || outside.contains(&name))
                 {
                     names.push(name);

@@ -16,7 +16,7 @@ use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
 /// How many deleted versions are compared with an added one to find out where it moved from.
-const MAX_ORIGINS: usize = 16;
+const MAX_OLD_PATHS: usize = 16;
 
 /// The changed histories at, below or around a checked path.
 pub struct VersionChanges<'a> {
@@ -191,6 +191,7 @@ impl<'a> VersionChanges<'a> {
         )
     }
 
+    /// Whether a version is in the checked path or contains it, and is not [exempt](is_exempt).
     fn is_checked(&self, version: &HistoryVersion<'_>, root: &TreePath) -> bool {
         let checked = &self.scope.checked;
         (version.path.starts_with(checked) || checked.starts_with(&version.path))
@@ -210,7 +211,7 @@ impl<'a> VersionChanges<'a> {
             .map(|old| &old.path)
             .filter(|old| is_new_directory || old.parent() == Some(directory))
             .unique()
-            .take(MAX_ORIGINS)
+            .take(MAX_OLD_PATHS)
             .collect_vec();
         if let [_, _, ..] = candidates[..] {
             for &old in &candidates {

@@ -30,14 +30,15 @@ pub struct CommitPlanner<'a> {
 }
 
 impl CommitPlanner<'_> {
-    /// Adds a version for each commit, oldest first. Skips commits where the path does not exist.
+    /// Adds a version for each commit, oldest first. Skips commits where the path does not exist, unless
+    /// the job has move candidates.
     pub fn add(mut self, snapshots: &[Snapshot]) -> Result<()> {
         let Some(latest) = snapshots.last() else {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
             return Ok(());
         };
         let paths = if self.follows_renames() {
-            self.followed_paths(snapshots)?
+            self.paths_across_renames(snapshots)?
         } else {
             vec![self.tracked.path.clone(); snapshots.len()]
         };
@@ -89,7 +90,7 @@ impl CommitPlanner<'_> {
     ///
     /// After a [partial move](PathMove::Partial), no single old path corresponds to the new one. The
     /// current path is used instead, and the moved types are found among the job's move candidates.
-    fn followed_paths(&mut self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
+    fn paths_across_renames(&mut self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let new = &*self.tracked.path;
         let mut paths = old_paths(self.tracked, snapshots)?;
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
@@ -203,13 +204,13 @@ impl CommitPlanner<'_> {
         };
 
         let new = self.tracked.in_snapshot(snapshot);
-        let has_other_symlinks = || -> Result<bool> {
+        let symlinks_differ = || -> Result<bool> {
             let [old, new] = [new.in_snapshot(old).index()?.files, new.index()?.files];
             Ok(old.all_symlinks().ne(new.all_symlinks()))
         };
         if old.exists(Path::new(".gitmodules"))?
             || snapshot.exists(Path::new(".gitmodules"))?
-            || (snapshot.is_dir(path)? && has_other_symlinks()?)
+            || (snapshot.is_dir(path)? && symlinks_differ()?)
         {
             let diff = new.diff_since(old)?;
             let checked = path.to_owned();

@@ -42,14 +42,14 @@ impl FollowedPath {
         match against {
             Against::Base(base) => snapshots.extend(base.snapshot.clone()),
             Against::Named(named) => {
-                let checked = source.commit().or(Some("HEAD"));
+                let checked_revision = source.commit().or(Some("HEAD"));
                 for revision in named.iter().filter_map(Source::bare_revision) {
                     snapshots.extend(
                         NamedCommits::find(
                             &new.repository,
                             revision,
                             context.checked(&new.path),
-                            checked,
+                            checked_revision,
                         )?
                         .snapshots,
                     );
@@ -72,12 +72,14 @@ impl FollowedPath {
         }))
     }
 
-    /// Returns the changed files outside this path that its types may have moved to or from.
+    /// Returns the changed files outside this path that its types may have moved to or from, and those that
+    /// an import could confuse (see [`rival_imports`]).
     pub fn move_candidates(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
         // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.
         let path = &self.new.path;
         let has_own_baseline = Language::Avro.owns(path) && !self.was_missing()?;
+        // No file is outside the repository root.
         if path.as_os_str().is_empty() {
             return Ok(Vec::new());
         }
@@ -141,8 +143,8 @@ impl FollowedPath {
         Ok(())
     }
 
-    /// Fails if git ignores the file, or all inputs in the directory. They can never have a
-    /// baseline in git, so they would always pass as new.
+    /// Fails if git ignores the file or, for a directory, ignores an input there and lists no source file.
+    /// Ignored files can never have a baseline in git, so they would always pass as new.
     pub fn ensure_not_ignored(&self) -> Result<()> {
         let path = self
             .new
@@ -166,7 +168,8 @@ impl FollowedPath {
     }
 
     /// Plans the proposed version, given the existing versions in `job`. If the branch deleted the path or
-    /// all of its schemas, the version is empty, so that the types are reported as removed.
+    /// all of its schemas, the version is empty, so that the types are reported as removed. With a root,
+    /// a missing path remains an error, because an empty version cannot have that type.
     pub fn proposed(
         &self,
         context: &LoadContext<'_>,

@@ -16,7 +16,8 @@ use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
-/// type while `checked` gained one, or the reverse.
+/// type while `checked` gained one, or the reverse. Also returns those that lost a copy of a type that
+/// `checked` lost too, and symlinks into `checked`.
 pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,

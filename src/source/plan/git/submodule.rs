@@ -27,8 +27,8 @@ pub fn job(
     let (Some(changes), Some(base)) = (&followed.changes, snapshots.last()) else {
         return Ok(None);
     };
-    let removed = new.in_snapshot(base).enclosing_submodule()?;
-    let Some(submodule) = new.enclosing_submodule()?.or(removed) else {
+    let old_submodule = new.in_snapshot(base).enclosing_submodule()?;
+    let Some(submodule) = new.enclosing_submodule()?.or(old_submodule) else {
         return Ok(None);
     };
     if options.is_transitive() && snapshots.len() > 1 {

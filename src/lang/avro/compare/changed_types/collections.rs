@@ -173,7 +173,7 @@ impl<'a> Definition for Collection<'a> {
 
 /// Whether a collection is new, changed its imports or list of types, or lost an imported file. Any of these
 /// can make the file invalid without changing a type.
-pub fn has_other_statements(pair: &CollectionPair<'_>) -> bool {
+pub fn statements_changed(pair: &CollectionPair<'_>) -> bool {
     let statements = pair.as_ref().map(|file| {
         let file = file.as_ref()?;
         let is_complete = file.index.missing_import(file.file).is_none();

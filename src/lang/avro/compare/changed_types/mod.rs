@@ -20,7 +20,7 @@ mod protocol;
 
 use changes::AvroChanges;
 pub use changes::RedirectedUse;
-pub use collections::{CollectionPair, has_other_statements, pair_collections};
+pub use collections::{CollectionPair, pair_collections, statements_changed};
 pub use found::AvroSuccessors;
 use pairs::AvroPairing;
 pub use pairs::VersionedTypePair;

@@ -206,7 +206,7 @@ fn has_all(record: &VersionedType<'_>, fields: &[FieldKey]) -> bool {
 fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
     let members = pair.map(|side| Some(side.definition?.shape.members_digest));
     RenameEvidence {
-        is_same_series: !gains_version(pair.map(VersionedType::namespace)),
+        gains_no_version: !gains_version(pair.map(VersionedType::namespace)),
         is_identical: members.old == members.new,
         support: usize::from(pair.old.simple_name() == pair.new.simple_name()),
         likeness: Likeness::Convincing,

@@ -46,7 +46,7 @@ impl<'a> Trace for Past<'a> {
         self.check_version(&text, followed, commit);
     }
 
-    fn find_origins(
+    fn find_moves(
         &mut self,
         archive: &mut Archive,
         commits: OldNew<&str>,
@@ -77,8 +77,8 @@ impl<'a> Trace for Past<'a> {
 }
 
 impl<'a> Past<'a> {
-    /// Checks records against their file as it was before `commit`. Does nothing if that file is
-    /// invalid.
+    /// Checks records against their file as it was before `commit`, and updates their presence for the
+    /// walk. Does nothing if that file is invalid.
     fn check_version<'f>(
         &mut self,
         text: &ArchivedText,

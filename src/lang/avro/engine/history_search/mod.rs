@@ -41,6 +41,7 @@ pub(super) fn find_reused_names(
         Mode::Check => FileTree::archive(options.trees_of(request.indices)),
         Mode::Audit => None,
     };
+    // The search covers everything before the latest existing version, so it only runs for that version.
     let has_history = archive.is_some() || request.indices.old > 0;
     if !has_history || !request.is_latest() || !request.is_wanted(&name_reused::RULE) {
         return SearchResult::default();
@@ -71,16 +72,16 @@ pub(super) fn find_reused_names(
     }
 }
 
-/// Searches the loaded versions before `baseline`, newest first. Returns the records with new field
+/// Searches the loaded versions before `latest`, newest first. Returns the records with new field
 /// names that none of those versions had, for the search in git.
 fn search_loaded_versions<'a>(
     engine: &AvroEngine,
-    baseline: usize,
+    latest: usize,
     pair: &'a Arc<SchemaPair>,
     reused: &mut ReusedNames,
 ) -> Vec<TrackedRecord<'a>> {
     let mut records = TrackedRecord::with_new_fields(pair);
-    for index in engine.options.full_versions_before(baseline).rev() {
+    for index in engine.options.full_versions_before(latest).rev() {
         if records.is_empty() {
             break;
         }

@@ -149,7 +149,8 @@ pub(super) struct ReusedNames {
 }
 
 impl ReusedNames {
-    /// Checks each pending field whose name appears in an earlier version of the record.
+    /// Checks each pending field whose name appears in an earlier version of the record. Such a field is
+    /// then no longer pending, so only the last use of its name counts. Also updates `record.fields`.
     pub fn check(&mut self, record: &mut TrackedRecord<'_>, earlier: &EarlierSchema<'_>) {
         let Some(old_record) = earlier.find(&record.name) else {
             return;

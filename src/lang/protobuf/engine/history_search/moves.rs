@@ -36,7 +36,7 @@ pub(super) struct MovedTypes {
     /// The declarations read from the searched commit.
     pub(super) pool: Arc<Pool>,
     /// Maps the known address of each type to its counterpart in `pool`.
-    pub(super) found: HashMap<TypeAddress, Target>,
+    pub(super) counterparts: HashMap<TypeAddress, Target>,
 }
 
 /// Searches for the `missing` types, which are not at the same address in both commits.
@@ -59,22 +59,22 @@ pub(super) fn find(
     let matching = Matching::of_files(files.as_ref(), &PackageHistory::default());
 
     let (known_files, searched_files) = searched.known_and_searched(files.as_ref());
-    let mut found = HashMap::default();
+    let mut counterparts = HashMap::default();
     for &types in matching.declared_types() {
         let (known, counterpart) = searched.known_and_searched(types);
         if let Some(address) = TypeAddress::of(known_files.pool(), known) {
-            found.insert(address, counterpart);
+            counterparts.insert(address, counterpart);
         }
     }
     if chosen.is_truncated
         && missing
             .iter()
-            .any(|wanted| !found.contains_key(&wanted.place))
+            .any(|wanted| !counterparts.contains_key(&wanted.place))
     {
         archive.note_limit();
     }
     let pool = Arc::clone(searched_files.pool());
-    Ok(MovedTypes { pool, found })
+    Ok(MovedTypes { pool, counterparts })
 }
 
 impl SearchedCommit {
@@ -125,21 +125,21 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> FilesToR
 
     // Added files have a separate limit, so that the neighbors of a moved file cannot crowd out its
     // original location.
-    let mut existing = Vec::new();
+    let mut modified_or_deleted = Vec::new();
     let mut added = Vec::new();
     for file in changed {
         if !is_proto(&file.path) && !known.paths.contains(&*file.path) {
             continue;
         }
         if file.ids.old.is_some() {
-            existing.push(file);
+            modified_or_deleted.push(file);
         } else {
             added.push(file);
         }
     }
 
-    let source_count = existing.len() + added.len();
-    let mut files = known.most_alike(existing);
+    let source_count = modified_or_deleted.len() + added.len();
+    let mut files = known.most_alike(modified_or_deleted);
     files.extend(known.most_alike(added));
     FilesToRead {
         is_truncated: files.len() < source_count,

@@ -54,7 +54,7 @@ impl Trace for Past {
         }
     }
 
-    fn find_origins(
+    fn find_moves(
         &mut self,
         archive: &mut Archive,
         commits: OldNew<&str>,
@@ -65,7 +65,7 @@ impl Trace for Past {
             self.searched.remove(&tracked.start);
         }
         let moved = moves::find(archive, commits, SearchedCommit::Old, &types)?;
-        self.record(&moved.pool, &moved.found, added, commits.new);
+        self.record(&moved.pool, &moved.counterparts, added, commits.new);
         Ok(())
     }
 }
@@ -104,8 +104,8 @@ impl Past {
         Some(pool)
     }
 
-    /// Records the types as they were just before `commit`. `targets` maps their last known
-    /// addresses to `pool`.
+    /// Records the types as they were just before `commit`. `targets` maps their last known addresses to
+    /// `pool`. Also updates the address and presence of each type, for the next step of the walk.
     fn record(
         &mut self,
         pool: &Arc<Pool>,

@@ -41,7 +41,7 @@ impl TrackedType {
 /// Parses and links files from a single commit, skipping any that fail to parse.
 pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
     let parsed = parallel::map(texts, MANY_TEXTS, |text| {
-        Some((declarations(&text)?, text.path))
+        Some((parse_declarations(&text)?, text.path))
     });
     let (mut files, paths): (Vec<Declarations>, Vec<Arc<str>>) =
         parsed.into_iter().flatten().unzip();
@@ -62,7 +62,7 @@ pub(super) fn link_texts(texts: Vec<ArchivedText>) -> FileSet {
 }
 
 /// Parses a file, returning `None` if it is invalid or pathological.
-fn declarations(text: &ArchivedText) -> Option<Declarations> {
+fn parse_declarations(text: &ArchivedText) -> Option<Declarations> {
     let parsed = compiler::parse(&text.path, &text.bytes);
 
     // `declared` counts the declarations, plus a cost for long names. Every full name repeats its

@@ -67,7 +67,7 @@ pub(super) fn search(
         .filter_map(|tracked_type| {
             Some((
                 tracked_type.start.clone(),
-                *moved.found.get(&tracked_type.place)?,
+                *moved.counterparts.get(&tracked_type.place)?,
             ))
         })
         .collect();

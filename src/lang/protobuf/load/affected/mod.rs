@@ -57,7 +57,7 @@ pub fn affected_files(
         incomplete = directories
             .old
             .tree
-            .unfetched_files(&directories.old.path, unscanned_count)?;
+            .explain_unfetched(&directories.old.path, unscanned_count)?;
         if incomplete.is_none() {
             for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
                 *is_chosen |= file.is_unscanned;

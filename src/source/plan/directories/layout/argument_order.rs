@@ -12,8 +12,8 @@ use crate::source::context::LoadContext;
 
 /// Sorts arguments by version if they look like the expansion of a glob such as `h/*`.
 ///
-/// A shell sorts alphabetically, and so puts `v10` before `v9`. Returns `None` unless the arguments are in
-/// alphabetical order and form one series, because the user then chose the order.
+/// A shell sorts alphabetically, and so puts `v10` before `v9`. Returns `None` if the arguments are not in
+/// alphabetical order, because the user then chose the order, or if they do not form one series.
 pub fn in_version_order(sources: &[Source]) -> Option<Vec<Source>> {
     let paths: Vec<&Path> = sources.iter().map(Source::path).collect::<Option<_>>()?;
     if !is_alphabetical(&paths) {
@@ -71,7 +71,8 @@ pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
     inputs.proposed.len() > 1 && inputs.proposed.iter().tuple_windows().all(continues)
 }
 
-/// Whether one source contains the other on disk.
+/// Whether one source contains the other on disk. `api` and `api/order.proto` share types without being
+/// versions of each other.
 fn are_nested(one: &Source, other: &Source) -> bool {
     let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
     real(one)

@@ -42,7 +42,9 @@ pub struct DeclaredTypes {
 }
 
 impl DeclaredTypes {
-    /// Scans a file or directory. Unreadable files are skipped here and reported when loaded.
+    /// Scans a file or directory. In a directory, a descriptor set or other input that is no source file only
+    /// counts if it is the only one. Unreadable files are skipped here and reported when loaded, but a
+    /// failure of git is an error.
     pub fn scan(context: &LoadContext<'_>, TreePath { tree, path }: &TreePath) -> Result<Self> {
         let mut types = Self::default();
         if tree

@@ -52,7 +52,7 @@ impl VersionEntry {
     }
 
     /// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
-    /// `1/`, which cannot be package names.
+    /// `1/`, which cannot be package names. Hidden entries, documents and other symlinks are ignored.
     pub(super) fn with_minor_versions(self) -> Result<Vec<Self>> {
         let TreePath { tree, path } = &self.place;
         if !self.is_dir || tree.is_symlink(path)? {
@@ -97,7 +97,7 @@ impl VersionEntry {
 
     /// Whether this is a directory that is named after a part of its package, like `v1/` for `shop.v1`.
     /// Only one schema file is read.
-    pub fn is_package(&self, context: &LoadContext<'_>) -> bool {
+    pub fn is_package_dir(&self, context: &LoadContext<'_>) -> bool {
         let TreePath { tree, path } = &self.place;
         // After an error, the entry counts as no package. It is then scanned like any other.
         let package = || {
@@ -131,7 +131,7 @@ impl VersionEntry {
     /// In `v2/`, the package `shop.v2` replaces `shop.v1` if that is gone, because both are in the same
     /// [`family`]. A new `google.api.v2` is only a dependency. If the two entries share no type,
     /// `store.v2` also replaces `shop.v1`, because each has the version of its entry.
-    pub(super) fn succeeds(&self, previous: &Self, packages: &[String]) -> bool {
+    pub(super) fn replaces_package_of(&self, previous: &Self, packages: &[String]) -> bool {
         let families: HashSet<_> = packages.iter().map(|package| family(package)).collect();
         let is_rewritten = !packages.is_empty() && !self.types.overlaps(&previous.types);
 
@@ -139,7 +139,8 @@ impl VersionEntry {
         let earlier = previous.types.namespaces().dedup();
         let mut gone = earlier.filter(|package| !kept.contains(package));
         gone.any(|package| {
-            families.contains(&family(package)) || (is_rewritten && previous.is_version_of(package))
+            families.contains(&family(package))
+                || (is_rewritten && previous.shares_version_with(package))
         })
     }
 
@@ -152,7 +153,7 @@ impl VersionEntry {
     }
 
     /// Whether a package contains the entry's major version, as `shop.v2` and `tfplugin2` do for 2.1.
-    pub(super) fn is_version_of(&self, package: &str) -> bool {
+    pub(super) fn shares_version_with(&self, package: &str) -> bool {
         package.split('.').any(|part| {
             let (word, rest) = part.split_at(part.find(|c: char| c.is_ascii_digit()).unwrap_or(0));
             let has_same_major =

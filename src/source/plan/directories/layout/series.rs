@@ -56,7 +56,8 @@ enum SeriesKind {
 }
 
 impl Series {
-    /// Lists the series directly in a directory. Only scans those with an entry that `is_wanted`.
+    /// Lists the series directly in a directory. Skips a prefix if none of its entries `is_wanted`, and
+    /// one that cannot be a history under `intent` (see [`is_worth_scanning`]).
     pub fn in_directory(
         context: &LoadContext<'_>,
         directory: &TreePath,
@@ -65,6 +66,7 @@ impl Series {
     ) -> Result<Vec<Self>> {
         let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for entry in VersionEntry::list(context, directory)? {
+            // Directories such as `ch07/` and `ch08/` are more likely chapters than versions.
             if intent == Intent::Versions || !(entry.is_dir && entry.name.is_ordinal) {
                 by_prefix
                     .entry(entry.name.prefix.clone())
@@ -121,7 +123,9 @@ impl Series {
         Ok(found)
     }
 
-    /// Lists the histories that may contain one of `files`, each with the path of its directory.
+    /// Lists the histories that may contain one of `files`, each with the path of its directory. Includes
+    /// those without a clear order.
+    ///
     /// Paths are relative to `root`. Directories without an `intent` are not searched.
     pub fn around<'f>(
         context: &LoadContext<'_>,
@@ -168,6 +172,7 @@ impl Series {
             .map(|entry| directory.join(&entry.label))
     }
 
+    /// Whether the entries are versions of one schema, and their order is clear.
     pub fn is_history(&self) -> bool {
         self.kind == SeriesKind::History
     }
@@ -194,8 +199,8 @@ impl Series {
         self.entries.iter().any(|entry| entry.types.overlaps(types))
     }
 
-    /// Whether some entry declares one of `roots`, if there are any.
-    pub fn declares(&self, roots: &[String]) -> bool {
+    /// Whether `roots` is empty, or some entry declares one of them.
+    pub fn matches_roots(&self, roots: &[String]) -> bool {
         roots.is_empty()
             || roots
                 .iter()
@@ -227,7 +232,7 @@ impl Series {
 /// Whether `source` is a directory that directly contains a history.
 pub fn holds_histories(inputs: &Inputs, source: &Source) -> Result<bool> {
     let context = LoadContext::new(inputs)?;
-    match context.locate_versions(source)? {
+    match context.locate_version_directory(source)? {
         Some(directory) => Ok(
             Series::in_directory(&context, &directory, Intent::Named, |_| true)?
                 .iter()
@@ -268,7 +273,8 @@ fn numbered_ancestors<'f>(files: impl Iterator<Item = &'f Path>) -> HashSet<&'f 
         .collect()
 }
 
-/// Reads the types of the entries that can be versions, and drops the others.
+/// Expands minor versions such as `7/1`, and reads the types of each entry. Drops the entries that are
+/// excluded or are no schemas.
 fn scan(
     context: &LoadContext<'_>,
     listed: Vec<VersionEntry>,
@@ -301,7 +307,7 @@ fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent
         // Large repositories have hundreds of package directories such as `shop/v1/` and `shop/v2/`.
         // Reading one file in each rules them out, which is much cheaper than scanning all files.
         Intent::Discovered => {
-            entries.len() > 1 && !entries.iter().all(|entry| entry.is_package(context))
+            entries.len() > 1 && !entries.iter().all(|entry| entry.is_package_dir(context))
         }
     }
 }
@@ -309,7 +315,8 @@ fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent
 /// Drops the entries that are not schemas, such as sample data in `1.json`.
 ///
 /// An unreadable `v3.desc` is kept if `v2.desc` is a schema. Otherwise, `v2.desc` would be mistaken for
-/// the latest version.
+/// the latest version. If the user asked for versions, so is any file with a bare name, and every entry if
+/// none has types, so that loading reports what is wrong with them.
 fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEntry> {
     let expects_versions = intent == Intent::Versions;
     if expects_versions && entries.iter().all(|entry| entry.types.names.is_empty()) {
@@ -337,14 +344,14 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
     let mut merged: Vec<VersionEntry> = Vec::new();
     let mut by_name: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for mut entry in entries {
-        let namesakes = by_name
+        let same_name = by_name
             .entry((entry.name.order(), entry.name.suffix.clone()))
             .or_default();
         let is_form = |other: &VersionEntry| {
             other.extension() != entry.extension() && other.types.overlaps(&entry.types)
         };
-        let Some(&index) = namesakes.iter().find(|&&index| is_form(&merged[index])) else {
-            namesakes.push(merged.len());
+        let Some(&index) = same_name.iter().find(|&&index| is_form(&merged[index])) else {
+            same_name.push(merged.len());
             merged.push(entry);
             continue;
         };
@@ -372,8 +379,8 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
 /// when `v2/` has both `shop.v1` and `shop.v2`.
 fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
-    let mut versioned = HashSet::default();
-    let mut latest_group = HashMap::default();
+    let mut seen_versioned_packages = HashSet::default();
+    let mut group_by_package = HashMap::default();
     for entry in entries {
         let packages = entry
             .types
@@ -381,25 +388,27 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
             .dedup()
             .map(str::to_owned)
             .collect_vec();
-        let numbered = packages
+        let own_versioned_packages = packages
             .iter()
-            .filter(|package| entry.is_version_of(package))
+            .filter(|package| entry.shares_version_with(package))
             .cloned()
             .collect_vec();
         let previous = groups.last().and_then(|group| group.last());
         let fallback = match previous {
-            Some(previous) if !entry.succeeds(previous, &numbered) => groups.len() - 1,
+            Some(previous) if !entry.replaces_package_of(previous, &own_versioned_packages) => {
+                groups.len() - 1
+            }
             _ => groups.len(),
         };
-        versioned.extend(numbered);
+        seen_versioned_packages.extend(own_versioned_packages);
 
         let continued = packages
             .iter()
-            .filter(|package| versioned.contains(*package))
-            .filter_map(|package| latest_group.get(package))
+            .filter(|package| seen_versioned_packages.contains(*package))
+            .filter_map(|package| group_by_package.get(package))
             .max();
         let index = continued.copied().unwrap_or(fallback);
-        latest_group.extend(packages.into_iter().map(|package| (package, index)));
+        group_by_package.extend(packages.into_iter().map(|package| (package, index)));
         match groups.get_mut(index) {
             Some(group) => group.push(entry),
             None => groups.push(vec![entry]),
@@ -410,8 +419,8 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
 
 /// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`.
 ///
-/// This only applies if some version occurs twice. Otherwise, the suffixes are taken for descriptions, as
-/// in `1-initial` and `2-add-note`.
+/// This only applies if two entries have the same version, and either different extensions or no type in
+/// common. Otherwise, the suffixes are taken for descriptions, as in `1-initial` and `2-add-note`.
 fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
         one.extension() != other.extension() || !one.types.overlaps(&other.types)
@@ -497,7 +506,8 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
         .flat_map(|entry| &entry.types.names)
         .all_unique();
     // An invalid or anonymous schema has no names to share, so it gets the benefit of the doubt, unless
-    // two other entries have names and share none.
+    // two other entries have names and share none. A discovered directory also needs bare names: an
+    // invalid `part2.proto` is no evidence that `part1.proto` is its earlier version.
     let with_types = entries.iter().filter(|entry| !entry.types.names.is_empty());
     let are_bare = entries.iter().all(|entry| entry.name.is_bare());
     let may_share_name = (intent != Intent::Discovered || are_bare)

@@ -182,7 +182,7 @@ impl<'p> FileMove<'_, 'p> {
 
     fn evidence(&self) -> RenameEvidence {
         RenameEvidence {
-            is_same_series: !gains_version(self.first.map(Candidate::package)),
+            gains_no_version: !gains_version(self.first.map(Candidate::package)),
             is_identical: self.shared.iter().copied().all(have_same_members),
             support: self.shared.len(),
             likeness: Likeness::Convincing,

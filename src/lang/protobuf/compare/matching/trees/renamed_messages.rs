@@ -122,7 +122,7 @@ fn evidence<'p>(
         Likeness::Weak
     };
     RenameEvidence {
-        is_same_series: true,
+        gains_no_version: true,
         is_identical,
         support: 0,
         likeness,
