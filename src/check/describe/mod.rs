@@ -195,8 +195,8 @@ impl<'a> Describer<'a> {
                 let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
                 return description.with_only_help(help);
             }
-            let is_pulsar = self.context.levels().profile.mirrors_broker();
-            let action = match (group.blocks_deployment(), is_pulsar) {
+            let mirrors_broker = self.context.levels().profile.mirrors_broker();
+            let action = match (group.blocks_deployment(), mirrors_broker) {
                 (true, true) => "use a new topic",
                 (true, false) => "use a new subject",
                 (false, true) => "accept this, or use a new topic",

@@ -1,6 +1,7 @@
 //! Rules that are not specific to one language or registry. Each has a source file and a
 //! documentation page.
 
+pub mod not_compared;
 pub mod added;
 pub mod always_incompatible;
 pub mod comparison_limit_exceeded;
@@ -13,7 +14,6 @@ pub mod generated_code_changed;
 pub mod history_rewritten;
 pub mod message_removed;
 pub mod name_reused;
-pub mod not_compared;
 pub mod number_reused;
 pub mod option_changed;
 pub mod package_renamed;

@@ -26,7 +26,7 @@ PROGRAM = Path(sys.argv[1] if sys.argv[1:] else DEFAULT_PROGRAM).resolve()
 random.seed(sys.argv[2] if sys.argv[2:] else 1)
 COUNT = 400
 
-CONDITION = " if unknown JSON is ignored"
+CONDITION = ", if JSON parsers ignore unknown fields"
 # The (writer, reader) pairs that meet during an upgrade.
 ORDERS = {
     "any order": [("old", "new"), ("new", "old")],

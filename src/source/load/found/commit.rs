@@ -7,13 +7,9 @@ use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::declaration::{Declaration, DeclarationId};
-use super::index::RepositoryTypes;
+use super::declaration::Declaration;
 use crate::model::{FullName, OldNew};
 use crate::wording::simple_name;
-
-/// A declaration, and one of its [members](crate::model::TypeUse::member).
-pub type MemberId = (DeclarationId, u64);
 
 pub struct CommitChanges {
     /// The declarations in the changed files, before and after the commit.
@@ -87,47 +83,6 @@ impl CommitChanges {
         former_names.flat_map(|name| self.retired(name))
     }
 
-    /// Maps each type that the commit renamed to the members that used it. `types` is the state before the
-    /// commit.
-    ///
-    /// A type counts as renamed if members in the changed files used it, and all of them switched to a type
-    /// that the commit added.
-    pub fn users_of_renamed(
-        &self,
-        types: &RepositoryTypes,
-    ) -> HashMap<DeclarationId, Vec<MemberId>> {
-        let added = self.declarations.new.iter().map(Declaration::name);
-        let added = added.filter(|name| types.named(name).next().is_none());
-        let added: HashSet<&str> = added.map(|name| &*name.simple).collect();
-
-        let OldNew { old, new } = uses_by_member(&self.declarations);
-        let mut users: HashMap<_, Vec<_>> = HashMap::default();
-        let mut not_renamed = HashSet::default();
-        for (key, uses) in &old {
-            for &(user, name) in uses {
-                let mut new_uses = new.get(key).into_iter().flatten();
-                let has_switched = new_uses.any(|&(_, new_name)| {
-                    new_name != name && added.contains(simple_name(new_name))
-                });
-                for used in types.resolve(name, &user.file, &user.name().namespace) {
-                    // `Payment.Method` is a use of the nested type, and not of `Payment`.
-                    if used.name().simple != simple_name(name) || used.id() == user.id() {
-                        continue;
-                    }
-                    users
-                        .entry(used.id())
-                        .or_default()
-                        .push((user.id(), key.member));
-                    if !has_switched {
-                        not_renamed.insert(used.id());
-                    }
-                }
-            }
-        }
-        users.retain(|used, _| !not_renamed.contains(used));
-        users
-    }
-
     /// Whether the file `files.new` declares more than half of the simple names that `files.old` declared
     /// before the commit. That suggests that the file moved.
     pub fn keeps_most_types(&self, files: OldNew<&str>) -> bool {
@@ -139,23 +94,23 @@ impl CommitChanges {
 
 /// Identifies a field or a method before and after a commit.
 #[derive(PartialEq, Eq, Hash)]
-struct MemberKey<'d> {
+pub struct MemberKey<'d> {
     /// `None` if the owner's full name exists on only one side, so the owner may have changed its
     /// namespace.
     namespace: Option<&'d str>,
     owner: &'d str,
-    member: u64,
+    pub member: u64,
 }
 
 /// Maps a member to the declaration that owns it, and to the name of its type as written. A member has
 /// several entries if its owner has copies, or if it names several types.
-type UsesByMember<'d> = HashMap<MemberKey<'d>, Vec<(&'d Declaration, &'d str)>>;
+pub type UsesByMember<'d> = HashMap<MemberKey<'d>, Vec<(&'d Declaration, &'d str)>>;
 
 /// Indexes the uses of types before and after a commit.
 ///
 /// The namespace is part of the key for a type that exists on both sides. Otherwise, if a commit deleted
 /// `v1.Order` and edited `v2.Order`, their unrelated fields with the same number would be paired.
-fn uses_by_member(declarations: &OldNew<Vec<Declaration>>) -> OldNew<UsesByMember<'_>> {
+pub fn uses_by_member(declarations: &OldNew<Vec<Declaration>>) -> OldNew<UsesByMember<'_>> {
     let names = declarations
         .as_ref()
         .map(|side| side.iter().map(Declaration::name).collect::<HashSet<_>>());

@@ -10,14 +10,18 @@ use ecow::EcoString;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::commit::CommitChanges;
-use super::declaration::{Declaration, RepoPath};
+use super::commit::{CommitChanges, uses_by_member};
+use super::declaration::{Declaration, DeclarationId, RepoPath};
 use crate::lang::Language;
 use crate::model::{FullName, OldNew, ScannedExtension, ScannedFile, TypeUse, file_name};
+use crate::wording::simple_name;
 
 /// The scanned contents of some files in one state of the repository. `None` if a file does not exist
 /// there.
 pub type FileStates = BTreeMap<RepoPath, Option<ScannedFile>>;
+
+/// A declaration, and one of its [members](crate::model::TypeUse::member).
+pub type MemberId = (DeclarationId, u64);
 
 #[derive(Default)]
 pub struct RepositoryTypes {
@@ -77,6 +81,47 @@ impl RepositoryTypes {
     fn remember_names(&mut self, declarations: &[Declaration]) {
         let names = declarations.iter().map(Declaration::name);
         self.known_names.extend(names.cloned());
+    }
+
+    /// Maps each type that `commit` renamed to the members that used it. The commit must be the one that was
+    /// undone last.
+    ///
+    /// A type counts as renamed if members in the changed files used it, and all of them switched to a type
+    /// that the commit added.
+    pub fn users_of_renamed(
+        &self,
+        commit: &CommitChanges,
+    ) -> HashMap<DeclarationId, Vec<MemberId>> {
+        let added = commit.declarations.new.iter().map(Declaration::name);
+        let added = added.filter(|name| self.named(name).next().is_none());
+        let added: HashSet<&str> = added.map(|name| &*name.simple).collect();
+
+        let OldNew { old, new } = uses_by_member(&commit.declarations);
+        let mut users: HashMap<_, Vec<_>> = HashMap::default();
+        let mut not_renamed = HashSet::default();
+        for (key, uses) in &old {
+            for &(user, name) in uses {
+                let mut new_uses = new.get(key).into_iter().flatten();
+                let has_switched = new_uses.any(|&(_, new_name)| {
+                    new_name != name && added.contains(simple_name(new_name))
+                });
+                for used in self.resolve(name, &user.file, &user.name().namespace) {
+                    // `Payment.Method` is a use of the nested type, and not of `Payment`.
+                    if used.name().simple != simple_name(name) || used.id() == user.id() {
+                        continue;
+                    }
+                    users
+                        .entry(used.id())
+                        .or_default()
+                        .push((user.id(), key.member));
+                    if !has_switched {
+                        not_renamed.insert(used.id());
+                    }
+                }
+            }
+        }
+        users.retain(|used, _| !not_renamed.contains(used));
+        users
     }
 
     pub fn file(&self, path: &str) -> Option<&ScannedFile> {

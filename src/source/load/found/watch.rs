@@ -227,7 +227,7 @@ impl<'a> Watch<'a> {
             }
         }
 
-        let former_users = commit.users_of_renamed(&self.types);
+        let former_users = self.types.users_of_renamed(commit);
         for &index in indices {
             let trail = &mut self.watched[index].trail;
             if let Some(users) = former_users.get(&trail.oldest.id())
