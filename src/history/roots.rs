@@ -194,7 +194,7 @@ impl RootOptions<'_> {
 /// Returns the number of commits at the start of `inputs` that predate `root`.
 fn versions_before(root: &str, inputs: &[LoadedVersion]) -> usize {
     let lacks_root = |input: &&LoadedVersion| {
-        let errors = || input.topic(Some(root)).err().unwrap_or_default();
+        let errors = || input.to_stored_schema(Some(root)).err().unwrap_or_default();
         input.commit.is_some()
             && input.is_valid()
             && errors()
@@ -283,7 +283,7 @@ fn found_topic_schemas(found: &[LoadedVersion], full: &[StoredOrErrors]) -> Vec<
             _ => roots.next().cloned(),
         };
         let name = name.ok_or_else(|| no_sources(&input.version.origin))?;
-        input.topic(Some(&*name).filter(|name| !name.is_empty()))
+        input.to_stored_schema(Some(&*name).filter(|name| !name.is_empty()))
     };
     found.iter().map(find_in).collect()
 }
@@ -308,7 +308,7 @@ impl<'a> RootSearch<'a> {
 
         let latest_with_name = inputs
             .iter()
-            .rfind(|input| input.files().is_some() && input.topic(Some(name)).is_ok());
+            .rfind(|input| input.files().is_some() && input.to_stored_schema(Some(name)).is_ok());
         Self {
             name: Some(name.to_owned()),
             start: latest_with_name,
@@ -317,7 +317,7 @@ impl<'a> RootSearch<'a> {
 
     /// Returns the schema for this root in `input`.
     fn find_in(&self, input: &LoadedVersion) -> StoredOrErrors {
-        let errors = match input.topic(self.name.as_deref()) {
+        let errors = match input.to_stored_schema(self.name.as_deref()) {
             Ok(schema) => return Ok(schema),
             Err(errors) => errors,
         };
@@ -342,7 +342,7 @@ impl<'a> RootSearch<'a> {
 
         // If no rename is found, fall back to the version's sole message.
         let other_name = protobuf::former_root(files, name);
-        input.topic(other_name.as_deref()).ok()
+        input.to_stored_schema(other_name.as_deref()).ok()
     }
 }
 

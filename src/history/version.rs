@@ -249,7 +249,7 @@ impl LoadedVersion {
     ///
     /// Fails if a source has errors or the root cannot be determined. The broker may accept invalid
     /// descriptors, so their errors are deferred to [`StoredSchema::reconstruct`].
-    pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
+    pub fn to_stored_schema(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
         let version = Arc::clone(&self.version);
         let schemas = match &self.content {
             Ok(Content::Schemas(schemas)) => schemas,

@@ -310,7 +310,7 @@ fn inspect(input: &LoadedVersion) {
         }
     }
     for root in input.roots().iter().take(4) {
-        if let Ok(topic) = input.topic(Some(root)) {
+        if let Ok(topic) = input.to_stored_schema(Some(root)) {
             topic.reconstruct().iter().for_each(reads_itself);
         }
     }

@@ -128,7 +128,8 @@ impl<D: Definition> Pairing<D> {
         is_deleted: impl Fn(D) -> bool,
     ) {
         let others = OtherCopies::new(copies);
-        // If the name has a backup in an archive, all of its old definitions count as deleted with their files.
+        // Moving `Order` unchanged into `archive/` counts like deleting its file, even if that file
+        // still exists.
         let is_deleted = |old| is_deleted(old) || !others.backups.0.is_empty();
         let production = unpaired
             .as_ref()
@@ -169,9 +170,12 @@ impl<D: Definition> Pairing<D> {
         if !checked.new.is_empty() {
             gone.retain(|old| old.is_selected());
             self.add_ambiguity(AmbiguityKind::Deleted, &gone, &checked.new);
+            // If `a/order.proto` was deleted, its users may have switched to `b/order.proto`. If the
+            // file remains and only lost `Order`, that is also a removal.
             unpaired.old.retain(|old| !is_deleted(*old));
         } else if !auxiliary.new.is_empty() {
             self.add_successors(&gone, &auxiliary.new);
+            // Clients lose a service that only survives in a test, vendored or archived file.
             gone.retain(|old| old.is_service() && old.is_selected());
             self.add_ambiguity(AmbiguityKind::Deleted, &gone, &auxiliary.new);
             unpaired.old.retain(is_lost);

@@ -89,7 +89,7 @@ impl Inspection {
 
     /// Adds a root message as a registry would store it. `root` is its name, or [`ONLY_ROOT`].
     fn add_root(&mut self, input: &LoadedVersion, root: Option<&str>) {
-        match input.topic(root) {
+        match input.to_stored_schema(root) {
             Ok(stored) => {
                 // Show the key and the value of a `KEY_VALUE` schema separately.
                 for part in stored.parts() {

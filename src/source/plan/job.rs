@@ -33,8 +33,9 @@ pub struct Job {
     pub directory_diff: Option<TreeDiff>,
     /// How far a type may have moved between the versions.
     pub scope: SearchScope,
-    /// The changed files outside the checked path that types may have moved to or from, or that an import
-    /// could confuse with each other. Relative to the repository.
+    /// The changed files outside the checked path that types may have moved to or from, or that compete
+    /// for an import, as `lib/money.proto` and a new `other/money.proto` do for `import "money.proto"`.
+    /// Relative to the repository.
     pub move_candidates: Vec<PathBuf>,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
     /// its remaining changes would go unchecked.
@@ -162,7 +163,8 @@ impl Job {
     /// version, because its types may be in one of the candidates.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
         let version = PlannedVersion::named_by(source, place);
-        // A single Avro file is one schema, in which types cannot be matched separately.
+        // A `.proto` file stays a file. An Avro file would load as one schema, whose types cannot be
+        // matched separately, so it is planned as a directory.
         let is_proto_file = matches!(version.source, VersionSource::File(_))
             && Language::Protobuf.owns(&place.path);
         if self.move_candidates.is_empty() || is_proto_file {

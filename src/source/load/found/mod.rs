@@ -142,7 +142,8 @@ impl Search<'_> {
         let Some(mut watch) = branch.watch(&is_excluded)? else {
             return Ok(None);
         };
-        // A new schema has no baseline that would show the old breaks of the existing types that it uses.
+        // For a new schema, watch only the types that the branch adds. If it uses an existing `Money`, no
+        // baseline shows that the breaks of `Money` are old, so the branch would be blamed for them.
         if baseline.is_none() {
             watch.keep_only_added();
         }

@@ -89,7 +89,8 @@ impl Trail {
     }
 
     /// Finds the type when its file no longer declares it under the same name. Tries the strongest evidence
-    /// first: a move, the same full name, an alias, a change of package, and a replacement in a field.
+    /// first: a move, the same full name, an alias, a change of package, and a change of a field's
+    /// type, as when the commit removes `Price` and turns `Price total` into `Money total`.
     fn find_elsewhere<'t>(
         &self,
         types: &'t RepositoryTypes,

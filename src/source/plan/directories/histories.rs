@@ -52,19 +52,21 @@ pub struct HistoryJobs {
 impl HistoryJobs {
     /// Whether these jobs account for every change, so that the job for the `whole` source is not needed.
     pub fn cover_all_changes(&self, whole: &Job) -> bool {
-        // Only a diff from git shows whether imported files changed. That diff starts at the latest
-        // baseline commit, so it is not enough if there are several.
+        // Only a diff from git shows whether imported files changed.
         let Some(scope) = whole
             .proposed()
             .and_then(|proposed| proposed.changes.as_ref())
         else {
             return false;
         };
-        // Without jobs of the histories, `whole` is the only result of the check.
+        // Without jobs of the histories, `whole` is the only result of the check. And with several
+        // baseline commits, the diff starts at the latest one, so it misses earlier changes.
         if self.jobs.is_empty() || whole.versions.len() > 2 {
             return false;
         }
 
+        // If the source has no baseline, and these jobs cover all of its files, `whole` has nothing to
+        // compare, even if an imported file changed.
         let covered = &self.omitted.new;
         let is_new_history = whole.versions.len() == 1
             && scope
@@ -266,6 +268,8 @@ impl<'a> HistoryPlanner<'a> {
             self.planned.jobs.push(job);
         }
 
+        // If the branch inserts `v3` between `v2` and `v4`, also compare `v3` with `v4`. The breaks that
+        // `v4` already had against `v2` are old.
         let count = if self.options.is_transitive() {
             later.len()
         } else {

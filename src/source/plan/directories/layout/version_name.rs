@@ -142,8 +142,8 @@ enum VersionNotation {
     UnclearDate,
 }
 
-/// Whether the names sort chronologically. They don't if dates are mixed with numbers, or if all
-/// are dates but not all are year-first.
+/// Whether the names sort chronologically. They don't if numbers are mixed with dates like `2024-03-01`,
+/// or if there are no plain numbers, and one of several names is an unclear date such as `01-03-2024`.
 pub fn have_clear_order(stems: &[&str]) -> bool {
     let notations: Vec<VersionNotation> = stems.iter().map(|stem| notation(stem)).collect();
     if notations.contains(&VersionNotation::Number) {
