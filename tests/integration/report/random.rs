@@ -197,10 +197,16 @@ fn assert_verdicts_agree(reports: &Reports, about: &str) {
 /// For each format, whether its report indicates failure.
 fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
     let lines = |format| reports.text(format).lines();
+    let passes = [
+        "compatible",
+        "passes with exceptions",
+        "no new breaks",
+        "no schema changes",
+        "nothing was compared",
+        "already registered",
+    ];
     let text = !lines("text").any(|line| {
-        line.starts_with("compatible")
-            || line.starts_with("no schema changes")
-            || line.ends_with("accepted locally)")
+        passes.iter().any(|start| line.starts_with(start)) || line.ends_with("accepted locally)")
     });
     let short =
         lines("short").any(|line| line.contains(": error") || line.contains(": undecided["));
