@@ -61,7 +61,7 @@ pub(super) fn branch_changes(
             changes.base = Some(branch.base);
         }
         BranchSearch::BaseNotFetched(incomplete) if settings_matter => {
-            changes.diagnostics.push(incomplete)
+            changes.diagnostics.push(incomplete);
         }
         BranchSearch::BaseNotFetched(_) | BranchSearch::Nothing => {}
     }

@@ -69,12 +69,14 @@ impl Strategy {
     ///
     /// Both strategies must check at least one direction.
     pub(crate) fn implies(self, other: Self) -> bool {
-        let covers_directions = other
-            .directions()
-            .iter()
-            .all(|direction| self.directions().contains(direction));
         let covers_versions = self.is_transitive() || !other.is_transitive();
-        covers_directions && covers_versions
+        self.covers_directions_of(other) && covers_versions
+    }
+
+    /// Whether this strategy checks every direction that `other` checks.
+    pub(crate) fn covers_directions_of(self, other: Self) -> bool {
+        let mut directions = other.directions().iter();
+        directions.all(|direction| self.directions().contains(direction))
     }
 }
 

@@ -68,9 +68,12 @@ impl<'a> AuditedHistory<'a> {
         if strictest.is_empty() {
             return None;
         }
-        // If the audit needs more than that, "satisfies" would sound like its verdict.
-        let falls_short = self.result.subject.strategy.is_transitive()
-            && !strictest.iter().any(|strategy| strategy.is_transitive());
+        // In an audit that fails FULL_TRANSITIVE, "satisfies FULL" would sound like its verdict.
+        let wanted = self.result.subject.strategy;
+        let falls_short = !strictest.iter().any(|strategy| strategy.implies(wanted))
+            && strictest
+                .iter()
+                .any(|strategy| strategy.covers_directions_of(wanted));
         let names = words::commas(strictest);
         let (start, rest) = if falls_short {
             ("neighboring versions are compatible", format!("({names})"))
@@ -243,15 +246,13 @@ fn describe_conflict(result: &AuditResult, matrix: &Matrix, index: usize) -> Opt
         (0..index).rfind(|&old| fails(old, index) || (checks_forward && fails(index, old)))?;
 
     let name = matrix.versions[old].name();
-    let still = if fails(old, index - 1) || fails(index - 1, old) {
-        "still "
+    let (did_before, problem) = if fails(old, index) {
+        (fails(old, index - 1), "cannot read")
     } else {
-        ""
+        (fails(index - 1, old), "cannot be read by")
     };
-    if fails(old, index) {
-        return Some(format!("{still}cannot read {name}"));
-    }
-    Some(format!("{still}cannot be read by {name}"))
+    let still = if did_before { "still " } else { "" };
+    Some(format!("{still}{problem} {name}"))
 }
 
 fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Finding> {

@@ -24,7 +24,7 @@ use crate::wording;
 /// ```text
 /// orders: 1 breaking change since main (4f2a91c)
 /// payments: compatible with main (4f2a91c): 1 warning
-/// 2 subjects: 1 incompatible, 1 compatible
+/// 2 subjects: 1 incompatible, 1 passed
 /// ```
 pub fn print(out: &mut Printer, report: ReportView<'_>) {
     if let Ok(only) = report.results().exactly_one()
@@ -88,8 +88,8 @@ impl ShownSummaries {
 /// Prints how many results have each verdict, and counts the run-level errors and findings.
 ///
 /// ```text
-/// 3 subjects: 1 incompatible, 2 compatible, 1 other error
-/// 2 subjects: 2 compatible; 1 warning about settings
+/// 3 subjects: 1 incompatible, 2 passed, 1 other error
+/// 2 subjects: 2 passed; 1 warning about settings
 /// ```
 fn print_total(out: &mut Printer, report: ReportView<'_>) {
     let worst_first = [
@@ -110,6 +110,8 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
         }
         let name = match verdict {
             Verdict::Invalid => "with errors",
+            // This includes new schemas and accepted breaks, which are not known to be compatible.
+            Verdict::Compatible => "passed",
             _ => verdict.name(),
         };
         totals.push(format!("{number} {name}"));
@@ -424,9 +426,17 @@ pub fn headline(report: ReportView<'_>) -> String {
             .find_map(|result| Some((result, qualified_pass(result, report.run_findings())?)))?;
         Some(limit.to_owned() + &describe_distant_conflict(result).unwrap_or_default())
     };
-    let result = problems
-        .or_else(limit)
-        .unwrap_or_else(|| "compatible".to_owned());
+    let has_no_baseline = |result: ResultView<'_>| match ComparedScope::new(result) {
+        ComparedScope::New(_) => true,
+        ComparedScope::Nothing => result.subject().summary != Some(Summary::Unchanged),
+        _ => false,
+    };
+    let pass = if report.results().all(has_no_baseline) {
+        "nothing was compared"
+    } else {
+        "compatible"
+    };
+    let result = problems.or_else(limit).unwrap_or_else(|| pass.to_owned());
 
     // Omit compatible changes from the headline.
     let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);

@@ -318,7 +318,7 @@ impl Comparer<'_> {
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
         let violations = compare_schemas(self.request, schemas);
         let rollout = Rollout {
-            removals: violations.iter().map(removal).max().unwrap_or_default(),
+            removals: classify_removals(&violations),
             adds_defaulted_values: violations
                 .iter()
                 .any(|violation| violation.node.is_added_symbol()),
@@ -426,13 +426,19 @@ fn validate_stored(schema: Option<TopLevelSchema>, version: &Version) -> Validat
     validation
 }
 
-fn removal(violation: &Violation<AvroNode>) -> Removals {
-    if violation.node.is_removed_required_field() {
+fn classify_removals(violations: &[Violation<AvroNode>]) -> Removals {
+    let (required, others): (Vec<_>, Vec<_>) = violations
+        .iter()
+        .filter(|violation| violation.is_removal())
+        .partition(|violation| violation.node.is_removed_required_field());
+
+    // A record or an enum that only such a field used goes away with it.
+    if !required.is_empty() && others.iter().all(|other| other.node.is_unused_type()) {
         Removals::RequiredAvroFields
-    } else if violation.is_removal() {
-        Removals::Other
-    } else {
+    } else if others.is_empty() {
         Removals::None
+    } else {
+        Removals::Other
     }
 }
 

@@ -333,10 +333,8 @@ impl AvroPlanner<'_> {
                 let describe = |noun: &str, name: &str| {
                     let description = message_removed::describe_removed(noun, name);
                     also_restore(description, removed.references(), |used| {
-                        if used == name {
-                            return None;
-                        }
-                        Some(definitions.get(used)?.references())
+                        let definition = definitions.get(used)?;
+                        (used != name).then(|| definition.references())
                     })
                 };
                 self.report(&message_removed::RULE, removed, describe, Change::removed);

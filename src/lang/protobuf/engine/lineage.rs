@@ -19,6 +19,12 @@ use crate::vfs::{Cache, memoized};
 /// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
 
+/// Maps each type to the types of the previous version that it replaced in a field or a method.
+type Substitutes = HashMap<Target, Vec<Target>>;
+
+/// The types of a version, by [`ProtobufEngine::lookup_key`].
+type TypeIndex = HashMap<TypeAddress, Target>;
+
 /// The indices of two versions that are consecutive among those that loaded, or of a found version and
 /// the proposed one.
 type Step = OldNew<usize>;
@@ -28,10 +34,8 @@ type Step = OldNew<usize>;
 #[derive(Default)]
 pub(super) struct Lineage {
     predecessors: Cache<Step, Arc<Predecessors>>,
-    /// For each new type of a step, the old types that it replaced in a field or a method.
-    substitutes: Cache<Step, Arc<HashMap<Target, Vec<Target>>>>,
-    /// The types of each version, by [`ProtobufEngine::lookup_key`].
-    types: Cache<usize, Arc<HashMap<TypeAddress, Target>>>,
+    substitutes: Cache<Step, Arc<Substitutes>>,
+    types: Cache<usize, Arc<TypeIndex>>,
 }
 
 /// A message or enum in an earlier version.

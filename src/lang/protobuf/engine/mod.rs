@@ -77,6 +77,9 @@ pub trait RootedSchema: Send + Sync {
     fn sources(&self) -> Option<&FileSet>;
 }
 
+/// The index of a version, and a field or an enum value in it.
+type VersionedMember = (usize, ElementId);
+
 /// Compares the Protobuf versions in a history. Violations hold a reference to the engine.
 pub struct ProtobufEngine {
     options: Arc<EngineOptions>,
@@ -85,8 +88,8 @@ pub struct ProtobufEngine {
     no_files: FileSet,
     packages: PackageHistory,
     lineage: Lineage,
-    /// Caches [`Self::versions_before_reuse()`], by version and field or enum value.
-    versions_before_reuse: Cache<(usize, ElementId), Option<Range<usize>>>,
+    /// Caches [`Self::versions_before_reuse()`].
+    versions_before_reuse: Cache<VersionedMember, Option<Range<usize>>>,
     /// Maps the types of the baseline to those of the proposed version. Only needed for found versions.
     successors: OnceLock<Successors>,
     /// The result of the history search, once the baseline has been compared.

@@ -103,7 +103,7 @@ impl ProtobufEngine {
             };
         }
 
-        let before = Vec::from_iter(self.known_ancestors(taker.version, taker.owner));
+        let before: Vec<_> = self.known_ancestors(taker.version, taker.owner).collect();
         let may_be_renamed = before
             .first()
             .is_some_and(|previous| self.may_have_number(previous, &taker));

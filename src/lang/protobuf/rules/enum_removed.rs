@@ -20,11 +20,15 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let name = context.element;
-    let Some(successor) = context.node.declarations.new else {
+    let declarations = context.node.declarations;
+    let new_name = match declarations.new {
+        Some(successor) => Some(context.pools.new.full_name(successor)),
+        None => declarations.old.and_then(|id| context.new_name_of_enum(id)),
+    };
+    let Some(new_name) = new_name else {
         return super::field_removed::describe(context);
     };
 
-    let new_name = context.pools.new.full_name(successor);
     Description::new(
         format!("enum `{name}` was removed or renamed to `{new_name}`"),
         "keep the old name while other programs use it",

@@ -49,7 +49,7 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
             {
                 match (violations.options().find_reuse)(types.ids, member) {
                     Some(Reuse::Break) => {
-                        violations.add(misread(diff, edit, [former, member].into()))
+                        violations.add(misread(diff, edit, [former, member].into()));
                     }
                     Some(Reuse::Inherited) => violations.has_inherited_reuse = true,
                     None => {}

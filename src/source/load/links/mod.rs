@@ -32,16 +32,16 @@ pub(super) fn uncompared(
     changes: &ChangeScope,
     loaded: &LoadedVersion,
 ) -> Result<Vec<FileViolation>> {
-    let Some(changed) = ChangedLinks::find(context, changes)? else {
+    let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let symlinks = changed.new.symlink_paths()?;
+    let symlinks = found.new.symlink_paths()?;
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
     let mut violations = Vec::new();
-    for link in &changed.links {
-        if let Some(violation) = changed.report(link, &symlinks, &schemas) {
-            let origin = changed.new.tracked.repository.origin_on_disk(&link.path);
+    for link in &found.links {
+        if let Some(violation) = found.report(link, &symlinks, &schemas) {
+            let origin = found.new.tracked.repository.origin_on_disk(&link.path);
             violations.push(
                 violation
                     .with_content(link.contents.clone())
@@ -61,13 +61,13 @@ pub(super) fn files_moved_behind_links(
     if changes.diff.files.links.is_empty() {
         return Ok(Vec::new());
     }
-    let Some(changed) = ChangedLinks::find(context, changes)? else {
+    let Some(found) = ChangedLinks::find(context, changes)? else {
         return Ok(Vec::new());
     };
-    let files = changed
+    let files = found
         .links
         .iter()
-        .flat_map(|link| changed.files_moved_behind(link));
+        .flat_map(|link| found.files_moved_behind(link));
     let files = files.filter_map(|file| file.strip_prefix(&changes.checked).ok());
     Ok(files.map(Path::to_owned).collect())
 }

@@ -111,6 +111,11 @@ impl AvroNode {
         )
     }
 
+    /// Whether the schema no longer uses a named type.
+    pub fn is_unused_type(&self) -> bool {
+        matches!(self.words, AvroWords::OfRule(AvroCause::TypeUnused(_)))
+    }
+
     fn problem_kind(&self) -> Option<ProblemKind> {
         Some(self.problem()?.kind)
     }

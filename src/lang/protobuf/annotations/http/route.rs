@@ -143,7 +143,7 @@ impl Route {
 
     /// Returns the fields that this route names, but that `method` lacks. Gateways reject such a route.
     pub fn missing_fields(&self, pool: &Pool, method: &Method) -> Vec<&str> {
-        let mut missing = Vec::from_iter(self.path.fields().chain(self.body.field()));
+        let mut missing: Vec<_> = self.path.fields().chain(self.body.field()).collect();
         missing.retain(|path| !may_have_field(pool, method.request, path));
         let in_response = self.response_body.field();
         missing.extend(in_response.filter(|path| !may_have_field(pool, method.response, path)));

@@ -7,7 +7,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::context::Context;
-use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{ElementId, Enum, EnumValue, Pool, Target};
 use crate::model::{OldNew, file_name};
 use crate::wording::{self, simple_name};
 
@@ -25,18 +25,48 @@ const MAX_FIELDS: usize = 1_000;
 struct Restoration {
     /// The deleted types and imports, as items of a list.
     deleted: Vec<String>,
-    /// A remark such as `` (with `DnsKind` for `DNSKind`)``, or an empty string.
-    renames: String,
+    /// The enums that were only renamed, such as `` `DnsKind` for `DNSKind` ``.
+    renames: Vec<String>,
+    /// Whether another enum now declares a value of an enum to restore.
+    has_clash: bool,
+}
+
+impl Restoration {
+    /// Returns what else to do about enums, in parentheses after a space, or an empty string.
+    fn remark(&self) -> String {
+        let mut remarks = Vec::new();
+        match self.renames.len() {
+            0 => {}
+            1..=MAX_NAMED => {
+                remarks.push(format!("with {}", wording::join_with_and(&self.renames)));
+            }
+            _ => remarks.push("with the new names of its enums".to_owned()),
+        }
+        if self.has_clash {
+            remarks.push("rename the new enum values that clash".to_owned());
+        }
+        if remarks.is_empty() {
+            return String::new();
+        }
+        format!(" ({})", remarks.join("; "))
+    }
 }
 
 impl Context<'_, '_> {
     /// Returns `restore it`, followed by the deleted types that the old declaration needs.
     pub fn restore_it(&self) -> String {
-        let Restoration { deleted, renames } = self.restoration(self.needed_types(), "its types");
-        match &deleted[..] {
-            [] => format!("restore it{renames}"),
-            [only] => format!("restore it and {only}{renames}"),
-            several => format!("restore it, {}{renames}", wording::join_with_and(several)),
+        let mut restoration = self.restoration(self.needed_types(), "its types");
+        restoration.has_clash |= self
+            .node
+            .declarations
+            .old
+            .is_some_and(|id| self.has_clash(id));
+
+        let remark = restoration.remark();
+        match &restoration.deleted[..] {
+            [] => format!("restore it{remark}"),
+            [only] => format!("restore it and {only}{remark}"),
+            several => format!("restore it, {}{remark}", wording::join_with_and(several)),
         }
     }
 
@@ -47,12 +77,17 @@ impl Context<'_, '_> {
 
     /// Prefixes `advice` with "restore `A` and `B`, then" if some of the old `types` were deleted.
     pub fn with_deleted_types(&self, types: Vec<Target>, advice: String) -> String {
-        let many = format!("the old {} and its types", self.node.noun());
-        let Restoration { deleted, renames } = self.restoration(types, &many);
-        match &deleted[..] {
-            [] => advice + &renames,
+        let owner = match types[..] {
+            [Target::Message(only)] => format!("`{}`", wording::cut(&self.pools.old[only].name)),
+            _ => format!("the old {}", self.node.noun()),
+        };
+        let restoration = self.restoration(types, &format!("{owner} and its types"));
+
+        let remark = restoration.remark();
+        match &restoration.deleted[..] {
+            [] => advice + &remark,
             names => format!(
-                "restore {}{renames}, then {advice}",
+                "restore {}{remark}, then {advice}",
                 wording::join_with_and(names)
             ),
         }
@@ -92,9 +127,10 @@ impl Context<'_, '_> {
             }
             let name = wording::cut(&name);
             if let Some(successor) = self.new_name_of_enum(deleted) {
-                result.renames = format!("{} (with `{successor}` for `{name}`)", result.renames);
+                result.renames.push(format!("`{successor}` for `{name}`"));
                 continue;
             }
+            result.has_clash |= self.has_clash(deleted);
             result.deleted.push(format!("`{name}`"));
             pending.extend(types_used_by(pool, deleted));
         }
@@ -115,21 +151,43 @@ impl Context<'_, '_> {
         result
     }
 
-    /// Returns the enum that now declares a value of the deleted enum `id`.
+    /// Returns the new name of the deleted enum `id`, if another enum has all of its values.
+    ///
+    /// One shared value is not enough: `Size` would replace `Color` because both have `UNKNOWN`.
+    pub fn new_name_of_enum(&self, id: ElementId) -> Option<String> {
+        let OldNew { old, new } = self.clashing_enums(id)?;
+        let is_kept = |value: &EnumValue| {
+            new.value_named(&value.name)
+                .is_some_and(|kept| kept.number == value.number)
+        };
+        old.values
+            .iter()
+            .all(is_kept)
+            .then(|| wording::cut(&new.name))
+    }
+
+    fn has_clash(&self, id: ElementId) -> bool {
+        self.clashing_enums(id).is_some()
+    }
+
+    /// Returns the deleted enum `id`, and an enum that now declares one of its values.
     ///
     /// Values belong to the scope around their enum, so restoring the old enum beside the new one would
     /// declare that value twice.
-    fn new_name_of_enum(&self, id: ElementId) -> Option<String> {
-        let old = &self.pools.old[self.pools.old.owner(id).enumeration()?];
+    fn clashing_enums(&self, id: ElementId) -> Option<OldNew<&Enum>> {
+        let ElementId::Enum(id) = id else {
+            return None;
+        };
+        let old = &self.pools.old[id];
         let scope_of = |name: &'_ str| name.strip_suffix(simple_name(name)).map(str::to_owned);
-        let successor = self.pools.new.enums.iter().find(|new| {
+        let new = self.pools.new.enums.iter().find(|new| {
             scope_of(&new.name) == scope_of(&old.name)
                 && old
                     .values
                     .iter()
                     .any(|value| new.value_named(&value.name).is_some())
         })?;
-        Some(wording::cut(&successor.name))
+        Some(OldNew { old, new })
     }
 
     /// Returns the import that provided an old type, if the file of the declaration no longer has it.
