@@ -47,6 +47,9 @@ impl ProtobufEngine {
     }
 
     /// Whether `version` has the type or field `id` of `pool`, under the same name.
+    ///
+    /// A field must also have the same number. If `paths` moved from 3 to 2 and was replaced there, that
+    /// break would otherwise excuse a branch that reuses 3.
     fn still_has(&self, version: usize, pool: &Pool, id: ElementId) -> bool {
         let address = TypeAddress::of(pool, pool.owner(id));
         let owner = address.and_then(|address| self.find_type(version, address));
@@ -54,7 +57,8 @@ impl ProtobufEngine {
             return false;
         };
         pool.field(id).is_none_or(|field| {
-            Members::of(&other, owner).is_some_and(|members| members.named(&field.name).is_some())
+            let kept = Members::of(&other, owner).and_then(|members| members.named(&field.name));
+            kept.is_some_and(|kept| kept.number == field.number)
         })
     }
 }
