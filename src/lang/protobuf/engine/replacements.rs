@@ -19,7 +19,7 @@ use crate::lang::protobuf::compare::matching::Members;
 use crate::model::OldNew;
 
 impl ProtobufEngine {
-    /// See [`Node::field_replacement`](crate::lang::Node::field_replacement).
+    /// See [`Node::field_replacement`](crate::lang::node::Node::field_replacement).
     pub(super) fn field_replacement(
         &self,
         indices: OldNew<usize>,
