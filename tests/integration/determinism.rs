@@ -118,6 +118,9 @@ fn the_working_directory_changes_only_the_names_of_files() {
     let orders = root().join("examples/pulsar");
     let whole = format!("{}/", orders.display());
     let quoted = shlex::try_quote(&whole).expect("a path without NUL");
+    // A suggested command quotes its paths if the checkout's path has a space.
+    let strip = |text: String| text.replace(&whole, "").replace('\'', "");
+    let relative = |(code, stdout, stderr): Output| (code, strip(stdout), strip(stderr));
     for line in [
         "check @order.proto --against @history --root shop.Order --strategy full-transitive",
         "check @order.proto --against @history --format json",
@@ -125,14 +128,6 @@ fn the_working_directory_changes_only_the_names_of_files() {
     ] {
         let here = run(&orders, &line.replace('@', ""), &[]);
         let there = run(Path::new("/"), &line.replace('@', &quoted), &[]);
-        assert_eq!(
-            (
-                there.0,
-                there.1.replace(&whole, ""),
-                there.2.replace(&whole, "")
-            ),
-            here,
-            "{line}"
-        );
+        assert_eq!(relative(there), relative(here), "{line}");
     }
 }
