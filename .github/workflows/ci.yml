@@ -6,19 +6,21 @@ on:
 permissions:
   contents: read
 
+# The version of Ubuntu is pinned because GitHub's image of 26.04 has neither conda nor Go.
+# The stage `machines` installs git with conda, and `tools` installs actionlint with Go.
 jobs:
   test:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [ubuntu-24.04, macos-latest, windows-latest]
         stage: [lints, tests]
         include:
-          - { os: ubuntu-latest, stage: large }
-          - { os: ubuntu-latest, stage: tools }
-          - { os: ubuntu-latest, stage: servers }
-          - { os: ubuntu-latest, stage: machines }
-          - { os: ubuntu-latest, stage: portability }
+          - { os: ubuntu-24.04, stage: large }
+          - { os: ubuntu-24.04, stage: tools }
+          - { os: ubuntu-24.04, stage: servers }
+          - { os: ubuntu-24.04, stage: machines }
+          - { os: ubuntu-24.04, stage: portability }
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -37,7 +39,7 @@ jobs:
           STAGE: ${{ matrix.stage }}
 
   long-tests:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -48,7 +50,7 @@ jobs:
       - run: .ci/long-tests 60
 
   packages:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -12,10 +12,10 @@ jobs:
       matrix:
         include:
           # Zig links with old versions of the C library, so that the program also runs on old systems.
-          - { target: x86_64-unknown-linux-gnu, os: ubuntu-latest, options: --zig }
-          - { target: aarch64-unknown-linux-gnu, os: ubuntu-latest, options: --zig }
-          - { target: x86_64-unknown-linux-musl, os: ubuntu-latest, options: --zig }
-          - { target: aarch64-unknown-linux-musl, os: ubuntu-latest, options: --zig }
+          - { target: x86_64-unknown-linux-gnu, os: ubuntu-24.04, options: --zig }
+          - { target: aarch64-unknown-linux-gnu, os: ubuntu-24.04, options: --zig }
+          - { target: x86_64-unknown-linux-musl, os: ubuntu-24.04, options: --zig }
+          - { target: aarch64-unknown-linux-musl, os: ubuntu-24.04, options: --zig }
           - { target: x86_64-apple-darwin, os: macos-latest }
           - { target: aarch64-apple-darwin, os: macos-latest }
           - { target: x86_64-pc-windows-msvc, os: windows-latest }
@@ -43,8 +43,9 @@ jobs:
       - name: Build the wheel and the archive
         run: |
           rustup target add "$TARGET"
+          # maturin accepts any later Zig, but adapts the linker's arguments to the versions that it knows. Update both together.
           # shellcheck disable=SC2086
-          pipx run uv==0.13.15 tool run --from 'maturin[zig]==1.16.0' \
+          pipx run uv==0.13.15 tool run --from 'maturin[zig]==1.16.0' --with ziglang==0.16.0 \
             maturin build --profile dist --target "$TARGET" --out dist $OPTIONS
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
@@ -61,7 +62,7 @@ jobs:
 
   github:
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       contents: write # creates the release
     steps:
@@ -84,7 +85,7 @@ jobs:
 
   pypi:
     needs: build
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     environment: pypi
     permissions:
       id-token: write # proves to PyPI that this workflow may publish
