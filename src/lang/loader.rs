@@ -25,6 +25,28 @@ pub struct FileOptions {
     pub max_size: MaxSize,
 }
 
+/// The directory in which a Protobuf version has its own copies of the files that it imports.
+///
+/// In `check api/a.proto --against ../old/api/a.proto`, the roots are `.` and `../old`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct VersionRoot {
+    /// An [absolute](FileTree::absolute) path in the version's tree.
+    pub path: PathBuf,
+    /// One for each of the [`FileOptions::import_paths`].
+    pub import_path_owners: Vec<ImportPathOwner>,
+}
+
+/// Whose files an `-I` directory holds, as one version sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum ImportPathOwner {
+    /// The directory is in this version's root, or contains the version.
+    ThisVersion,
+    /// The directory is in the root of another version, which is at this absolute path on disk.
+    OtherVersion(PathBuf),
+    /// The directory is outside all roots, like a library, or like the sources beside a history.
+    Nobody,
+}
+
 /// A single file that has been read.
 pub struct FileInput<'a> {
     pub version: &'a Arc<Version>,
@@ -32,6 +54,7 @@ pub struct FileInput<'a> {
     pub tree: &'a FileTree,
     /// The file's path, or `None` for standard input.
     pub path: Option<&'a Path>,
+    pub root: Option<&'a VersionRoot>,
     pub bytes: Vec<u8>,
     /// See [`LoadSelection::move_candidates`].
     pub move_candidates: &'a [PathBuf],
@@ -44,6 +67,7 @@ pub struct DirectoryInput<'a> {
     /// The directory's path. With [`SearchScope::Repository`], this can also be a file or a
     /// nonexistent path.
     pub path: &'a Path,
+    pub root: Option<&'a VersionRoot>,
     /// The files to load, sorted by name.
     pub files: Vec<&'a DirectoryFile>,
     pub scope: SearchScope,

@@ -27,7 +27,8 @@ use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
-    DirectoryInput, DirectoryListing, FileInput, FileOptions, Loader, SearchScope, SharedTypes,
+    DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportPathOwner, Loader, SearchScope,
+    SharedTypes, VersionRoot,
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;
@@ -267,6 +268,7 @@ impl LoadSelection {
     pub fn affected(
         loader: &Loader,
         directories: OldNew<TreePath>,
+        roots: OldNew<Option<&VersionRoot>>,
         mut listings: OldNew<DirectoryListing>,
         diff: Option<&TreeDiff>,
     ) -> Result<Option<OldNew<Self>>> {
@@ -275,7 +277,8 @@ impl LoadSelection {
             new: &mut listings.new,
         }
         .map(|listing| listing.take_files(Language::Protobuf));
-        let Some(affected) = protobuf::affected_files(loader, directories, sources, diff)? else {
+        let Some(affected) = protobuf::affected_files(loader, directories, roots, sources, diff)?
+        else {
             return Ok(None);
         };
 

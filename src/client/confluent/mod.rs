@@ -5,7 +5,6 @@
 mod compatibility;
 
 use std::collections::BTreeSet;
-use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::HashSet;
@@ -294,12 +293,8 @@ impl ConfluentSubject<'_> {
         responses: &[Response],
         proposed: Option<&LoadedVersion>,
     ) -> Result<History> {
-        let working_directory = Path::new("");
-        let resolver = ImportResolver::new(
-            self.loader,
-            &self.loader.workspace.disk(),
-            working_directory,
-        )?;
+        let resolver =
+            ImportResolver::for_file(self.loader, &self.loader.workspace.disk(), None, None)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();
         versions::of_subject(versions, responses, &built_in, self.origin, &resolver)
     }

@@ -8,7 +8,7 @@ use crate::history::{Content, History, LoadedVersion};
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
 use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
-    is_schema,
+    VersionRoot, is_schema,
 };
 use crate::model::{InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
@@ -25,6 +25,7 @@ pub struct Reader<'a> {
     tree: FileTree,
     /// The files to read from a directory, along with their imports. `None` selects all files.
     selection: Option<&'a LoadSelection>,
+    root: Option<&'a VersionRoot>,
 }
 
 impl<'a> Reader<'a> {
@@ -37,7 +38,13 @@ impl<'a> Reader<'a> {
             context,
             tree,
             selection,
+            root: None,
         }
+    }
+
+    #[must_use]
+    pub fn with_root(self, root: Option<&'a VersionRoot>) -> Self {
+        Self { root, ..self }
     }
 
     /// Parses standard input, resolving imports in this tree.
@@ -91,6 +98,7 @@ impl Reader<'_> {
                 version,
                 tree: &self.tree,
                 path,
+                root: self.root,
                 bytes,
                 move_candidates: self
                     .selection
@@ -104,7 +112,7 @@ impl Reader<'_> {
             Content::from(Arc::new(files.excluding(self.context.exclusions())))
         } else {
             return Ok(client::read(&bytes, version, || {
-                ImportResolver::for_file(loader, &self.tree, path)
+                ImportResolver::for_file(loader, &self.tree, path, self.root)
             })?);
         };
         Ok(LoadedVersion::new(Arc::clone(version), Ok(content)).into())
@@ -161,6 +169,7 @@ impl Reader<'_> {
                 version,
                 tree: &self.tree,
                 path,
+                root: self.root,
                 files: self.files_to_load(listing, language),
                 scope: self
                     .selection

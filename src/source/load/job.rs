@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::{found, json_files, links};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
-use crate::lang::{Language, LoadSelection, SearchScope};
+use crate::lang::{Language, LoadSelection, SearchScope, VersionRoot};
 use crate::model::rules::file_skipped;
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
@@ -27,7 +27,7 @@ pub(super) struct JobLoader<'a> {
     context: &'a LoadContext<'a>,
     options: LoadOptions<'a>,
     /// The existing versions that were loaded in full, which other jobs can reuse.
-    shared: Cache<(Arc<Version>, VersionSource), History>,
+    shared: Cache<(Arc<Version>, VersionSource, Option<VersionRoot>), History>,
 }
 
 impl<'a> JobLoader<'a> {
@@ -158,12 +158,12 @@ impl<'a> JobLoader<'a> {
         job: &Job,
         omitted: &OldNew<BTreeSet<PathBuf>>,
     ) -> Result<Option<OldNew<LoadSelection>>> {
-        if job.versions.len() != 2 || self.options.extent != Extent::Files {
-            return Ok(None);
-        }
-        let Some(directories) = job.directories() else {
+        let ([old, new], Some(directories), Extent::Files) =
+            (&job.versions[..], job.directories(), self.options.extent)
+        else {
             return Ok(None);
         };
+        let roots = OldNew { old, new }.map(|version| version.root.as_ref());
 
         let loader = &self.context.loader;
         let list = |TreePath { tree, path }: &TreePath, omitted: &BTreeSet<PathBuf>| {
@@ -178,7 +178,13 @@ impl<'a> JobLoader<'a> {
             old: list(&directories.old, &omitted.old)?,
             new: list(&directories.new, &omitted.new)?,
         };
-        LoadSelection::affected(loader, directories, listings, job.directory_diff.as_ref())
+        LoadSelection::affected(
+            loader,
+            directories,
+            roots,
+            listings,
+            job.directory_diff.as_ref(),
+        )
     }
 
     /// Loads the existing versions. Also reports the submodules and symlinks that changed between them, and
@@ -305,7 +311,11 @@ impl<'a> JobLoader<'a> {
             return read(self.context, planned, selection, query);
         }
 
-        let key = (Arc::clone(&planned.version), planned.source.clone());
+        let key = (
+            Arc::clone(&planned.version),
+            planned.source.clone(),
+            planned.root.clone(),
+        );
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)
         })
@@ -387,7 +397,8 @@ fn read(
         context,
         tree.clone().unwrap_or_else(|| context.workspace().disk()),
         Some(selection),
-    );
+    )
+    .with_root(planned.root.as_ref());
     let read = match &planned.source {
         VersionSource::File(file) => reader.file(&file.path, version),
         VersionSource::Directory(directory) => reader.directory(&directory.path, version),

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
-use crate::lang::{Language, SearchScope, SharedTypes, is_schema};
+use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
@@ -58,6 +58,10 @@ pub struct PlannedVersion {
     /// The changes to the repository since the preceding version. Set for a proposed path that is compared
     /// with its own git history, and for a commit in which a submodule or symlink may have changed.
     pub changes: Option<ChangeScope>,
+    /// Whether this is a subdirectory of a history, such as `v2/`. It is then its own `root`.
+    pub is_history_directory: bool,
+    /// Set if the job has Protobuf versions at several paths.
+    pub root: Option<VersionRoot>,
 }
 
 /// Where a version is read from.
@@ -195,6 +199,8 @@ impl PlannedVersion {
             role: VersionRole::Required,
             commit: None,
             changes: None,
+            is_history_directory: false,
+            root: None,
         }
     }
 

@@ -12,6 +12,7 @@
 //! | `directories` | recognizes history directories, and compares their entries |
 //! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
+//! | `version_roots` | gives versions at different paths their own imports |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
 
@@ -21,6 +22,7 @@ mod git;
 mod directories;
 mod existing;
 mod audits;
+mod version_roots;
 mod planner;
 mod status;
 

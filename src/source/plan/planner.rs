@@ -22,6 +22,7 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
+use super::version_roots;
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -104,6 +105,9 @@ impl SubjectPlan {
                 let skipped = absolute_path(&place).map(|path| (path, SkipReason::InputError));
                 plan.skipped.extend(skipped);
             }
+        }
+        for job in &mut plan.jobs {
+            version_roots::assign(job, &inputs.proto_paths);
         }
         Self { inputs, ..plan }
     }

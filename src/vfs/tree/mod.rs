@@ -378,6 +378,11 @@ impl FileTree {
         }
     }
 
+    /// Whether this tree is the disk, or the git index that replaces the disk with `--staged`.
+    pub fn is_disk_or_index(&self) -> bool {
+        self.0.storage == Storage::Disk || self.snapshot().is_some_and(Snapshot::is_index)
+    }
+
     pub fn workspace(&self) -> &Workspace {
         &self.0.workspace
     }

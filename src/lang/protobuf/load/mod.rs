@@ -35,10 +35,11 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<Arc<FileSet>, V
         version,
         tree,
         path,
+        root,
         bytes,
         move_candidates,
     } = file;
-    let resolver = ImportResolver::for_file(loader, tree, path)?;
+    let resolver = ImportResolver::for_file(loader, tree, path, root)?;
 
     let (name, place, text) = if let Some(path) = path {
         let place = resolver.place_of(path)?;
@@ -84,7 +85,8 @@ pub fn load_text(
 
 /// Loads a directory, restricted to the affected files if a selection was made.
 pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<Arc<FileSet>> {
-    let mut resolver = ImportResolver::for_directory(loader, directory.tree, directory.path)?;
+    let mut resolver =
+        ImportResolver::for_directory(loader, directory.tree, directory.path, directory.root)?;
     let chosen = directory
         .selection
         .and_then(|selection| selection.affected.as_ref())

@@ -3,9 +3,10 @@
 //! No configuration is required. Any `-I` directories are searched first, then the ancestor
 //! directories of the importing file. The fallback is the nearest file whose path ends with the
 //! import, in the repository or else in the compared directory. Imports in a git commit resolve
-//! within the same commit.
+//! within the same commit. Likewise, a version with a [`VersionRoot`] prefers its own copy of an `-I`
+//! directory.
 //!
-//! Imports cannot escape the repository or the `-I` directories. Like `protoc`, the resolver
+//! Imports cannot escape the repository, the root or the `-I` directories. Like `protoc`, the resolver
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
@@ -18,14 +19,14 @@ use memchr::memchr2;
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::compiler;
-use crate::lang::loader::{Loader, highest_importable_directory};
+use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::parallel::lock;
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
-    is_in_git_directory,
+    is_in_git_directory, path_below,
 };
 
 /// Resolves imports for a single input.
@@ -34,13 +35,20 @@ pub struct ImportResolver<'a> {
     /// The tree containing the input, followed by any `-I` directories outside it.
     trees: Vec<ImportTree>,
     /// The `-I` directories, in search order.
-    import_directories: Vec<TreePlace>,
+    import_directories: Vec<ImportDirectory>,
+    /// The location of the input's [`VersionRoot`], if it has one.
+    root: Option<TreePlace>,
     /// The files that the fallback searches. For a single file, they are listed on demand.
     file_index: OnceCell<Option<TreeIndex>>,
     /// The input's own files, which need no lookup.
     own_files: HashSet<TreePlace>,
     /// Caches the canonical location for each other lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
+}
+
+struct ImportDirectory {
+    place: TreePlace,
+    owner: ImportPathOwner,
 }
 
 /// A file within a directory input.
@@ -56,41 +64,59 @@ impl<'a> ImportResolver<'a> {
     /// Creates a resolver for an input in `directory`, which is the working directory for stdin.
     ///
     /// Fails if an `-I` directory does not exist.
-    pub fn new(loader: &'a Loader, files: &FileTree, directory: &Path) -> Result<Self> {
-        let top = highest_importable_directory(files, directory, &loader.options);
+    fn new(
+        loader: &'a Loader,
+        files: &FileTree,
+        directory: &Path,
+        root: Option<&VersionRoot>,
+    ) -> Result<Self> {
+        // Outside a repository, the root can be above the working directory.
+        let mut top = highest_importable_directory(files, directory, &loader.options);
+        if let Some(root) = root
+            && top.starts_with(&root.path)
+        {
+            top.clone_from(&root.path);
+        }
         let input_tree = ImportTree::new(files.clone(), top, directory);
+        let root_from_top = root.and_then(|root| input_tree.path_from_top(&root.path));
 
         let mut resolver = Self {
             loader,
             trees: vec![input_tree],
+            root: root_from_top.map(TreePlace::in_input_tree),
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
             own_files: HashSet::default(),
             lookups: Cache::default(),
         };
-        for path in &loader.options.import_paths {
-            resolver.add_import_directory(path)?;
-        }
+        resolver.add_import_directories(root.map_or(&[], |root| &root.import_path_owners))?;
         Ok(resolver)
     }
 
     /// Creates a resolver for a single file, or for stdin if `file` is `None`.
-    pub fn for_file(loader: &'a Loader, tree: &FileTree, file: Option<&Path>) -> Result<Self> {
-        Self::new(
-            loader,
-            tree,
-            file.and_then(Path::parent).unwrap_or(Path::new("")),
-        )
+    pub fn for_file(
+        loader: &'a Loader,
+        tree: &FileTree,
+        file: Option<&Path>,
+        root: Option<&VersionRoot>,
+    ) -> Result<Self> {
+        let directory = file.and_then(Path::parent).unwrap_or(Path::new(""));
+        Self::new(loader, tree, directory, root)
     }
 
     /// Creates a resolver for the files in a directory.
-    pub fn for_directory(loader: &'a Loader, tree: &FileTree, directory: &Path) -> Result<Self> {
+    pub fn for_directory(
+        loader: &'a Loader,
+        tree: &FileTree,
+        directory: &Path,
+        root: Option<&VersionRoot>,
+    ) -> Result<Self> {
         if !tree.is_dir(directory)? {
-            return Self::new(loader, tree, directory);
+            return Self::new(loader, tree, directory, root);
         }
         Ok(Self {
             file_index: Some(tree.index(directory)?).into(),
-            ..Self::new(loader, tree, directory)?
+            ..Self::new(loader, tree, directory, root)?
         })
     }
 
@@ -108,24 +134,31 @@ impl<'a> ImportResolver<'a> {
             return Ok(None);
         }
 
-        let candidates = self
-            .import_directories
-            .iter()
-            .map(|directory| directory.join(import));
-        let in_import_directory = self.first_file(candidates, None)?;
+        let in_import_directory = self.find_in_import_directories(import)?;
 
         // Only an `-I` directory can override a bundled file.
         if compiler::bundled(import).is_some() {
-            return Ok(in_import_directory);
+            return Ok(in_import_directory.map(|(file, _)| file));
         }
-        let Some(file) = in_import_directory else {
+        let Some((file, owner)) = in_import_directory else {
             return self.find_nearest(import, importer, import_root);
         };
 
-        // An old commit can contain a file that has since moved out of the repository. Prefer that
-        // copy over the current version in the `-I` directory.
-        if !file.is_in_input_tree()
-            && let Some(old_copy) = self.find_since_deleted(import, importer, import_root)?
+        // With `-I proto`, `history/v1/money.proto` takes the place of `proto/money.proto`.
+        let in_root = self.root.iter().map(|root| root.join(import));
+        if *owner == ImportPathOwner::Nobody
+            && let Some(own_copy) = self.first_file(in_root, importer)?
+        {
+            return Ok(Some(own_copy));
+        }
+
+        // An old version can contain a file that has since moved to the `-I` directory. Prefer that copy
+        // over the current one.
+        let may_be_newer =
+            !file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_));
+        if may_be_newer
+            && let Some(old_copy) = self.find_nearest(import, importer, import_root)?
+            && self.has_moved(&old_copy, owner)?
         {
             return Ok(Some(old_copy));
         }
@@ -190,7 +223,7 @@ impl<'a> ImportResolver<'a> {
     /// directory containing it, falling back to its file name.
     pub fn import_name<'f>(&self, file: &'f TreePlace) -> &'f str {
         for directory in &self.import_directories {
-            if let Some(name) = file.path_from(directory) {
+            if let Some(name) = file.path_from(&directory.place) {
                 return name;
             }
         }
@@ -271,9 +304,53 @@ impl<'a> ImportResolver<'a> {
         std::mem::take(&mut *lock(&self.lookups));
     }
 
-    /// Adds an `-I` directory. If it is not in the input's tree, for example because it is
-    /// uncommitted, it becomes a separate tree.
-    fn add_import_directory(&mut self, on_disk: &Path) -> Result<()> {
+    /// Adds the `-I` directories. `owners` is empty if the input has no root.
+    ///
+    /// A directory of another version gives its turn to this version's copy. It is still searched last,
+    /// because that copy can be incomplete, as when only one package was saved.
+    fn add_import_directories(&mut self, owners: &[ImportPathOwner]) -> Result<()> {
+        let mut replaced = Vec::new();
+        for (index, path) in self.loader.options.import_paths.iter().enumerate() {
+            let owner = owners.get(index).unwrap_or(&ImportPathOwner::ThisVersion);
+            let named = self
+                .open_import_directory(path)?
+                .map(|place| ImportDirectory {
+                    place,
+                    owner: owner.clone(),
+                });
+            if let Some(place) = self.own_copy_of(path, owner)? {
+                let owner = ImportPathOwner::ThisVersion;
+                self.import_directories
+                    .push(ImportDirectory { place, owner });
+                replaced.extend(named);
+            } else {
+                self.import_directories.extend(named);
+            }
+        }
+        self.import_directories.extend(replaced);
+        Ok(())
+    }
+
+    /// Finds the counterpart of another version's `-I` directory in this version's root. The user did not
+    /// name it, so it never becomes a separate tree, and a symlink cannot lead its imports elsewhere.
+    fn own_copy_of(&self, on_disk: &Path, owner: &ImportPathOwner) -> Result<Option<TreePlace>> {
+        let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner) else {
+            return Ok(None);
+        };
+        let Some(inside) = path_below(other_root, on_disk) else {
+            return Ok(None);
+        };
+        let ImportTree { files, top, .. } = self.input_tree();
+        let path = top.join(&*root.path).join(inside);
+        if !files.is_dir(&path)? {
+            return Ok(None);
+        }
+        self.place_of(&path).map(Some)
+    }
+
+    /// Locates an `-I` directory. If it is not in the input's tree, for example because it is
+    /// uncommitted, it becomes a separate tree. Returns `None` if it is missing, and git ignores it.
+    fn open_import_directory(&mut self, on_disk: &Path) -> Result<Option<TreePlace>> {
         let input = self.input_tree();
         let Some(TreePath { tree, path }) = input.files.import_directory(on_disk)? else {
             // Downloaded dependencies are missing from a fresh clone.
@@ -281,7 +358,7 @@ impl<'a> ImportResolver<'a> {
                 workspace, options, ..
             } = self.loader;
             if workspace.ignores_schemas_in(on_disk, &options.project_directory)? {
-                return Ok(());
+                return Ok(None);
             }
             let message = format!(
                 "the import directory `{}` does not exist",
@@ -297,16 +374,26 @@ impl<'a> ImportResolver<'a> {
                 .is_none_or(|real| input.path_from_top(&real).is_some())
             && let Some(from_top) = input.path_from_top(&path)
         {
-            self.import_directories
-                .push(TreePlace::in_input_tree(from_top));
-            return Ok(());
+            return Ok(Some(TreePlace::in_input_tree(from_top)));
         }
 
-        self.import_directories
-            .push(TreePlace::top_of(self.trees.len()));
+        let place = TreePlace::top_of(self.trees.len());
         let top = tree.absolute(&path);
         self.trees.push(ImportTree::new(tree, top, on_disk));
-        Ok(())
+        Ok(Some(place))
+    }
+
+    /// Returns the file in the first `-I` directory that has `import`, and the owner of that directory.
+    fn find_in_import_directories(
+        &self,
+        import: &str,
+    ) -> Result<Option<(TreePlace, &ImportPathOwner)>> {
+        for ImportDirectory { place, owner } in &self.import_directories {
+            if let Some(file) = self.look_up(&place.join(import))? {
+                return Ok(Some((file, owner)));
+            }
+        }
+        Ok(None)
     }
 
     /// Resolves an import without using `-I` directories. Searches `import_root`, then the
@@ -331,22 +418,17 @@ impl<'a> ImportResolver<'a> {
         self.find_in_index(import, importer)
     }
 
-    /// Like [`Self::find_nearest`], but only matches a file that exists in the input's commit and
-    /// not in the working tree.
-    fn find_since_deleted(
-        &self,
-        import: &str,
-        importer: Option<&TreePlace>,
-        import_root: Option<&str>,
-    ) -> Result<Option<TreePlace>> {
-        let Some(file) = self.find_nearest(import, importer, import_root)? else {
-            return Ok(None);
-        };
-
+    /// Whether a `file` of this version is missing from the version that owns an `-I` directory. For a
+    /// commit, that is the working tree.
+    fn has_moved(&self, file: &TreePlace, owner: &ImportPathOwner) -> Result<bool> {
+        if let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner)
+            && let Some(path) = file.path_from(root)
+        {
+            let disk = self.loader.workspace.disk();
+            return Ok(!disk.exists(&other_root.join(path))?);
+        }
         let path = Path::new(&*file.path);
-        let was_deleted =
-            file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?;
-        Ok(was_deleted.then_some(file))
+        Ok(file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?)
     }
 
     /// Searches the index for paths ending with `import`, and returns the closest match to `importer`.
@@ -410,7 +492,7 @@ impl<'a> ImportResolver<'a> {
     /// Returns the canonical location of the file at `place`. Resolving symlinks avoids loading a
     /// file twice under different names.
     ///
-    /// Returns `None` if the file does not exist, is in `.git`, or is outside every tree.
+    /// Returns `None` if the file does not exist, is in `.git`, or is outside every tree and the root.
     fn file_at(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
         let tree = &self.trees[place.tree];
         let path = tree.top.join(&*place.path);
@@ -418,20 +500,29 @@ impl<'a> ImportResolver<'a> {
             return Ok(None);
         };
 
+        let file = self.place_of_real_path(&tree.files, &real_path);
+        Ok(file.filter(|file| !is_in_git_directory(Path::new(&*file.path))))
+    }
+
+    /// Returns the location of a canonical path in `files`, unless imports cannot reach it.
+    fn place_of_real_path(&self, files: &FileTree, real_path: &Path) -> Option<TreePlace> {
         // Symlinks can cross into another tree, but only on disk.
-        for (index, other_tree) in self.trees.iter().enumerate() {
-            if other_tree.files != tree.files {
-                continue;
+        for (index, tree) in self.trees.iter().enumerate() {
+            if tree.files == *files
+                && let Some(path) = tree.path_from_top(real_path)
+            {
+                return Some(TreePlace { tree: index, path });
             }
-            let Some(path) = other_tree.path_from_top(&real_path) else {
-                continue;
-            };
-            if is_in_git_directory(Path::new(&*path)) {
-                return Ok(None);
-            }
-            return Ok(Some(TreePlace { tree: index, path }));
         }
-        Ok(None)
+
+        // The root is part of a path that the user named, so it can be a symlink that leaves the tree, such
+        // as `released` for `/srv/releases/1.4`.
+        let (root, input) = (self.root.as_ref()?, self.input_tree());
+        if input.files != *files {
+            return None;
+        }
+        let path = files.path_below(&input.top.join(&*root.path), real_path)?;
+        Some(root.join(&with_slashes(&path)))
     }
 
     fn input_tree(&self) -> &ImportTree {

@@ -19,6 +19,7 @@ use crate::wording;
 /// as `7/1`.
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
     let mut planned = PlannedVersion::at(&entry.place, entry.number());
+    planned.is_history_directory = entry.is_dir;
     if planned.version.number.is_none() {
         Arc::make_mut(&mut planned.version).entry = Some(entry.label.clone());
     }

@@ -285,7 +285,10 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
-        let before = PlannedVersion::at(&scope.diff.roots.old.join(old), None);
+        let before = PlannedVersion {
+            is_history_directory: new.entry().is_dir,
+            ..PlannedVersion::at(&scope.diff.roots.old.join(old), None)
+        };
         if old != new.path {
             // The version both moved and changed. All versions declare the same types, so only the version
             // number tells which old file to compare it with.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use crate::compiler::{Extends, FileHeader, import_root};
-use crate::lang::loader::Loader;
+use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::SourceText;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
@@ -77,17 +77,19 @@ impl ImportGraph {
     pub(super) fn new(
         loader: &Loader,
         directories: &OldNew<TreePath>,
+        roots: OldNew<Option<&VersionRoot>>,
         sources: OldNew<Vec<DirectoryFile>>,
         diff: Option<&TreeDiff>,
     ) -> Result<Option<Self>> {
         if sources.old.is_empty() || sources.new.is_empty() {
             return Ok(None);
         }
-        let resolver =
-            |TreePath { tree, path }: &TreePath| ImportResolver::for_directory(loader, tree, path);
+        let resolver = |TreePath { tree, path }: &TreePath, root| {
+            ImportResolver::for_directory(loader, tree, path, root)
+        };
         let mut resolvers = OldNew {
-            old: resolver(&directories.old)?,
-            new: resolver(&directories.new)?,
+            old: resolver(&directories.old, roots.old)?,
+            new: resolver(&directories.new, roots.new)?,
         };
         let new = locate_sources(&mut resolvers.new, &directories.new, &sources.new)?;
         drop(sources.new);

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
-use crate::lang::loader::Loader;
+use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::FileSelection;
 use crate::model::{Exclusions, Incomplete, OldNew, Result};
 use crate::vfs::{DirectoryFile, TreeDiff, TreePath};
@@ -38,10 +38,11 @@ pub struct ChosenFiles {
 pub fn affected_files(
     loader: &Loader,
     directories: OldNew<TreePath>,
+    roots: OldNew<Option<&VersionRoot>>,
     sources: OldNew<Vec<DirectoryFile>>,
     diff: Option<&TreeDiff>,
 ) -> Result<Option<AffectedFiles>> {
-    let Some(import_graph) = ImportGraph::new(loader, &directories, sources, diff)? else {
+    let Some(import_graph) = ImportGraph::new(loader, &directories, roots, sources, diff)? else {
         return Ok(None);
     };
     let files = &import_graph.files;

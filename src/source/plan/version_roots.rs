@@ -1,0 +1,89 @@
+//! Gives the Protobuf versions at different paths each a [`VersionRoot`].
+//!
+//! A commit has its own copy of a tracked `-I` directory, but a directory on disk does not. Without roots,
+//! `check new/a.proto --against old/a.proto -I new` would read the imports of both versions from `new`,
+//! and miss a break in one of them.
+
+use std::path::{Path, PathBuf};
+
+use itertools::Itertools;
+
+use super::job::{Job, PlannedVersion, VersionSource};
+use crate::history::FormerState;
+use crate::lang::{ImportPathOwner, Language, VersionRoot};
+use crate::vfs::{TreePath, absolute_path, path_below};
+
+/// Sets the roots of a job's versions, including its former state, unless all would be the same.
+pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
+    let former = match &mut job.former_state {
+        Some(FormerState::Unedited(version) | FormerState::Predecessor(version)) => Some(version),
+        Some(FormerState::Baseline(_)) | None => None,
+    };
+    let all = job.versions.iter_mut().chain(former);
+    let (versions, mut roots): (Vec<_>, Vec<_>) = all
+        .filter_map(|version| source_directory(version).map(|directory| (version, directory)))
+        .unzip();
+    if roots.iter().map(TreePath::location).all_equal() {
+        return;
+    }
+
+    // `proto/shop` and `released/shop` become `proto` and `released`.
+    if !versions.iter().any(|version| version.is_history_directory) {
+        while roots.iter().map(|root| root.path.file_name()).all_equal()
+            && let Some(parents) = roots.iter().map(parent_of).collect()
+        {
+            roots = parents;
+        }
+    }
+
+    let locations = roots.iter().map(TreePath::location).collect_vec();
+    let import_paths = import_paths
+        .iter()
+        .map(|path| absolute_path(path).unwrap_or_else(|| path.clone()))
+        .map(|path| (innermost(&locations, &path), path))
+        .collect_vec();
+    for (version, root) in versions.into_iter().zip(roots) {
+        let location = root.location();
+        let owners = import_paths.iter().map(|(around, path)| match around {
+            Some(around) if *around == location => ImportPathOwner::ThisVersion,
+            Some(around) => ImportPathOwner::OtherVersion(around.to_path_buf()),
+            None if path_below(path, &location).is_some() => ImportPathOwner::ThisVersion,
+            None => ImportPathOwner::Nobody,
+        });
+        version.root = Some(VersionRoot {
+            path: root.path,
+            import_path_owners: owners.collect(),
+        });
+    }
+}
+
+/// Returns the directory with the sources of a version, as an [absolute](crate::vfs::FileTree::absolute)
+/// path. Returns `None` for other inputs, and for a revision, which has its own copy of the whole repository.
+fn source_directory(version: &PlannedVersion) -> Option<TreePath> {
+    let (tree, directory) = match &version.source {
+        VersionSource::Directory(TreePath { tree, path }) => (tree, &**path),
+        VersionSource::File(TreePath { tree, path }) if Language::Protobuf.owns(path) => {
+            (tree, path.parent()?)
+        }
+        _ => return None,
+    };
+    let has_root = version.is_history_directory || tree.is_disk_or_index();
+    has_root.then(|| tree.at(tree.absolute(directory)))
+}
+
+/// Returns `None` at the top of a repository, which imports must not leave, and just below `/`.
+fn parent_of(TreePath { tree, path }: &TreePath) -> Option<TreePath> {
+    let parent = path.parent()?;
+    let is_top = tree.root_around(path).as_ref() == Some(path);
+    let is_file_system_root = parent.has_root() && parent.parent().is_none();
+    (!is_top && !is_file_system_root).then(|| tree.at(parent))
+}
+
+/// Returns the innermost of the `directories` that contains `path`.
+fn innermost<'d>(directories: &'d [PathBuf], path: &Path) -> Option<&'d Path> {
+    let depths = directories.iter().filter_map(|directory| {
+        let depth = path_below(directory, path)?.components().count();
+        Some((depth, &**directory))
+    });
+    Some(depths.min()?.1)
+}
