@@ -26,6 +26,12 @@ pub trait Node: Any + Send + Sync {
         None
     }
 
+    /// Whether the change is itself the safe way to evolve, so that an upgrade order replaces the help. An
+    /// example is giving an Avro enum a new symbol as its default.
+    fn only_needs_upgrade_order(&self) -> bool {
+        false
+    }
+
     fn element(&self) -> Element;
 
     /// Returns keys that identify the element across proposed versions, to recognize old breaks.

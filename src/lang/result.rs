@@ -17,6 +17,9 @@ pub struct Rollout {
     /// Whether a member took the number of another one in an earlier version. No later version can undo
     /// that, so it does not fail the check, but the oldest data is still misread.
     pub has_inherited_reuse: bool,
+    /// Whether a Protobuf field changed both its name and its type, so that another field has probably taken
+    /// its number. No order makes an old `dry_run: true` mean `MODE_LIVE`.
+    pub replaces_field: bool,
     /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
     /// fail on the type that they lack.
     pub changes_union: bool,
@@ -56,13 +59,14 @@ impl Rollout {
             Removals::RequiredAvroFields => directions != [Direction::Backward],
             Removals::Other => true,
         };
-        has_unsafe_removal || self.has_inherited_reuse || self.changes_union
+        has_unsafe_removal || self.has_inherited_reuse || self.replaces_field || self.changes_union
     }
 
     fn join(self, other: Self) -> Self {
         Self {
             removals: self.removals.max(other.removals),
             has_inherited_reuse: self.has_inherited_reuse || other.has_inherited_reuse,
+            replaces_field: self.replaces_field || other.replaces_field,
             changes_union: self.changes_union || other.changes_union,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,

@@ -165,12 +165,18 @@ impl<'a> Describer<'a> {
         &mut self,
         group: &ViolationGroup<'_>,
         leveled: LeveledViolation<'_>,
-        alternative: Option<String>,
+        mut alternative: Option<String>,
     ) -> Description {
         let node = &leveled.violation.node;
         let mut description = node.describe(leveled.violation);
         if let Some(edit) = node.backward_repair() {
             description = description.or(advice::with_backward_strategy(self.context, edit));
+        }
+
+        if node.only_needs_upgrade_order()
+            && let Some(order) = alternative.take()
+        {
+            description = description.with_only_help(order);
         }
 
         let mut description = self.adapt_help(group, description);

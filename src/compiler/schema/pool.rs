@@ -3,7 +3,7 @@
 use std::ops::{Index, Range};
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::declarations::{Enum, Field, File, Message, Method, Service};
 use super::extended::{ExtendedMessage, ExtensionLocation};
@@ -192,6 +192,13 @@ impl Pool {
         let fields = messages.flat_map(|message| &message.fields);
         fields
             .filter_map(|field| field.target.enumeration())
+            .collect()
+    }
+
+    /// Maps the [scoped name](Enum::scoped_value_names) of each enum value to its enum.
+    pub fn enums_by_value(&self) -> HashMap<String, EnumId> {
+        let ids = self.types().filter_map(Target::enumeration);
+        ids.flat_map(|id| self[id].scoped_value_names().map(move |name| (name, id)))
             .collect()
     }
 

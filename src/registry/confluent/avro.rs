@@ -94,7 +94,7 @@ fn describe(incompatibility: &AvroMismatch) -> Description {
     match incompatibility.kind {
         AvroMismatchKind::Type | AvroMismatchKind::UnionMember | AvroMismatchKind::Size => {
             let edit = format!("`{element}` changed from {old} to {new}");
-            describe_edit(&edit, "restore the type").label_values(values)
+            describe_edit(&edit, "restore the declaration as it was").label_values(values)
         }
         AvroMismatchKind::Name => describe_edit(
             &format!("`{old}` was replaced by `{new}`"),
@@ -108,7 +108,7 @@ fn describe(incompatibility: &AvroMismatch) -> Description {
             &format!("symbol `{element}` was added or removed"),
             "keep the symbols unchanged",
         )
-        .or("give the enum a `default` in the version without the symbol"),
+        .or("give the enum a neutral `default`, such as `UNKNOWN`, in the version without the symbol"),
         AvroMismatchKind::AmbiguousAlias => describe_invalid(
             &format!("the name and aliases of `{element}` match multiple fields"),
             "remove the alias that matches another field's name",

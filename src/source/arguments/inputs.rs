@@ -33,6 +33,8 @@ pub struct Inputs {
     pub staged: bool,
     /// Whether the command line names no path or subject to check, so that the run covers the whole branch.
     pub(crate) covers_branch: bool,
+    /// Whether the settings have a `[[subject]]`, so that a check without a path only covers the subjects.
+    pub(crate) has_subjects: bool,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions

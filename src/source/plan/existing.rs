@@ -57,6 +57,8 @@ impl BaselinePlanner<'_> {
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
         self.job.provenance.compared_with = Some(base.description.clone());
+        let note = base.note.clone().map(Diagnostic::Note);
+        self.job.notes.diagnostics.extend(note);
         // This source only appears in suggested commands. The commit itself is `base.snapshot`.
         let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
         let source = Source::Git {

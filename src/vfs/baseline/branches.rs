@@ -118,6 +118,13 @@ impl<'r> Branches<'r> {
         Ok(tips)
     }
 
+    /// Returns the default branch only if the clone or CI names it. A command to fetch a guessed `main` would
+    /// fail if there is none.
+    pub(super) fn known_default_name(repository: &'r Repository) -> Result<Option<String>> {
+        let recorded = Self::of_main_remote(repository)?.remote_head()?;
+        Ok(recorded.or(CiBuild::new(&repository.environment).default_branch))
+    }
+
     /// Returns the pull request's target branch, falling back to the default branch. The name has
     /// no remote prefix.
     pub(super) fn target_name(&self, build: &CiBuild) -> Result<Option<String>> {

@@ -38,6 +38,8 @@ pub struct BaseCommit {
     pub description: GitBaseline,
     /// Whether a release is being checked, so that the commits since the base are already merged.
     pub is_for_release: bool,
+    /// Names a release that the user may have expected as the base.
+    pub note: Option<String>,
 }
 
 /// Tells whether the checked files differ from a commit.
@@ -49,6 +51,7 @@ impl BaseCommit {
             snapshot: Some(snapshot),
             description,
             is_for_release: false,
+            note: None,
         }
     }
 
@@ -57,6 +60,7 @@ impl BaseCommit {
             snapshot: None,
             description: GitBaseline::nothing(reason),
             is_for_release: false,
+            note: None,
         }
     }
 
@@ -206,22 +210,30 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
         && !may_be_left_over(repository, &previous, head)?
     {
         let snapshot = repository.snapshot_named(&previous, &format!("refs/tags/{previous}"))?;
-        let base = BaseCommit::new(
-            snapshot,
-            GitBaseline::release(previous, "the previous release"),
-        );
+        // A tag that contains `head` is an alias of this release, or a later one.
+        let earlier_tags = repository.output(&["tag", NAME_FORMAT, "--no-contains", head])?;
+        let skipped = release.skipped_since(&previous, earlier_tags.lines());
         return Ok(BaseCommit {
+            snapshot: Some(snapshot),
+            description: GitBaseline::release(previous, "the previous release"),
             is_for_release: true,
-            ..base
+            note: skipped.map(note_on_skipped_release),
         });
     }
 
     let message = format!("cannot find the release before `{tag}`");
     let help = format!(
         "{}, or pass `--against git:TAG`; for the first release, use `--against git:HEAD`",
-        repository.missing_tag_help(FetchDepth::OneCommit)?
+        repository.missing_tag_help(FetchDepth::OneCommit, None)?
     );
     Err(repository.revision_error(message).help(help))
+}
+
+fn note_on_skipped_release(tag: &str) -> String {
+    let argument = shell_quote(&format!("git:{tag}"));
+    format!(
+        "skipped the release `{tag}`, whose tag has another prefix: to compare with it, use `--against {argument}`"
+    )
 }
 
 /// Returns the tag of the release before `release`, if the clone has it.

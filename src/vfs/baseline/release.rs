@@ -39,10 +39,31 @@ impl<'t> Release<'t> {
     /// Finds the release of the same product that comes before this one among `tags`. Pre-releases are
     /// skipped, unless this release is a pre-release itself.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
-        tags.filter_map(Self::parse)
-            .filter(|other| other.is_comparable_with(self) && other.version < self.version)
-            .filter(|other| self.is_prerelease() || !other.is_prerelease())
+        self.earlier(tags)
+            .filter(|other| other.prefix == self.prefix)
             .max()
+    }
+
+    /// Returns the tag of the latest release between `previous` and this one whose prefix only differs in a `v`, such as
+    /// `0.2.0` between `v0.1.0` and `v0.3.0`.
+    pub(super) fn skipped_since(
+        &self,
+        previous: &str,
+        tags: impl Iterator<Item = &'t str>,
+    ) -> Option<&'t str> {
+        let product = self.prefix.trim_end_matches('v');
+        let of_product = self
+            .earlier(tags)
+            .filter(|other| other.prefix.trim_end_matches('v') == product);
+        let latest = of_product.max_by(|one, other| one.version.cmp(&other.version))?;
+        (latest.version > Release::parse(previous)?.version).then_some(latest.tag)
+    }
+
+    /// Returns the lower versions of the same kind (date or number), whatever their prefix.
+    fn earlier(&self, tags: impl Iterator<Item = &'t str>) -> impl Iterator<Item = Self> {
+        tags.filter_map(Self::parse)
+            .filter(|other| other.is_date() == self.is_date() && other.version < self.version)
+            .filter(|other| self.is_prerelease() || !other.is_prerelease())
     }
 
     pub(super) fn is_prerelease(&self) -> bool {
@@ -62,12 +83,6 @@ impl<'t> Release<'t> {
     /// Whether this starts the next major version after `other`, such as `v2.0` after `v1.9`.
     pub(super) fn is_next_major_after(&self, other: &Self) -> bool {
         self.version.numbers() == [other.major().saturating_add(1)]
-    }
-
-    /// Whether two releases belong to the same product and use the same kind of version (date or
-    /// number).
-    fn is_comparable_with(&self, other: &Self) -> bool {
-        self.prefix == other.prefix && self.is_date() == other.is_date()
     }
 
     fn is_date(&self) -> bool {

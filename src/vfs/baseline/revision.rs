@@ -3,12 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::branches::Branches;
 use super::reused_clone::{outdated_tags, reject_if_outdated};
 use super::tags::{self, Releases};
 use crate::model::{
-    ErrorKind, Exclusions, Incomplete, InputError, MissingData, OldNew, Result, with_slashes,
+    ErrorKind, Exclusions, Incomplete, IncompleteCause, InputError, MissingData, OldNew, Result,
+    with_slashes,
 };
-use crate::vfs::git::{ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, short_id};
+use crate::vfs::git::{
+    ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, fetch_branch_command, short_id,
+};
 use crate::vfs::revision::Revision;
 
 /// The maximum number of commits that one revision can resolve to.
@@ -207,7 +211,15 @@ pub fn name_or_head(name: &str) -> &str {
 fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
     let what = MissingData::Tags;
     if repository.is_shallow()? {
-        return repository.incomplete_if_shallow(what);
+        // Only the default branch shows which of the fetched releases are newer than the checked one.
+        let Some((remote, branch)) = repository
+            .main_remote()?
+            .zip(Branches::known_default_name(repository)?)
+        else {
+            return repository.incomplete_if_shallow(what);
+        };
+        let why = IncompleteCause::ShallowClone(fetch_branch_command(&remote, &branch));
+        return Ok(Some(Incomplete { what, why }));
     }
     Ok(outdated_tags(repository)?.map(|why| Incomplete { what, why }))
 }

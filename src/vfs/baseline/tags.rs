@@ -19,10 +19,6 @@ use crate::wording;
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
 pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
-/// The depth to suggest when tags are missing. It is the whole history, because there is no way to tell
-/// whether a shallow clone has all releases.
-const PATTERN_DEPTH: FetchDepth = FetchDepth::WholeHistory;
-
 /// The releases matching a pattern.
 pub(super) enum Releases {
     Found {
@@ -60,7 +56,7 @@ pub(super) fn releases(
         && repository.commit_id(first)?.is_none()
     {
         let error = repository.revision_error(format!("unknown revision `{first}`"));
-        return Err(error.help(repository.missing_tag_help(PATTERN_DEPTH)?));
+        return Err(error.help(missing_tag_help(repository)?));
     }
     if let (Some(checked), Some(previous)) = (checked_commit, tags.last())
         && may_be_left_over(repository, previous.name, checked)?
@@ -70,7 +66,7 @@ pub(super) fn releases(
             "cannot find the release before `{name}`: this clone is shallow, and `{}` may be left over from an earlier fetch",
             previous.name
         );
-        let help = repository.missing_tag_help(PATTERN_DEPTH)?;
+        let help = missing_tag_help(repository)?;
         return Err(repository.revision_error(message).help(help));
     }
 
@@ -118,6 +114,13 @@ fn without_newer_releases(
     let note = (!skipped.is_empty())
         .then(|| format!("skipped releases that are newer than this branch: {names}"));
     Ok(Releases::Found { snapshots, note })
+}
+
+/// Suggests fetching all tags with their whole history, because there is no way to tell whether a shallow
+/// clone has all releases. [`without_newer_releases`] also needs the default branch.
+fn missing_tag_help(repository: &Repository) -> Result<String> {
+    let branch = Branches::known_default_name(repository)?;
+    repository.missing_tag_help(FetchDepth::WholeHistory, branch.as_deref())
 }
 
 /// The tag being checked.
@@ -380,7 +383,7 @@ impl<'a> ReleaseSearch<'a> {
     fn no_tag_error(&self) -> Result<InputError> {
         let pattern = wording::cut(self.pattern);
         let mut message = format!("no tag matches `{pattern}`");
-        let mut help = self.repository.missing_tag_help(PATTERN_DEPTH)?;
+        let mut help = missing_tag_help(self.repository)?;
 
         if let Some(first) = &self.first {
             message = format!("{message} since `{}`", first.tag);

@@ -218,11 +218,14 @@ impl Repository {
         ))
     }
 
-    pub fn missing_tag_help(&self, depth: FetchDepth) -> Result<String> {
-        let command = self.fetch_command("'+refs/tags/*:refs/tags/*'", depth)?;
-        if self.main_remote()?.is_none() {
+    /// Returns help text for fetching all tags, and `branch` with them.
+    pub fn missing_tag_help(&self, depth: FetchDepth, branch: Option<&str>) -> Result<String> {
+        let Some(remote) = self.main_remote()? else {
             return Ok("list the tags with `git tag`".to_owned());
-        }
+        };
+        let mut refs = vec![shell_quote("+refs/tags/*:refs/tags/*")];
+        refs.extend(branch.map(|branch| branch_refspec(&remote, branch)));
+        let command = self.fetch_command(&refs.join(" "), depth)?;
         Ok(format!("fetch all tags with `{command}`"))
     }
 
@@ -260,13 +263,19 @@ impl Repository {
 
 /// Returns a command that fetches `branch` with its history. Pass `*` for all branches.
 pub fn fetch_branch_command(remote: &str, branch: &str) -> String {
-    let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
     // Git treats this depth as infinite. Unlike `--unshallow`, it is also accepted in a complete clone.
     format!(
         "git fetch --depth=2147483647 {ALL_TAGS} {} {}",
         shell_quote(remote),
-        shell_quote(&refspec)
+        branch_refspec(remote, branch)
     )
+}
+
+/// Returns the quoted refspec that updates the remote-tracking branch, even in a single-branch clone.
+fn branch_refspec(remote: &str, branch: &str) -> String {
+    shell_quote(&format!(
+        "+refs/heads/{branch}:refs/remotes/{remote}/{branch}"
+    ))
 }
 
 /// Returns the name that a revision starts from: `origin/main` for `refs/remotes/origin/main~2`.

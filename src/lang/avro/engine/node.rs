@@ -200,7 +200,7 @@ impl EngineNode {
     }
 
     fn describe_with_advice(&self, violation: &AnyViolation) -> Description {
-        let mut description = self.node.describe(violation);
+        let description = self.node.describe(violation);
         let Some(advice) = self.advice() else {
             return description;
         };
@@ -209,19 +209,23 @@ impl EngineNode {
         // The rename is only a guess, so offer help for both a new field and a renamed one.
         if advice.may_be_new_field()
             && let Some(undo) = advice.help()
-            && let Some(add_default) = add_default()
+            && self.missing_default().is_some()
         {
+            let add_default = add_default().unwrap_or_else(|| description.help.clone());
             return description
                 .with_only_help(format!("if it is a new field, {add_default}"))
                 .or(undo);
         }
-        if let Some(help) = advice.help().or_else(add_default) {
-            return description.with_only_help(help);
-        }
 
         let new = &self.pair.new;
-        let reorder = reorder_union(advice.problem, &new.schema, new.document.as_deref());
-        description.alternatives.extend(reorder);
+        let reorder = || reorder_union(advice.problem, &new.schema, new.document.as_deref());
+        if let Some(help) = advice.help().or_else(add_default).or_else(reorder) {
+            return description.with_only_help(help);
+        }
+        if advice.drops_unresolved_name() {
+            // A misspelled `strng` looks just like a type from a library.
+            return description.or("if the old name was a typo, accept the change");
+        }
         description
     }
 
@@ -320,6 +324,11 @@ impl Node for EngineNode {
 
     fn backward_repair(&self) -> Option<String> {
         self.advice()?.backward_repair()
+    }
+
+    fn only_needs_upgrade_order(&self) -> bool {
+        self.advice()
+            .is_some_and(|advice| advice.adds_default_symbol())
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {

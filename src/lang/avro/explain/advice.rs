@@ -30,7 +30,7 @@ impl<'a> AvroAdvice<'a> {
             return self.add_alias();
         }
         if let Some(rename) = self.rename {
-            return Some(undo_rename(rename));
+            return Some(self.undo_rename(rename));
         }
 
         let is_backward = self.problem.direction == Direction::Backward;
@@ -45,6 +45,9 @@ impl<'a> AvroAdvice<'a> {
             {
                 Some("restore the type".to_owned())
             }
+            ProblemKind::RenamedRecord if self.changes_several_names() => {
+                Some("restore the union as it was".to_owned())
+            }
             ProblemKind::RenamedRecord if self.renamed_type().is_none() => {
                 let OldNew { old, new } = self.problem.change.texts();
                 let add_field = format!(", and add a new field of type `{new}` with a default");
@@ -56,6 +59,9 @@ impl<'a> AvroAdvice<'a> {
                 let symbols = self.owner()?.kind.symbols();
                 let is_valid = symbols.iter().any(|symbol| **symbol == *dropped);
                 is_valid.then(|| format!("restore the enum's default `{dropped}`"))
+            }
+            ProblemKind::UnknownSymbol if self.adds_default_symbol() => {
+                Some("add the symbol in a version of its own".to_owned())
             }
             ProblemKind::MissingDefault if !is_backward => {
                 let field = self
@@ -109,14 +115,22 @@ impl<'a> AvroAdvice<'a> {
 
     /// Whether a guessed rename would also pass as a removal and an addition with a default.
     pub fn may_be_new_field(&self) -> bool {
-        let Some(rename) = self.rename.filter(|rename| !rename.has_alias()) else {
-            return false;
-        };
-        let AvroDeclaration::Field { record, index } = rename.fields.old else {
-            return false;
-        };
-        let removed = &self.schemas.old.types[record].kind.fields()[index];
-        removed.default.is_some()
+        self.rename
+            .is_some_and(|rename| !rename.has_alias() && self.have_defaults(rename).old)
+    }
+
+    /// Whether old readers fail on the very symbol that the enum now has as its default.
+    pub fn adds_default_symbol(&self) -> bool {
+        let default = self.owner().and_then(|owner| owner.kind.default_symbol());
+        self.problem.kind == ProblemKind::UnknownSymbol
+            && default == Some(simple_name(&self.problem.element))
+    }
+
+    /// Whether the field no longer uses a name that had no definition.
+    pub fn drops_unresolved_name(&self) -> bool {
+        let names = self.changed_names().unwrap_or_default().old.into_iter();
+        let mut dropped = names.filter_map(|name| self.schemas.old.find_type(name));
+        dropped.any(AvroType::is_unresolved)
     }
 
     /// Returns the field as the latest version has it.
@@ -148,10 +162,7 @@ impl<'a> AvroAdvice<'a> {
         }
         let Some(rename) = self.rename else {
             let edit = add_type_alias(self.renamed_type()?)?;
-            return Some(match self.problem.kind {
-                ProblemKind::RenamedRecord => edit,
-                _ => format!("if the type was only renamed, {edit}"),
-            });
+            return Some(format!("if the type was only renamed, {edit}"));
         };
         if rename.old_type.is_some() {
             return None;
@@ -180,24 +191,27 @@ impl<'a> AvroAdvice<'a> {
     /// Returns the one type that disappeared where the problem is, and the one that appeared.
     fn renamed_type(&self) -> Option<OldNew<&'a AvroType>> {
         let names = match self.problem.kind {
-            ProblemKind::RenamedRecord => self.problem.change.texts().map(|name| vec![name]),
+            ProblemKind::RenamedRecord if !self.changes_several_names() => {
+                self.in_one_version(self.problem.change.texts().map(|name| vec![name]))
+            }
             ProblemKind::Type | ProblemKind::Root | ProblemKind::UnionMember => {
-                self.used_names()?
+                self.changed_names()?
             }
             _ => return None,
         };
 
-        let OldNew { old, new } = self.schemas;
-        let only_in = |schema: &'a AvroSchema, names: Vec<&str>, other: &AvroSchema| {
-            let missing = names.iter().filter(|name| other.find_type(name).is_none());
-            schema.find_type(missing.exactly_one().ok()?)
-        };
-        let types = OldNew {
-            old: only_in(old, names.old, new)?,
-            new: only_in(new, names.new, old)?,
-        };
+        let sides = self.schemas.zip(names);
+        let types = sides.map(|(schema, names)| schema.find_type(names.iter().exactly_one().ok()?));
+        let types = types.both()?;
         let is_same_kind = types.old.kind.keyword() == types.new.kind.keyword();
         (is_same_kind && !self.may_be_split(types)).then_some(types)
+    }
+
+    /// Whether a union lost or gained several names. Readers pair its records by their fields, so an alias
+    /// could make them read a stored `Cancelled` as `TripConfirmed`.
+    fn changes_several_names(&self) -> bool {
+        self.changed_names()
+            .is_some_and(|names| names.old.len() > 1 || names.new.len() > 1)
     }
 
     /// Whether another new type may have taken over some uses of the old one. Only one of them can
@@ -221,8 +235,8 @@ impl<'a> AvroAdvice<'a> {
         })
     }
 
-    /// Returns the names in the type of the problem's field, or else of the root.
-    fn used_names(&self) -> Option<OldNew<Vec<&'a str>>> {
+    /// Returns the names in the type of the problem's field, or else of the root, that only one version has.
+    fn changed_names(&self) -> Option<OldNew<Vec<&'a str>>> {
         let direction = self.problem.direction;
         let schemas = WriterReader::from_versions(self.schemas, direction);
         let ids = match self.problem.trigger?.field {
@@ -234,7 +248,51 @@ impl<'a> AvroAdvice<'a> {
             let named = schema.named_types_in(id).into_iter();
             named.map(|id| schema.types[id].label()).collect()
         });
-        Some(names.versions(direction))
+        Some(self.in_one_version(names.versions(direction)))
+    }
+
+    /// Keeps the names that the other version lacks.
+    fn in_one_version(&self, mut names: OldNew<Vec<&'a str>>) -> OldNew<Vec<&'a str>> {
+        let OldNew { old, new } = self.schemas;
+        names.old.retain(|name| new.find_type(name).is_none());
+        names.new.retain(|name| old.find_type(name).is_none());
+        names
+    }
+
+    /// Without an alias, the rename is a guess, and the new field may have another meaning.
+    fn undo_rename(&self, rename: &AvroFieldRename) -> String {
+        let OldNew { old, new } = &rename.names;
+        if let Some(old_type) = &rename.old_type {
+            if rename.has_alias() {
+                return format!("restore the field `{old}` as it was");
+            }
+            return format!(
+                "restore `{old}` of type {old_type}, and keep `{new}` next to it, with a default"
+            );
+        }
+
+        let restore = format!("restore the name `{old}`");
+        let has_default = self.have_defaults(rename);
+        // If only the old field has a default, this follows the help "if it is a new field".
+        if rename.has_alias() || (has_default.old && !has_default.new) {
+            return restore;
+        }
+        let advice = format!("if it was renamed, {restore}; otherwise keep `{old}`");
+        if has_default.new {
+            return advice;
+        }
+        format!("{advice}, and give `{new}` a default")
+    }
+
+    fn have_defaults(&self, rename: &AvroFieldRename) -> OldNew<bool> {
+        self.schemas
+            .zip(rename.fields)
+            .map(|(schema, field)| match field {
+                AvroDeclaration::Field { record, index } => {
+                    schema.types[record].kind.fields()[index].default.is_some()
+                }
+                _ => false,
+            })
     }
 
     /// Returns the record or enum that declares the element in the new version.
@@ -298,21 +356,6 @@ fn add_type_alias(types: OldNew<&AvroType>) -> Option<String> {
     let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
     let dot = if is_ambiguous { "." } else { "" };
     Some(format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`"))
-}
-
-fn undo_rename(rename: &AvroFieldRename) -> String {
-    let OldNew { old, new } = &rename.names;
-    match &rename.old_type {
-        None => format!("restore the name `{old}`"),
-        Some(old_type) if rename.has_alias() => {
-            format!("restore the name `{old}` and the type {old_type}")
-        }
-        Some(old_type) => {
-            format!(
-                "restore `{old}` of type {old_type}, and keep `{new}` next to it, with a default"
-            )
-        }
-    }
 }
 
 fn find_field<'s>(record: &'s AvroType, name: &str) -> Option<&'s AvroField> {

@@ -11,6 +11,11 @@ pub static RULE: Rule = rule!(
     "readers cannot convert a changed Avro type"
 );
 
+/// The help for a field whose type changed. Restoring only the type could leave `"default": null` on a
+/// `string`.
+pub(super) const RESTORE_FIELD: &str =
+    "restore the field as it was, and add a new field with a default";
+
 /// Describes an unresolvable type, or a change to the root type or a field type.
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
@@ -28,7 +33,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         .label_values(problem.change.texts()),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            format!("restore the type and add a new field of type {new} with a default"),
+            RESTORE_FIELD,
         )
         .label_values(problem.change.texts()),
     }

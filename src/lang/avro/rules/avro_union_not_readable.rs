@@ -2,6 +2,7 @@
 //!
 //! See `AVRO_UNION_NOT_READABLE.md` for the user documentation.
 
+use super::avro_type_not_readable::RESTORE_FIELD;
 use crate::lang::avro::readability::Problem;
 use crate::model::{Description, OldNew, Rule, rule};
 
@@ -22,6 +23,5 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         Some(members) => format!("the union `{element}` {members}"),
         None => format!("`{element}` changed from {old} to {new}"),
     };
-    let help = "restore the type and add a new field with a default";
-    Description::new(message, help).label_values(problem.change.texts())
+    Description::new(message, RESTORE_FIELD).label_values(problem.change.texts())
 }

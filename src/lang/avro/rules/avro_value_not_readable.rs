@@ -2,6 +2,7 @@
 //!
 //! See `AVRO_VALUE_NOT_READABLE.md` for the user documentation.
 
+use super::avro_type_not_readable::RESTORE_FIELD;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::model::{Description, Direction, OldNew, Rule, rule};
 
@@ -25,7 +26,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::UnknownSymbol, Direction::Forward) => Description::new(
             format!("symbol `{element}` was added, and old readers fail on it"),
-            "do not add the symbol until all readers have a `default` for the enum",
+            "do not add the symbol until all readers have a neutral `default` for the enum, such as `UNKNOWN`",
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{new}`"),
@@ -42,7 +43,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             format!("restore the name `{old}`"),
-        ),
+        )
+        .or(format!(
+            "if the meaning changed, keep `{old}`, and use `{new}` in a new field or schema"
+        )),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(
                 "the default of the new field `{element}` does not match its type \
@@ -60,7 +64,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         // The only remaining case is a changed scale or unit.
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
-            "restore the type and add a new field with a default",
+            RESTORE_FIELD,
         ),
     }
 }

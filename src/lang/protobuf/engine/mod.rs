@@ -33,7 +33,7 @@ mod copies;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use lineage::Lineage;
 
@@ -44,7 +44,7 @@ use super::explain::fix::Fixer;
 use super::explain::users::Users;
 use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
-use crate::compiler::schema::{ElementId, Field, FileId, Pool, Schema};
+use crate::compiler::schema::{ElementId, EnumId, Field, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
 use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
@@ -98,6 +98,8 @@ pub struct ProtobufEngine {
     users: Mutex<Option<(usize, Users)>>,
     /// For each pair of versions, the names of the old files whose imports now resolve to other files.
     redirected: Cache<OldNew<usize>, HashSet<String>>,
+    /// Caches [`Pool::enums_by_value`] for each version.
+    enums_by_value: Cache<usize, Arc<HashMap<String, EnumId>>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }
@@ -120,6 +122,7 @@ impl ProtobufEngine {
             earlier_in_git: OnceLock::new(),
             users: Mutex::default(),
             redirected: Mutex::default(),
+            enums_by_value: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),
         })

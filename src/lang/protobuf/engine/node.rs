@@ -19,6 +19,7 @@ use crate::model::{
     Property, Signature, SourceFile,
 };
 use crate::parallel::lock;
+use crate::vfs::memoized;
 
 /// A declaration in two versions of a history.
 pub(super) struct EngineNode {
@@ -146,6 +147,11 @@ impl Node for EngineNode {
             latest: (self.indices.old + 1 < self.indices.new)
                 .then(|| engine.pool(self.indices.new - 1))
                 .flatten(),
+            new_enums_by_value: &|| {
+                memoized(&engine.enums_by_value, self.indices.new, || {
+                    pools.new.enums_by_value().into()
+                })
+            },
             is_file_deleted: &|file| self.is_file_deleted(file) == Some(true),
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),

@@ -8,7 +8,7 @@ use crate::lang::protobuf::annotations::http;
 use crate::lang::protobuf::compare::diff::{Diff, Edit};
 use crate::lang::protobuf::readability::Audience;
 use crate::lang::result::{Removals, Rollout};
-use crate::model::Direction;
+use crate::model::{Direction, Property};
 
 /// Returns the restrictions on the upgrade order for a strategy that checks `directions`.
 pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
@@ -18,6 +18,7 @@ pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Directi
         } else {
             Removals::None
         },
+        replaces_field: replaces_field(diff),
         adds_endpoints: adds_endpoints(diff),
         adds_json_names: adds_json_names(diff, audience, directions),
         ..Rollout::default()
@@ -31,6 +32,12 @@ fn has_removals(diff: &Diff<'_>) -> bool {
     // Ignore removed files and oneofs. They only group other declarations, whose removal is listed
     // separately.
     removed.any(|id| !matches!(id, ElementId::File(_) | ElementId::Oneof(..)))
+}
+
+fn replaces_field(diff: &Diff<'_>) -> bool {
+    let mut edits = diff.types_and_substitutes().flat_map(|types| &types.edits);
+    edits
+        .any(|edit| edit.kept().is_some() && edit.has(&Property::Name) && edit.has(&Property::Type))
 }
 
 fn adds_endpoints(diff: &Diff<'_>) -> bool {

@@ -150,12 +150,15 @@ fn describe(
     let OldNew { old, new } = names;
 
     let message = format!("{} changed from `{old}` to `{new}`", context.subject());
-    let help = match context.node.declarations.new {
-        Some(ElementId::Method(..)) => {
+    // If the latest version already has the new type, and a member was added to it since, that member must
+    // move. The field or method is in use as it is.
+    let help = match (worst.repair_within(context), context.node.declarations.new) {
+        (Some(repair), _) => format!("for `{}`, {repair}", worst.element),
+        (None, Some(ElementId::Method(..))) => {
             let advice = format!("keep `{old}` and add a new method that uses `{new}`");
             context.with_deleted_types(vec![types.old], advice)
         }
-        _ => context.add_field_instead(),
+        (None, _) => context.add_field_instead(),
     };
     Description {
         difference: Some(worst.describe_within(context).message),

@@ -31,7 +31,5 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     }
 
     // Without names, the help is printed only once for many renames.
-    Description::new(message, "keep the old name").or(format!(
-        "if the meaning changed, keep the old {noun} and give the new one a new number"
-    ))
+    Description::new(message, "keep the old name").or(context.if_meaning_changed())
 }

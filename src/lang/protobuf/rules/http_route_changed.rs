@@ -126,10 +126,12 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
     let OldNew { old, new } = &broken.routes;
     // A route that is still declared can only break because a field that it refers to was removed or renamed.
     let is_declared = old.iter().all(|route| new.contains(route));
-    let mut keep = match (is_declared, broken.missing_fields.is_empty()) {
-        (true, _) => "keep the fields that the route refers to",
-        (false, true) => "keep the old route, for example in `additional_bindings`",
-        (false, false) => "keep the old route, for example in `additional_bindings`, and the fields that it refers to",
+    let mut keep = match (is_declared, broken.has_duplicate, broken.missing_fields.is_empty()) {
+        (true, ..) => "keep the fields that the route refers to",
+        (false, true, true) => "keep the old route, and use a new path",
+        (false, true, false) => "keep the old route, and use a new path; keep the fields that the old route refers to",
+        (false, false, true) => "keep the old route, for example in `additional_bindings`",
+        (false, false, false) => "keep the old route, for example in `additional_bindings`, and the fields that it refers to",
     }.to_owned();
     if !broken.missing_fields.is_empty() {
         keep = format!("{keep}: {}", wording::list(&broken.missing_fields));

@@ -137,7 +137,14 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             context.subject()
         );
         let help = format!("set `[{ENUM_VALUE_JSON}.string = {old:?}]`");
-        return with_json_names(Description::new(message, help), context);
+        let mut description = Description::new(message, help);
+        if context
+            .member()
+            .is_some_and(|value| value.old.name != value.new.name)
+        {
+            description = description.or(context.if_meaning_changed());
+        }
+        return with_json_names(description, context);
     }
 
     let keep = match context.siblings() {
@@ -150,5 +157,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             "{keep} `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"
         ),
     );
-    with_json_names(description, context)
+    with_json_names(description.or(context.if_meaning_changed()), context)
 }

@@ -69,13 +69,13 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
     if old.name == new.name {
         return Description::new(message, set_json_name);
     }
-    let restore = Description::new(message, format!("restore the name `{}`", old.name));
-    if !context.passes(&field_renamed::RULE) {
-        return restore;
+    let mut restore = Description::new(message, format!("restore the name `{}`", old.name));
+    if context.passes(&field_renamed::RULE) {
+        restore = restore.or(format!(
+            "{set_json_name} if all writers use JSON names, not field names"
+        ));
     }
-    restore.or(format!(
-        "{set_json_name} if all writers use JSON names, not field names"
-    ))
+    restore.or(context.if_meaning_changed())
 }
 
 /// Adds the old and new JSON names, taken from the first change, to a description.

@@ -63,7 +63,11 @@ fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> Protobu
     let number = members.new.number;
     let former_name = members.old.name.to_owned();
     let describe = move |context: &mut Context<'_, '_>| {
-        let help = context.leave_number("a new number", number);
+        let help = if context.needs_zero(number) {
+            context.restore_zero(&former_name)
+        } else {
+            context.leave_number("a new number", number)
+        };
         let (element, name) = (context.element, context.name());
         let OldNew { old, new } = context.places;
         Description::new(
@@ -116,13 +120,20 @@ fn describer(
     } else {
         "a new number"
     };
+    let former_name = used_members
+        .of_number(&member)
+        .map(|past| past.member.name.clone());
 
     move |context| {
         let example = context.example_number_above(highest);
+        let help = match &former_name {
+            Some(former) if context.needs_zero(number) => context.restore_zero(former),
+            _ => format!("use {needs}{example}{}", conflict.further_help),
+        };
         let subject = context.subject();
         Description::new(
             format!("{subject} uses number {number}, which {}", conflict.reason),
-            format!("use {needs}{example}{}", conflict.further_help),
+            help,
         )
     }
 }

@@ -15,7 +15,7 @@ use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
-use crate::vfs::{Revision, Snapshot, TrackedPath, is_file_of_type};
+use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, is_file_of_type};
 use crate::wording;
 
 /// Looks up a path in several commits.
@@ -67,6 +67,14 @@ impl CommitPlanner<'_> {
             if !self.may_have_outdated_path() {
                 without_path.clear();
             }
+        }
+
+        if let Some(old_path) = paths.last()
+            && self.follows_renames()
+            && latest.contains(&self.tracked.path) == Ok(false)
+            && self.tracked.place().is_dir()?
+        {
+            self.note_deleted_elsewhere(latest, old_path)?;
         }
 
         self.job.provenance.base = self.is_checked_path.then(|| latest.clone());
@@ -217,6 +225,39 @@ impl CommitPlanner<'_> {
             return Ok(Some(ChangeScope { diff, checked }));
         }
         Ok(None)
+    }
+
+    /// For a directory that is new or was moved from `old_path`, notes the deleted schemas that its check does not
+    /// cover. If `api/v1` became `api/v2` without git noticing, `check api/v2` misses a lost service.
+    fn note_deleted_elsewhere(&mut self, latest: &Snapshot, old_path: &Path) -> Result<()> {
+        let diff = self.tracked.diff_since(latest)?;
+        let moved = diff.moved_files(is_schema);
+        let mut deleted = Vec::new();
+        for (file, change) in diff.files.all() {
+            let mut own_jobs = self.job.former_paths.iter();
+            let is_covered = file.starts_with(old_path)
+                || own_jobs.any(|path| diff.roots.new.join(file).path.starts_with(path))
+                || self.context.exclusions().excludes_file(file, Path::new(""))
+                || moved.contains(file);
+            if change == FileChange::Deleted && is_schema(file) && !is_covered {
+                deleted.push(with_slashes(file));
+            }
+        }
+        if deleted.is_empty() {
+            return Ok(());
+        }
+
+        let check = if self.context.inputs.has_subjects {
+            "`protoward check .` at the top of the repository"
+        } else {
+            "`protoward check` without a path"
+        };
+        let path = with_slashes(&self.tracked.path);
+        let names = wording::list(deleted);
+        self.job.notes.diagnostics.note(format!(
+            "schemas outside `{path}` were deleted: {names}; {check} covers them"
+        ));
+        Ok(())
     }
 
     /// Notes that no commit has the path. Fails instead if the user gave the path, as in `git:REF:PATH`.

@@ -36,7 +36,7 @@ impl<'a> MissingDefault<'a> {
         })
     }
 
-    /// Returns help text with a default to paste, or `None` if the type has no short value. If the
+    /// Returns help text with a default to paste, or `None` if the type has no short, neutral value. If the
     /// field had a default in the `latest` version, any other would change how old data is read.
     pub fn help(&self, latest: Option<&AvroField>) -> Option<String> {
         let mut checker = DefaultChecker::new(self.schema, DefaultCriterion::Portable);
@@ -53,7 +53,8 @@ impl<'a> MissingDefault<'a> {
             Some(_) => format!("put `null` first in the union, and add `{null}`"),
             None => {
                 let value = zero::zero_value(self.schema, self.field.type_id)?;
-                format!("add a default, such as `{}`", self.syntax(&value))
+                let default = self.syntax(&value);
+                format!("add a default, such as `{default}`, that is right for old data")
             }
         })
     }
@@ -115,6 +116,9 @@ fn new_field<'s>(
 }
 
 /// Suggests another order for the union of a new field, if its default matches a later member.
+///
+/// This keeps the value that the author meant. With `["float", "null"]`, a default of `0.0` in place of
+/// `null` would invent a reading for every old record. The exception is a quoted `"null"`, which is a mistake.
 pub fn reorder_union(
     problem: &Problem,
     schema: &AvroSchema,
@@ -122,6 +126,9 @@ pub fn reorder_union(
 ) -> Option<String> {
     let field = new_field(problem, ProblemKind::UnusableDefault, schema)?;
     let default = field.default.as_ref()?;
+    if default.value.as_str() == Some("null") {
+        return None;
+    }
     let mut checker = DefaultChecker::new(schema, DefaultCriterion::Portable);
     let mut members = schema.alternatives(field.type_id).collect_vec();
     let position = members

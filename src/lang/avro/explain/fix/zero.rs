@@ -1,11 +1,12 @@
-//! Picks a default to suggest in help text: zero, empty or the first symbol.
+//! Picks a default to suggest in help text: zero, empty or an enum's own default.
 
 use crate::lang::avro::compiler::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
 
 /// The maximum length of a suggestion, in bytes.
 const MAX_LENGTH: usize = 120;
 
-/// Returns the JSON of a default that all libraries accept, unless it is too long.
+/// Returns the JSON of a default that all libraries accept, unless it is too long or needs an enum that has
+/// no default. Any other symbol has a meaning: with `SHRED`, every old record would be shredded.
 pub(super) fn zero_value(schema: &AvroSchema, id: TypeId) -> Option<String> {
     let mut writer = ZeroWriter {
         schema,
@@ -36,9 +37,7 @@ impl ZeroWriter<'_> {
                 })
             }
             AvroKind::Fixed(size) => self.string(&"\\u0000".repeat(MAX_LENGTH.min(*size as usize))),
-            AvroKind::Enum { symbols, default } => {
-                self.string(default.as_ref().or(symbols.first())?)
-            }
+            AvroKind::Enum { default, .. } => self.string(default.as_ref()?),
             AvroKind::Array(_) => self.push("[]"),
             AvroKind::Map(_) => self.push("{}"),
             AvroKind::Union(members) => self.value(*members.first()?),

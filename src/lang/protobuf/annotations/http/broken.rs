@@ -20,6 +20,9 @@ pub struct BrokenRoutes {
     pub routes: OldNew<Vec<String>>,
     /// The fields that the broken routes name, and that no longer exist under those names.
     pub missing_fields: Vec<String>,
+    /// Whether a new route matches exactly the requests of a broken one, as when only `body` changed. A
+    /// gateway cannot serve both.
+    pub has_duplicate: bool,
     /// Whether any of the replacement routes is malformed.
     pub is_malformed: bool,
     /// The effect on a sample request.
@@ -51,6 +54,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     let mut lost = Vec::new();
     let mut missing_fields = Vec::new();
     let mut kept_texts = HashSet::default();
+    let mut has_duplicate = false;
     let mut first_consequence = None;
     for binding in &bindings.old {
         // We cannot tell which requests a malformed route accepted, so it is never reported as
@@ -60,6 +64,9 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
             && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
         {
             lost.push(binding);
+            has_duplicate |= new_routes
+                .iter()
+                .any(|new| new.route.covers(route) && route.covers(new.route));
             missing_fields.extend(route.missing_fields(pools.new, declarations.new));
             if first_consequence.is_none() {
                 first_consequence = Some(request.describe(&pools.old.full_name(methods.old)));
@@ -75,6 +82,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     let instead: Vec<&Binding> = bindings.new.iter().filter(is_new).collect();
     Some(BrokenRoutes {
         missing_fields: missing_fields.into_iter().unique().map_into().collect(),
+        has_duplicate,
         is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         routes: OldNew {
             old: lost.iter().map(ToString::to_string).collect(),

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::context::Context;
 use crate::compiler::schema::{ElementId, Enum, EnumValue, Pool, Target};
 use crate::model::{OldNew, file_name};
-use crate::wording::{self, simple_name};
+use crate::wording;
 
 /// The maximum number of types to name. More are called "its types".
 const MAX_NAMED: usize = 3;
@@ -179,14 +179,14 @@ impl Context<'_, '_> {
             return None;
         };
         let old = &self.pools.old[id];
-        let scope_of = |name: &'_ str| name.strip_suffix(simple_name(name)).map(str::to_owned);
-        let new = self.pools.new.enums.iter().find(|new| {
-            scope_of(&new.name) == scope_of(&old.name)
-                && old
-                    .values
-                    .iter()
-                    .any(|value| new.value_named(&value.name).is_some())
-        })?;
+        let by_value = (self.suggester.new_enums_by_value)();
+        let ids = old
+            .scoped_value_names()
+            .filter_map(|name| by_value.get(&name));
+        // An enum of the same name is in another copy of the file.
+        let new = ids
+            .map(|&id| &self.pools.new[id])
+            .find(|new| new.name != old.name)?;
         Some(OldNew { old, new })
     }
 

@@ -47,6 +47,13 @@ impl<'c> Context<'c, '_> {
         }
     }
 
+    /// Returns the alternative to any help that treats a renamed field or value as the same one. If `ERASE`
+    /// took the number of `READ`, an alias would silence the check, and old data would mean `ERASE`.
+    pub fn if_meaning_changed(&self) -> String {
+        let noun = self.node.noun();
+        format!("if the meaning changed, keep the old {noun} and give the new one a new number")
+    }
+
     /// Suggests restoring a removed declaration for a `duration`, such as `until no client calls it`.
     pub fn restore_removed(&self, duration: &str) -> String {
         let pool = self.pools.old;
@@ -59,7 +66,7 @@ impl<'c> Context<'c, '_> {
     }
 
     /// Returns the field or enum value in each version, if both have it.
-    fn member(&self) -> Option<OldNew<Member<'c>>> {
+    pub fn member(&self) -> Option<OldNew<Member<'c>>> {
         let sides = self.pools.zip(self.node.declarations);
         sides.map(|(pool, id)| Member::of(pool, id?)).both()
     }
@@ -91,6 +98,9 @@ impl<'c> Context<'c, '_> {
         let reuses_number = old.numbered(number).is_some();
         let reuses_name = old.named(name).is_some() || latest.reserved.has_name(name);
         match (reuses_number, reuses_name) {
+            (true, false) if self.needs_zero(number) => {
+                Some(self.restore_zero(old.numbered(0)?.name))
+            }
             (true, true) => Some(self.leave_number("a new name and a new number", number)),
             (true, false) => Some(self.leave_number("a new number", number)),
             (false, true) => Some(format!("use a new name instead of `{name}`")),
@@ -108,6 +118,24 @@ impl<'c> Context<'c, '_> {
         }
         let example = self.example_number_above(0);
         format!("use {replacement}{example}, and add `reserved {number};`")
+    }
+
+    /// Whether the element has this `number` in an open enum, which only compiles if it starts with zero.
+    /// The number can then not be reserved.
+    pub fn needs_zero(&self, number: i32) -> bool {
+        let Some(ElementId::EnumValue(id, _)) = self.node.declarations.new else {
+            return false;
+        };
+        number == 0 && !self.pools.new[id].closed
+    }
+
+    /// Suggests giving the number 0 back to its `former` value.
+    pub fn restore_zero(&mut self, former: &str) -> String {
+        let example = self.example_number_above(0);
+        format!(
+            "restore `{former}` as 0, and give `{}` a new number{example}",
+            self.name()
+        )
     }
 
     /// Whether the element is a removed field or enum value whose number or name is reserved.

@@ -94,6 +94,18 @@ impl ProtobufViolation {
         self.node
             .describe(self, outer.pools, outer.places, outer.suggester)
     }
+
+    /// Like [`Context::repair_since_latest`], for a violation inside the types of an `outer` one.
+    pub fn repair_within(&self, outer: &mut Context<'_, '_>) -> Option<String> {
+        let mut context = Context {
+            node: self.node.location,
+            element: &self.element,
+            changes: &self.changes,
+            suggester: outer.suggester,
+            ..*outer
+        };
+        context.repair_since_latest()
+    }
 }
 
 impl Diff<'_> {
