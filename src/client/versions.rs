@@ -140,7 +140,7 @@ pub(super) fn of_subject(
         }
 
         let input = LoadedVersion::new(version, content);
-        if let Some(files) = input.files() {
+        if let Some(files) = input.protobuf_files() {
             total_declarations += files.pool().declaration_count();
         }
         if total_declarations > MAX_DECLARED {

@@ -85,7 +85,7 @@ impl RootOptions<'_> {
     /// Whether the user specified a root even though every version already defines its own.
     pub fn is_redundant(self, history: &History) -> bool {
         let has_own_root =
-            |input: &LoadedVersion| input.names_root() && !input.is_avro_collection();
+            |input: &LoadedVersion| input.has_implicit_root() && !input.is_avro_collection();
         self.name.is_some() && history.full_versions().iter().all(has_own_root)
     }
 
@@ -306,9 +306,9 @@ impl<'a> RootSearch<'a> {
             };
         };
 
-        let latest_with_name = inputs
-            .iter()
-            .rfind(|input| input.files().is_some() && input.to_stored_schema(Some(name)).is_ok());
+        let latest_with_name = inputs.iter().rfind(|input| {
+            input.protobuf_files().is_some() && input.to_stored_schema(Some(name)).is_ok()
+        });
         Self {
             name: Some(name.to_owned()),
             start: latest_with_name,
@@ -336,7 +336,7 @@ impl<'a> RootSearch<'a> {
         let name = self.name.as_deref()?;
         let start = self.start?.files_or_reconstructed().unwrap_or_default();
         let files = OldNew {
-            old: &**input.files()?,
+            old: &**input.protobuf_files()?,
             new: &*start,
         };
 
@@ -350,7 +350,9 @@ impl<'a> RootSearch<'a> {
 /// latest registry data. Returns `None` if there are no Protobuf files.
 fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
     let (proposed, existing) = inputs.split_last()?;
-    let latest_files = inputs.iter().rfind(|input| input.files().is_some())?;
+    let latest_files = inputs
+        .iter()
+        .rfind(|input| input.protobuf_files().is_some())?;
 
     if has_avro_values(proposed) {
         // The schema changes from Protobuf to Avro, and any root message is enough to report that.
@@ -360,14 +362,14 @@ fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
     // `Order`. Inferring `Item` would hide that break.
     let was_ambiguous = existing
         .last()
-        .is_some_and(|latest| latest.files().is_some() && latest.roots().len() > 1);
+        .is_some_and(|latest| latest.protobuf_files().is_some() && latest.roots().len() > 1);
     if let Some(root) = only_root(proposed)
         && !was_ambiguous
     {
         return Some(root);
     }
 
-    let latest_with_root = existing.iter().rfind(|input| input.names_root())?;
+    let latest_with_root = existing.iter().rfind(|input| input.has_implicit_root())?;
     if has_avro_values(latest_with_root) {
         return None;
     }

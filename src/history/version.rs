@@ -116,7 +116,7 @@ impl LoadedVersion {
         {
             return directory.has_only_tests;
         }
-        self.files().is_some_and(|files| {
+        self.protobuf_files().is_some_and(|files| {
             files
                 .own_files()
                 .iter()
@@ -126,7 +126,8 @@ impl LoadedVersion {
 
     /// Whether locations point into source files rather than just naming descriptor elements.
     pub fn has_source_files(&self) -> bool {
-        self.stored().is_none() && self.files().is_none_or(|files| files.has_sources())
+        let files = self.protobuf_files();
+        self.stored().is_none() && files.is_none_or(|files| files.has_sources())
     }
 
     /// Returns the errors that prevented loading. Does not include [`FileSet::errors`].
@@ -139,7 +140,8 @@ impl LoadedVersion {
 
     /// Whether the version loaded, and none of its Protobuf files has errors.
     pub fn is_valid(&self) -> bool {
-        self.content.is_ok() && self.files().is_none_or(|files| files.broken().is_empty())
+        let files = self.protobuf_files();
+        self.content.is_ok() && files.is_none_or(|files| files.broken().is_empty())
     }
 
     /// Returns the first load error if it matches `kind`.
@@ -148,7 +150,7 @@ impl LoadedVersion {
     }
 
     /// Returns the linked Protobuf sources or descriptors, if any.
-    pub fn files(&self) -> Option<&Arc<FileSet>> {
+    pub fn protobuf_files(&self) -> Option<&Arc<FileSet>> {
         self.schemas()?.protobuf()
     }
 
@@ -191,7 +193,7 @@ impl LoadedVersion {
             old: self,
             new: other,
         };
-        if let Some(files) = inputs.map(Self::files).both() {
+        if let Some(files) = inputs.map(Self::protobuf_files).both() {
             return confluent::protobuf::are_same(files.map(AsRef::as_ref));
         }
         let schemas = inputs.map(|input| input.avro_document()?.schema().ok());
@@ -203,7 +205,7 @@ impl LoadedVersion {
     /// Whether this is Pulsar registry data or a single Avro file, which normally consist of one root type
     /// and its dependencies. Also true for an [IDL file or protocol](Self::is_avro_collection) whose root has
     /// yet to be selected.
-    pub fn names_root(&self) -> bool {
+    pub fn has_implicit_root(&self) -> bool {
         self.stored().is_some() || self.avro_document().is_some()
     }
 
@@ -220,7 +222,7 @@ impl LoadedVersion {
     /// An Avro schema and registry data have at most one (the value, for a key/value schema). For Protobuf
     /// files, the candidates are the top-level messages of every file that is not imported.
     pub fn roots(&self) -> Vec<String> {
-        if let Some(files) = self.files() {
+        if let Some(files) = self.protobuf_files() {
             let roots = files.roots().into_iter();
             return roots.map(|id| files.pool()[id].name.to_string()).collect();
         }
@@ -233,7 +235,7 @@ impl LoadedVersion {
     /// Returns the Protobuf files. For registry data, reconstructs them from the message or value
     /// schema.
     pub fn files_or_reconstructed(&self) -> Option<Arc<FileSet>> {
-        if let Some(files) = self.files() {
+        if let Some(files) = self.protobuf_files() {
             return Some(Arc::clone(files));
         }
         let parts = self.stored()?.parts();

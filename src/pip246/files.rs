@@ -31,7 +31,7 @@ pub fn compare_files(diff: &Diff<'_>, options: RuleOptions<'_>) -> RuleResults {
     }
 
     for node in lost_roots(diff) {
-        let violation = root_message_changed::of_outermost(diff.pools, node);
+        let violation = root_message_changed::lost_possible_root(diff.pools, node);
         let facts = facts::at_path(&violation.element, None);
         violations.add(violation.rejected(facts));
     }

@@ -304,7 +304,7 @@ fn write_all(report: &CheckReport) {
 }
 
 fn inspect(input: &LoadedVersion) {
-    if let Some(files) = input.files() {
+    if let Some(files) = input.protobuf_files() {
         for message in (0..).take(files.pool().messages.len().min(8)) {
             let _ = files.locate(ElementId::Message(MessageId(message)));
         }

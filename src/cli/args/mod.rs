@@ -199,7 +199,7 @@ impl CheckArgs {
             }),
             (!self.against.is_empty()).then(|| "--against".to_owned()),
             self.against.iter().map(ToString::to_string),
-            self.question()
+            self.verdict_options()
         );
         Some(words.map(|word| shell_quote(&word)).collect())
     }
@@ -213,7 +213,7 @@ impl CheckArgs {
         let format = (self.format != Format::Text).then_some(self.format);
         let words = chain!(
             operands.into_iter().map(str::to_owned),
-            self.question(),
+            self.verdict_options(),
             self.fix.then(|| "--fix".to_owned()),
             option("--format", format),
             option("--report", reports),
@@ -229,7 +229,7 @@ impl CheckArgs {
     }
 
     /// Spells the options that determine the verdict.
-    fn question(&self) -> impl Iterator<Item = String> {
+    fn verdict_options(&self) -> impl Iterator<Item = String> {
         // After a failed `git commit -a`, only the working tree still has the changes.
         let environment = self.comparison.reading.inputs().environment;
         let is_staged = self.staged && !environment.has_temporary_index();

@@ -17,7 +17,7 @@ pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     let schemas = load_schemas(args);
 
     // Schema data from Pulsar names its own root message, so `--root` has no effect on it.
-    let all_have_roots = schemas.iter().all(LoadedVersion::names_root);
+    let all_have_roots = schemas.iter().all(LoadedVersion::has_implicit_root);
     if all_have_roots && !args.root.is_empty() {
         bail!("--root cannot be used: every input specifies its own root message");
     }

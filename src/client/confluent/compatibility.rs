@@ -165,7 +165,7 @@ impl ConfluentSubject<'_> {
         import: &Import,
         earlier: Option<&Reference>,
     ) -> Result<Option<Reference>> {
-        let Some(files) = proposed.files() else {
+        let Some(files) = proposed.protobuf_files() else {
             return Ok(None);
         };
         if import.is_missing {
@@ -203,7 +203,7 @@ impl ConfluentSubject<'_> {
         }
 
         let versions = self.fetch_versions(subject, &BTreeSet::from([number]), proposed)?;
-        let registered = versions.first().and_then(LoadedVersion::files);
+        let registered = versions.first().and_then(LoadedVersion::protobuf_files);
         Ok(registered.is_some_and(|old| confluent::protobuf::are_same(OldNew { old, new: copy })))
     }
 
@@ -257,7 +257,7 @@ impl ConfluentSubject<'_> {
 
 /// Returns the sole top-level (unimported) `.proto` file and its text.
 fn only_source(input: &LoadedVersion) -> Option<(&File, String)> {
-    let files = input.files()?;
+    let files = input.protobuf_files()?;
     let [id] = files.top_files()[..] else {
         return None;
     };

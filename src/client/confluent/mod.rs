@@ -416,7 +416,7 @@ fn inherit_context(references: &mut [Reference], parent: &str) {
 /// Built-in files aren't listed as references and cannot be fetched, so registered versions use the
 /// proposed schema's copies instead.
 fn built_in_files(proposed: &LoadedVersion) -> Vec<BuiltInFile> {
-    let Some(files) = proposed.files() else {
+    let Some(files) = proposed.protobuf_files() else {
         return Vec::new();
     };
 

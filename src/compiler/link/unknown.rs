@@ -19,7 +19,7 @@ pub(super) struct UnknownTypes {
     ids: BTreeMap<Box<str>, MessageId>,
     /// The first placeholder ID. Placeholders come after all declared messages.
     first_id: MessageId,
-    /// Whether each file has a missing import, which allows it to use unknown types.
+    /// Whether each file may use a type from a missing import, which allows it to use unknown types.
     lacks_import: Vec<bool>,
 }
 
@@ -55,8 +55,8 @@ impl UnknownTypes {
         }
     }
 
-    /// Returns the placeholder for `name`, or `None` if it is not an unknown type or `file` has no
-    /// missing imports.
+    /// Returns the placeholder for `name`, or `None` if it is not an unknown type or `file` cannot
+    /// get it from a missing import.
     pub(super) fn stand_in(&self, file: FileId, name: &str) -> Option<MessageId> {
         if !self.lacks_import[file.index()] {
             return None;

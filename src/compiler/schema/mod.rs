@@ -26,7 +26,7 @@ pub use error::LinkError;
 pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
 pub use ids::{EnumId, FileId, MessageId, ServiceId, Target};
 pub use names::{is_name, is_short_for, is_word};
-pub use pool::{Pool, Schema};
+pub use pool::{EnumsByValue, Pool, Schema};
 pub use reserved::Reserved;
 pub use root::strip_package;
 

@@ -13,6 +13,9 @@ use crate::model::to_u32;
 /// The field number of `value` in a map entry.
 const MAP_VALUE_NUMBER: i32 = 2;
 
+/// Maps the [scoped name](Enum::scoped_value_names) of each enum value to its enum.
+pub type EnumsByValue = HashMap<String, EnumId>;
+
 /// A topic's schema: a root message and its dependencies.
 #[derive(Clone, Debug)]
 pub struct Schema {
@@ -195,8 +198,7 @@ impl Pool {
             .collect()
     }
 
-    /// Maps the [scoped name](Enum::scoped_value_names) of each enum value to its enum.
-    pub fn enums_by_value(&self) -> HashMap<String, EnumId> {
+    pub fn enums_by_value(&self) -> EnumsByValue {
         let ids = self.types().filter_map(Target::enumeration);
         ids.flat_map(|id| self[id].scoped_value_names().map(move |name| (name, id)))
             .collect()

@@ -30,7 +30,7 @@ pub use explain::example::{MatchBy, PooledMessage, ProtobufEvidence};
 #[cfg(feature = "cli")]
 pub use explain::fix::objection;
 pub use explain::taken_members::TakenMembers;
-pub use load::files::descriptor_set::{is_descriptor_set, is_truncated_set};
+pub use load::files::descriptor_set::{is_descriptor_set, starts_like_descriptor_set};
 pub use load::files::{
     BrokenFile, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo, SourceText,
     descriptor_set,

@@ -47,7 +47,7 @@ impl Inspection {
             has_invalid_data: false,
         };
 
-        let Some(files) = input.files() else {
+        let Some(files) = input.protobuf_files() else {
             inspection.add_root(input, ONLY_ROOT);
             return inspection;
         };

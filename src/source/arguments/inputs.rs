@@ -23,6 +23,7 @@ pub const FILE_TYPES: FileTypes = FileTypes {
 /// The schemas to check and how to read them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Inputs {
     /// The schemas to check. If empty, all schemas in the repository are checked.
     pub proposed: Vec<Source>,

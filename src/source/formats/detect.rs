@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::client::ALL_VERSIONS;
 use crate::lang::avro::starts_like_idl;
-use crate::lang::protobuf::{is_descriptor_set, is_truncated_set};
+use crate::lang::protobuf::{is_descriptor_set, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
 use crate::registry::pulsar::envelope::is_json_schema;
@@ -80,7 +80,7 @@ impl InputType {
         if named.is_none() && starts_like_idl(bytes) {
             return Ok(Self::Avro);
         }
-        if is_truncated_set(bytes) {
+        if starts_like_descriptor_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
         // `<<` starts a conflict marker, not a tag.

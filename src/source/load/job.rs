@@ -22,12 +22,15 @@ use crate::{client, parallel};
 /// The size above which the proposed and the existing versions are worth reading in parallel.
 const LARGE_BYTES: u64 = 100_000;
 
+/// Identifies a version, including where its imports are found.
+type VersionKey = (Arc<Version>, VersionSource, Option<VersionRoot>);
+
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
     context: &'a LoadContext<'a>,
     options: LoadOptions<'a>,
     /// The existing versions that were loaded in full, which other jobs can reuse.
-    shared: Cache<(Arc<Version>, VersionSource, Option<VersionRoot>), History>,
+    shared: Cache<VersionKey, History>,
 }
 
 impl<'a> JobLoader<'a> {
@@ -178,13 +181,8 @@ impl<'a> JobLoader<'a> {
             old: list(&directories.old, &omitted.old)?,
             new: list(&directories.new, &omitted.new)?,
         };
-        LoadSelection::affected(
-            loader,
-            directories,
-            roots,
-            listings,
-            job.directory_diff.as_ref(),
-        )
+        let diff = job.directory_diff.as_ref();
+        LoadSelection::affected(loader, directories, roots, listings, diff)
     }
 
     /// Loads the existing versions. Also reports the submodules and symlinks that changed between them, and
@@ -331,7 +329,7 @@ impl<'a> JobLoader<'a> {
         history: &mut History,
     ) -> Result<()> {
         if let Some(changes) = &planned.changes
-            && !proposed.names_root()
+            && !proposed.has_implicit_root()
         {
             history
                 .notes
@@ -393,12 +391,8 @@ fn read(
 ) -> History {
     let version = &planned.version;
     let tree = planned.source.place().map(|place| place.tree.clone());
-    let reader = Reader::new(
-        context,
-        tree.clone().unwrap_or_else(|| context.workspace().disk()),
-        Some(selection),
-    )
-    .with_root(planned.root.as_ref());
+    let files = tree.clone().unwrap_or_else(|| context.workspace().disk());
+    let reader = Reader::new(context, files, Some(selection)).with_root(planned.root.as_ref());
     let read = match &planned.source {
         VersionSource::File(file) => reader.file(&file.path, version),
         VersionSource::Directory(directory) => reader.directory(&directory.path, version),

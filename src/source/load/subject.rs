@@ -124,7 +124,7 @@ fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError
 fn reject_several_topics(versions: &[LoadedVersion]) -> Result<()> {
     let mut firsts = versions
         .iter()
-        .filter(|input| input.names_root() && input.version.number == Some(0))
+        .filter(|input| input.has_implicit_root() && input.version.number == Some(0))
         .map(|input| &input.version.origin);
     let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else {
         return Ok(());

@@ -1,6 +1,8 @@
 //! Finds the version in a tag. Few projects follow semver exactly, so any tag containing a number is
 //! accepted.
 
+use std::str::Lines;
+
 use crate::vfs::VersionOrder;
 
 /// Major versions this large are treated as dates, as in `v20250211`.
@@ -44,13 +46,9 @@ impl<'t> Release<'t> {
             .max()
     }
 
-    /// Returns the tag of the latest release between `previous` and this one whose prefix only differs in a `v`, such as
-    /// `0.2.0` between `v0.1.0` and `v0.3.0`.
-    pub(super) fn skipped_since(
-        &self,
-        previous: &str,
-        tags: impl Iterator<Item = &'t str>,
-    ) -> Option<&'t str> {
+    /// Returns the tag of the latest release between `previous` and this one whose prefix only differs in
+    /// a `v`, such as `0.2.0` between `v0.1.0` and `v0.3.0`.
+    pub(super) fn skipped_since(&self, previous: &str, tags: Lines<'t>) -> Option<&'t str> {
         let product = self.prefix.trim_end_matches('v');
         let of_product = self
             .earlier(tags)

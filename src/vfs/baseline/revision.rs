@@ -212,12 +212,10 @@ fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
     let what = MissingData::Tags;
     if repository.is_shallow()? {
         // Only the default branch shows which of the fetched releases are newer than the checked one.
-        let Some((remote, branch)) = repository
-            .main_remote()?
-            .zip(Branches::known_default_name(repository)?)
-        else {
+        let Some(branch) = Branches::known_default_name(repository)? else {
             return repository.incomplete_if_shallow(what);
         };
+        let remote = repository.main_remote()?.unwrap_or("origin".to_owned());
         let why = IncompleteCause::ShallowClone(fetch_branch_command(&remote, &branch));
         return Ok(Some(Incomplete { what, why }));
     }

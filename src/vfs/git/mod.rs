@@ -16,7 +16,7 @@
 //! | `discovery` | finds the repository containing a path |
 //! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
-//! | `fetch` | turns revisions into snapshots, and suggests commands to fetch missing commits |
+//! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `log` | reads file history and per-commit changes |
 
 mod processes;
@@ -28,15 +28,15 @@ mod discovery;
 mod snapshot;
 mod listing;
 mod changes;
-mod fetch;
+mod missing_revisions;
 mod log;
 
 pub use changes::{ChangedPath, RenamedFile};
 pub use command::shell_quote;
 pub use discovery::{LocatedPath, Repositories};
-pub use fetch::{ALL_TAGS, FetchDepth, fetch_branch_command};
 pub use listing::Listing;
 pub use log::{ChangedFile, LoggedCommit};
+pub use missing_revisions::{ALL_TAGS, FetchDepth, fetch_branch_command};
 pub use objects::short_id;
 pub use refs::is_commit_id;
 pub use repository::Repository;

@@ -190,17 +190,12 @@ impl<'a> AvroAdvice<'a> {
 
     /// Returns the one type that disappeared where the problem is, and the one that appeared.
     fn renamed_type(&self) -> Option<OldNew<&'a AvroType>> {
-        let names = match self.problem.kind {
-            ProblemKind::RenamedRecord if !self.changes_several_names() => {
-                self.in_one_version(self.problem.change.texts().map(|name| vec![name]))
-            }
-            ProblemKind::Type | ProblemKind::Root | ProblemKind::UnionMember => {
-                self.changed_names()?
-            }
-            _ => return None,
-        };
+        use ProblemKind::{RenamedRecord, Root, Type, UnionMember};
+        if !matches!(self.problem.kind, RenamedRecord | Type | Root | UnionMember) {
+            return None;
+        }
 
-        let sides = self.schemas.zip(names);
+        let sides = self.schemas.zip(self.changed_names()?);
         let types = sides.map(|(schema, names)| schema.find_type(names.iter().exactly_one().ok()?));
         let types = types.both()?;
         let is_same_kind = types.old.kind.keyword() == types.new.kind.keyword();
@@ -244,19 +239,16 @@ impl<'a> AvroAdvice<'a> {
             None => schemas.map(|schema| schema.root),
         };
 
-        let names = schemas.zip(ids).map(|(schema, id)| {
+        let sides = schemas
+            .zip(ids)
+            .versions(direction)
+            .zip(self.schemas.swapped());
+        Some(sides.map(|((schema, id), other)| {
+            let known: HashSet<_> = other.types.iter().filter_map(AvroType::full_name).collect();
             let named = schema.named_types_in(id).into_iter();
-            named.map(|id| schema.types[id].label()).collect()
-        });
-        Some(self.in_one_version(names.versions(direction)))
-    }
-
-    /// Keeps the names that the other version lacks.
-    fn in_one_version(&self, mut names: OldNew<Vec<&'a str>>) -> OldNew<Vec<&'a str>> {
-        let OldNew { old, new } = self.schemas;
-        names.old.retain(|name| new.find_type(name).is_none());
-        names.new.retain(|name| old.find_type(name).is_none());
-        names
+            let names = named.map(|id| schema.types[id].label());
+            names.filter(|name| !known.contains(name)).collect()
+        }))
     }
 
     /// Without an alias, the rename is a guess, and the new field may have another meaning.
@@ -285,14 +277,13 @@ impl<'a> AvroAdvice<'a> {
     }
 
     fn have_defaults(&self, rename: &AvroFieldRename) -> OldNew<bool> {
-        self.schemas
-            .zip(rename.fields)
-            .map(|(schema, field)| match field {
-                AvroDeclaration::Field { record, index } => {
-                    schema.types[record].kind.fields()[index].default.is_some()
-                }
-                _ => false,
-            })
+        let fields = self.schemas.zip(rename.fields);
+        fields.map(|(schema, field)| match field {
+            AvroDeclaration::Field { record, index } => {
+                schema.types[record].kind.fields()[index].default.is_some()
+            }
+            _ => false,
+        })
     }
 
     /// Returns the record or enum that declares the element in the new version.

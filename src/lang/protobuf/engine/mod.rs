@@ -33,7 +33,7 @@ mod copies;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use itertools::Itertools;
 use lineage::Lineage;
 
@@ -44,7 +44,7 @@ use super::explain::fix::Fixer;
 use super::explain::users::Users;
 use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
-use crate::compiler::schema::{ElementId, EnumId, Field, FileId, Pool, Schema};
+use crate::compiler::schema::{ElementId, EnumsByValue, Field, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
 use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
@@ -99,7 +99,7 @@ pub struct ProtobufEngine {
     /// For each pair of versions, the names of the old files whose imports now resolve to other files.
     redirected: Cache<OldNew<usize>, HashSet<String>>,
     /// Caches [`Pool::enums_by_value`] for each version.
-    enums_by_value: Cache<usize, Arc<HashMap<String, EnumId>>>,
+    enums_by_value: Cache<usize, Arc<EnumsByValue>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }

@@ -138,10 +138,8 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         );
         let help = format!("set `[{ENUM_VALUE_JSON}.string = {old:?}]`");
         let mut description = Description::new(message, help);
-        if context
-            .member()
-            .is_some_and(|value| value.old.name != value.new.name)
-        {
+        let value = context.member();
+        if value.is_some_and(|value| value.old.name != value.new.name) {
             description = description.or(context.if_meaning_changed());
         }
         return with_json_names(description, context);

@@ -30,7 +30,7 @@ pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufViolation> {
 }
 
 /// Reports a message that may be a root, and was removed or has another full name.
-pub fn of_outermost(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
+pub fn lost_possible_root(pools: OldNew<&Pool>, node: NodePair) -> ProtobufViolation {
     let names = pools
         .zip(node.declarations)
         .map(|(pool, id)| Some(pool.full_name(id?)));

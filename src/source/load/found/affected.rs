@@ -28,8 +28,8 @@ pub struct AffectedTypes {
     pub changed: Vec<Declaration>,
     /// The unchanged types that use a changed one, directly or not.
     pub users: Vec<Declaration>,
-    /// The simple names whose extensions are watched: those of the changed types, and of the messages that
-    /// a changed extension extends.
+    /// The simple names of the types whose `extend` blocks the history walk tracks: the changed types, and
+    /// the messages that a changed extension extends.
     pub extended: HashSet<EcoString>,
 }
 

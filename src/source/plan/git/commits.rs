@@ -227,8 +227,8 @@ impl CommitPlanner<'_> {
         Ok(None)
     }
 
-    /// For a directory that is new or was moved from `old_path`, notes the deleted schemas that its check does not
-    /// cover. If `api/v1` became `api/v2` without git noticing, `check api/v2` misses a lost service.
+    /// For a directory that is new or was moved from `old_path`, notes the deleted schemas that its check
+    /// does not cover. If `api/v1` became `api/v2` without git noticing, `check api/v2` misses a lost service.
     fn note_deleted_elsewhere(&mut self, latest: &Snapshot, old_path: &Path) -> Result<()> {
         let diff = self.tracked.diff_since(latest)?;
         let moved = diff.moved_files(is_schema);

@@ -11,7 +11,8 @@ use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns the symbols that the reader fails on. Non-enum leaves are ignored.
+/// Returns the symbols that the reader fails on. `leaves` are the pairs of types without children, of which
+/// only enums count.
 pub(super) fn unknown_symbols(
     leaves: &[&LeafUse],
     resolution: &Resolution<'_>,
@@ -25,7 +26,7 @@ pub(super) fn unknown_symbols(
         })
 }
 
-/// Returns the symbols that the reader replaces with a default. Non-enum leaves are ignored.
+/// Returns the symbols that the reader replaces with a default. See [`unknown_symbols`] for `leaves`.
 pub(super) fn replaced_symbols(
     leaves: &[&LeafUse],
     resolution: &Resolution<'_>,

@@ -135,7 +135,7 @@ fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
 
 /// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends
 /// in `.proto`.
-pub fn is_truncated_set(bytes: &[u8]) -> bool {
+pub fn starts_like_descriptor_set(bytes: &[u8]) -> bool {
     let Some(after_tag) = bytes.strip_prefix(&[FILE_TAG]) else {
         return false;
     };

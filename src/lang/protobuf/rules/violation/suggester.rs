@@ -7,7 +7,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use crate::compiler::schema::{
-    ElementId, EnumId, FileId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target,
+    ElementId, EnumsByValue, FileId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Target,
 };
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::{Earlier, NodePair};
@@ -41,7 +41,7 @@ pub struct Suggester<'h> {
     /// The version before the new one, unless that is the old one.
     pub latest: Option<Arc<Pool>>,
     /// Returns [`Pool::enums_by_value`] for the new version.
-    pub new_enums_by_value: &'h dyn Fn() -> Arc<HashMap<String, EnumId>>,
+    pub new_enums_by_value: &'h dyn Fn() -> Arc<EnumsByValue>,
     /// Whether a file of the old version was deleted.
     pub is_file_deleted: &'h dyn Fn(FileId) -> bool,
     pub levels: &'h LevelPolicy,

@@ -58,7 +58,7 @@ pub(super) fn find<'p>(
     let mut moves = possible_moves(search, &candidates, budget);
     retain_substantial(&mut moves, search, &candidates.old);
 
-    // The copies of a file start with the same declaration.
+    // Identify a file by its alphabetically first type, so that copies count once.
     let first_names = candidates.as_ref().map(|side| first_name_by_file(side));
     let names = |moved: &FileMove<'_, 'p>| OldNew {
         old: first_names.old[&moved.first.old.file_id],

@@ -1,7 +1,7 @@
 //! Recognizes renamed messages by the names of their fields.
 //!
-//! No field uses an event, so nothing else connects its two names. Fields that other messages of the
-//! package also have, such as `event_id`, are no evidence.
+//! An event is usually no field's type, so only its own fields reveal a rename. Fields that other messages
+//! of the package also have, such as `event_id`, are no evidence.
 //!
 //! If fields use a message, they say which type follows it. A similar type at a new number is how one is
 //! retired, and no reader sees the bytes of one as the other. A message that only gains its first user or
