@@ -39,7 +39,7 @@ pub struct VersionRoot {
 /// Whose files an `-I` directory holds, as one version sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ImportPathOwner {
-    /// The directory is in this version's root, or contains the version.
+    /// The directory is in this version's root, or contains a version that is not part of a history.
     ThisVersion,
     /// The directory is in the root of another version, which is at this absolute path on disk.
     OtherVersion(PathBuf),
@@ -180,7 +180,8 @@ impl Loader {
 /// Returns the outermost directory that an input in `directory` can import from.
 ///
 /// This is the first of the following that contains `directory`: the repository root, the outermost
-/// `-I` directory, the directory of the settings file, or `directory` itself.
+/// `-I` directory, the directory of the settings file, or `directory` itself. Protobuf imports can also
+/// reach a [`VersionRoot`] above it.
 pub(super) fn highest_importable_directory(
     tree: &FileTree,
     directory: &Path,

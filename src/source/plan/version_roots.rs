@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::job::{Job, PlannedVersion, VersionSource};
 use crate::history::FormerState;
 use crate::lang::{ImportPathOwner, Language, VersionRoot};
-use crate::vfs::{TreePath, absolute_path, path_below};
+use crate::vfs::{TreePath, path_below};
 
 /// Sets the roots of a job's versions, including its former state, unless all would be the same.
 pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
@@ -37,16 +37,15 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
     }
 
     let locations = roots.iter().map(TreePath::location).collect_vec();
-    let import_paths = import_paths
-        .iter()
-        .map(|path| absolute_path(path).unwrap_or_else(|| path.clone()))
-        .map(|path| (innermost(&locations, &path), path))
-        .collect_vec();
+    let around = import_paths.iter().map(|path| innermost(&locations, path));
+    let import_paths = around.zip(import_paths).collect_vec();
     for (version, root) in versions.into_iter().zip(roots) {
         let location = root.location();
         let owners = import_paths.iter().map(|(around, path)| match around {
             Some(around) if *around == location => ImportPathOwner::ThisVersion,
             Some(around) => ImportPathOwner::OtherVersion(around.to_path_buf()),
+            // With `-I .`, a history inside the repository must still import its own files.
+            None if version.is_history_directory => ImportPathOwner::Nobody,
             None if path_below(path, &location).is_some() => ImportPathOwner::ThisVersion,
             None => ImportPathOwner::Nobody,
         });

@@ -12,6 +12,7 @@
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use foldhash::HashSet;
 use memchr::memchr2;
@@ -44,6 +45,8 @@ pub struct ImportResolver<'a> {
     own_files: HashSet<TreePlace>,
     /// Caches the canonical location for each other lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
+    /// Caches the packages and simple type names for [`Self::have_related_types`].
+    name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
 }
 
 struct ImportDirectory {
@@ -88,6 +91,7 @@ impl<'a> ImportResolver<'a> {
             file_index: OnceCell::new(),
             own_files: HashSet::default(),
             lookups: Cache::default(),
+            name_parts: Cache::default(),
         };
         resolver.add_import_directories(root.map_or(&[], |root| &root.import_path_owners))?;
         Ok(resolver)
@@ -111,13 +115,11 @@ impl<'a> ImportResolver<'a> {
         directory: &Path,
         root: Option<&VersionRoot>,
     ) -> Result<Self> {
-        if !tree.is_dir(directory)? {
-            return Self::new(loader, tree, directory, root);
+        let mut resolver = Self::new(loader, tree, directory, root)?;
+        if tree.is_dir(directory)? {
+            resolver.file_index = Some(tree.index(directory)?).into();
         }
-        Ok(Self {
-            file_index: Some(tree.index(directory)?).into(),
-            ..Self::new(loader, tree, directory, root)?
-        })
+        Ok(resolver)
     }
 
     /// Resolves `import` to a file, or returns `None` if it is not found.
@@ -144,21 +146,28 @@ impl<'a> ImportResolver<'a> {
             return self.find_nearest(import, importer, import_root);
         };
 
+        // A bare name is weak evidence. If `shop/` was saved as `v1/`, the `common.proto` in that root is no
+        // copy of `proto/common.proto`, and the importer would lose its types.
+        let is_doubtful = self.root.is_some() && !import.contains('/');
+        let is_copy = |copy: &TreePlace| -> Result<bool> {
+            Ok(!is_doubtful || self.have_related_types(copy, &file)?)
+        };
+
         // With `-I proto`, `history/v1/money.proto` takes the place of `proto/money.proto`.
         let in_root = self.root.iter().map(|root| root.join(import));
         if *owner == ImportPathOwner::Nobody
             && let Some(own_copy) = self.first_file(in_root, importer)?
+            && is_copy(&own_copy)?
         {
             return Ok(Some(own_copy));
         }
 
         // An old version can contain a file that has since moved to the `-I` directory. Prefer that copy
         // over the current one.
-        let may_be_newer =
-            !file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_));
-        if may_be_newer
+        if (!file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_)))
             && let Some(old_copy) = self.find_nearest(import, importer, import_root)?
             && self.has_moved(&old_copy, owner)?
+            && is_copy(&old_copy)?
         {
             return Ok(Some(old_copy));
         }
@@ -304,7 +313,7 @@ impl<'a> ImportResolver<'a> {
         std::mem::take(&mut *lock(&self.lookups));
     }
 
-    /// Adds the `-I` directories. `owners` is empty if the input has no root.
+    /// Adds the `-I` directories. `owners` is empty if the input has no root, and then all count as its own.
     ///
     /// A directory of another version gives its turn to this version's copy. It is still searched last,
     /// because that copy can be incomplete, as when only one package was saved.
@@ -418,8 +427,8 @@ impl<'a> ImportResolver<'a> {
         self.find_in_index(import, importer)
     }
 
-    /// Whether a `file` of this version is missing from the version that owns an `-I` directory. For a
-    /// commit, that is the working tree.
+    /// Whether a `file` of this version is missing from the other version, if `owner` is one. Otherwise,
+    /// whether it is a file of a commit that the working tree lacks.
     fn has_moved(&self, file: &TreePlace, owner: &ImportPathOwner) -> Result<bool> {
         if let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner)
             && let Some(path) = file.path_from(root)
@@ -429,6 +438,19 @@ impl<'a> ImportResolver<'a> {
         }
         let path = Path::new(&*file.path);
         Ok(file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?)
+    }
+
+    /// Whether two files share their package or the name of a type, or one of them declares no types.
+    fn have_related_types(&self, one: &TreePlace, other: &TreePlace) -> Result<bool> {
+        let name_parts = |file| {
+            cached(&self.name_parts, file, || {
+                let names = compiler::scan_type_names(&self.source_text(file)?.read()?);
+                let parts = names.iter().flat_map(|name| name.rsplitn(2, '.'));
+                Ok(Arc::new(parts.map(str::to_owned).collect()))
+            })
+        };
+        let [one, other] = [name_parts(one)?, name_parts(other)?];
+        Ok(one.is_empty() || other.is_empty() || !one.is_disjoint(&other))
     }
 
     /// Searches the index for paths ending with `import`, and returns the closest match to `importer`.
