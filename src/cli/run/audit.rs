@@ -87,11 +87,7 @@ fn audit_selection(
 /// contains a pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single
 /// history.
 fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
-    let mut locators = Vec::new();
-    for source in sources {
-        locators.push(source.locator()?);
-    }
-
+    let locators: Vec<_> = sources.iter().map(Source::locator).collect::<Option<_>>()?;
     match locators.as_slice() {
         [only] if !only.is_pattern() => None,
         _ => Some(locators),

@@ -314,10 +314,7 @@ impl EncodedFeatures {
 
     /// Returns the encoded message, which is empty if no feature is set.
     pub fn as_bytes(&self) -> &[u8] {
-        match &self.0 {
-            Some(bytes) => bytes,
-            None => &[],
-        }
+        self.0.as_ref().map_or(&[], |bytes| bytes)
     }
 }
 

@@ -117,9 +117,7 @@ impl<'a> OverviewRow<'a> {
             }
         }
 
-        if let Some(cause) = describe_cause(result) {
-            cells.push(cause);
-        }
+        cells.extend(describe_cause(result));
         Self { result, cells }
     }
 }

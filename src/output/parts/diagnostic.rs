@@ -241,9 +241,7 @@ fn targets_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticTarget<'a>> {
         }
     }
 
-    if let Some(target) = entry.finding().and_then(existing_target) {
-        targets.push(target);
-    }
+    targets.extend(entry.finding().and_then(existing_target));
     targets
 }
 

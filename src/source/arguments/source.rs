@@ -81,24 +81,17 @@ impl Source {
 
     /// Returns the path if this source is on disk.
     pub fn path(&self) -> Option<&Path> {
-        if let Self::Path(path) | Self::Tree(path) = self {
-            Some(path)
-        } else {
-            None
+        match self {
+            Self::Path(path) | Self::Tree(path) => Some(path),
+            _ => None,
         }
     }
 
     /// Returns the revision if this is a `git:REF` without a path.
     pub(crate) fn bare_revision(&self) -> Option<&Revision> {
-        if let Self::Git {
-            revision,
-            path: None,
-            ..
-        } = self
-        {
-            Some(revision)
-        } else {
-            None
+        match self {
+            Self::Git { revision, path, .. } if path.is_none() => Some(revision),
+            _ => None,
         }
     }
 
@@ -125,10 +118,9 @@ impl Source {
 
     /// Returns the topic or subject if this source is a live registry.
     pub(crate) fn locator(&self) -> Option<&Locator> {
-        if let Self::Registry(locator) = self {
-            Some(locator)
-        } else {
-            None
+        match self {
+            Self::Registry(locator) => Some(locator),
+            _ => None,
         }
     }
 

@@ -33,18 +33,14 @@ impl<'a> Reader<'a> {
         context: &'a LoadContext<'a>,
         tree: FileTree,
         selection: Option<&'a LoadSelection>,
+        root: Option<&'a VersionRoot>,
     ) -> Self {
         Self {
             context,
             tree,
             selection,
-            root: None,
+            root,
         }
-    }
-
-    #[must_use]
-    pub fn with_root(self, root: Option<&'a VersionRoot>) -> Self {
-        Self { root, ..self }
     }
 
     /// Parses standard input, resolving imports in this tree.

@@ -392,7 +392,7 @@ fn read(
     let version = &planned.version;
     let tree = planned.source.place().map(|place| place.tree.clone());
     let files = tree.clone().unwrap_or_else(|| context.workspace().disk());
-    let reader = Reader::new(context, files, Some(selection)).with_root(planned.root.as_ref());
+    let reader = Reader::new(context, files, Some(selection), planned.root.as_ref());
     let read = match &planned.source {
         VersionSource::File(file) => reader.file(&file.path, version),
         VersionSource::Directory(directory) => reader.directory(&directory.path, version),

@@ -245,8 +245,8 @@ impl<'a> AvroAdvice<'a> {
             .zip(self.schemas.swapped());
         Some(sides.map(|((schema, id), other)| {
             let known: HashSet<_> = other.types.iter().filter_map(AvroType::full_name).collect();
-            let named = schema.named_types_in(id).into_iter();
-            let names = named.map(|id| schema.types[id].label());
+            let ids = schema.named_types_in(id).into_iter();
+            let names = ids.map(|id| schema.types[id].label());
             names.filter(|name| !known.contains(name)).collect()
         }))
     }
@@ -256,7 +256,7 @@ impl<'a> AvroAdvice<'a> {
         let OldNew { old, new } = &rename.names;
         if let Some(old_type) = &rename.old_type {
             if rename.has_alias() {
-                return format!("restore the field `{old}` as it was");
+                return format!("restore the field `{old}` as it was, in place of `{new}`");
             }
             return format!(
                 "restore `{old}` of type {old_type}, and keep `{new}` next to it, with a default"
@@ -265,7 +265,8 @@ impl<'a> AvroAdvice<'a> {
 
         let restore = format!("restore the name `{old}`");
         let has_default = self.have_defaults(rename);
-        // If only the old field has a default, this follows the help "if it is a new field".
+        // If only the old field has a default, the caller already covers the other case, in a line that
+        // starts with "if it is a new field".
         if rename.has_alias() || (has_default.old && !has_default.new) {
             return restore;
         }
@@ -278,11 +279,10 @@ impl<'a> AvroAdvice<'a> {
 
     fn have_defaults(&self, rename: &AvroFieldRename) -> OldNew<bool> {
         let fields = self.schemas.zip(rename.fields);
-        fields.map(|(schema, field)| match field {
-            AvroDeclaration::Field { record, index } => {
-                schema.types[record].kind.fields()[index].default.is_some()
-            }
-            _ => false,
+        fields.map(|(schema, id)| {
+            schema
+                .field(id)
+                .is_some_and(|field| field.default.is_some())
         })
     }
 

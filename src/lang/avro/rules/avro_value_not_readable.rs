@@ -45,7 +45,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             format!("restore the name `{old}`"),
         )
         .or(format!(
-            "if the meaning changed, keep `{old}`, and use `{new}` in a new field or schema"
+            "if the meaning changed, keep `{old}`, and use `{new}` in a new schema, or in a new field with a default"
         )),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(

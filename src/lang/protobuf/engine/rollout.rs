@@ -35,9 +35,9 @@ fn has_removals(diff: &Diff<'_>) -> bool {
 }
 
 fn replaces_field(diff: &Diff<'_>) -> bool {
-    let mut edits = diff.types_and_substitutes().flat_map(|types| &types.edits);
-    edits
-        .any(|edit| edit.kept().is_some() && edit.has(&Property::Name) && edit.has(&Property::Type))
+    let edits = diff.types_and_substitutes().flat_map(|types| &types.edits);
+    let mut renamed = edits.filter(|edit| edit.kept().is_some() && edit.has(&Property::Name));
+    renamed.any(|edit| edit.has(&Property::Type) || edit.has(&Property::Label))
 }
 
 fn adds_endpoints(diff: &Diff<'_>) -> bool {

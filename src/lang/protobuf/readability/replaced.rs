@@ -151,7 +151,7 @@ fn describe(
 
     let message = format!("{} changed from `{old}` to `{new}`", context.subject());
     // If the latest version already has the new type, and a member was added to it since, that member must
-    // move. The field or method is in use as it is.
+    // move. Restoring the old type would break the latest version.
     let help = match (worst.repair_within(context), context.node.declarations.new) {
         (Some(repair), _) => format!("for `{}`, {repair}", worst.element),
         (None, Some(ElementId::Method(..))) => {

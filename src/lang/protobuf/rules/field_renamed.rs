@@ -31,5 +31,5 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     }
 
     // Without names, the help is printed only once for many renames.
-    Description::new(message, "keep the old name").or(context.if_meaning_changed())
+    context.or_if_meaning_changed(Description::new(message, "keep the old name"))
 }

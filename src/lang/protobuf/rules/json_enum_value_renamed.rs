@@ -137,11 +137,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             context.subject()
         );
         let help = format!("set `[{ENUM_VALUE_JSON}.string = {old:?}]`");
-        let mut description = Description::new(message, help);
-        let value = context.member();
-        if value.is_some_and(|value| value.old.name != value.new.name) {
-            description = description.or(context.if_meaning_changed());
-        }
+        let description = context.or_if_meaning_changed(Description::new(message, help));
         return with_json_names(description, context);
     }
 
@@ -155,5 +151,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             "{keep} `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"
         ),
     );
-    with_json_names(description.or(context.if_meaning_changed()), context)
+    with_json_names(context.or_if_meaning_changed(description), context)
 }

@@ -75,7 +75,7 @@ fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
             "{set_json_name} if all writers use JSON names, not field names"
         ));
     }
-    restore.or(context.if_meaning_changed())
+    context.or_if_meaning_changed(restore)
 }
 
 /// Adds the old and new JSON names, taken from the first change, to a description.

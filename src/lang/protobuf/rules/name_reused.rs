@@ -38,14 +38,12 @@ fn find_conflict(
     member: Member<'_>,
     used_members: &UsedMembers,
 ) -> Option<NameConflict> {
-    let conflict = conflict_with_past(members, member, used_members)
-        .or_else(|| conflict_with_branch(members, member, used_members))?;
-
     // If the name exists in the old version, the reading rules report the renumbering.
     if members.old.named(member.name).is_some() {
         return None;
     }
-    Some(conflict)
+    conflict_with_past(members, member, used_members)
+        .or_else(|| conflict_with_branch(members, member, used_members))
 }
 
 /// Checks whether an added member's name was previously reserved or used with a different number.

@@ -95,14 +95,12 @@ fn find_conflict(
     member: Member<'_>,
     used_members: &UsedMembers,
 ) -> Option<NumberConflict> {
-    let conflict = conflict_with_past(new_pool, members, member, used_members)
-        .or_else(|| conflict_with_branch(new_pool, members, member, used_members))?;
-
     // If the number exists in the old version, the reading rules compare the two members.
     if members.old.numbered(member.number).is_some() {
         return None;
     }
-    Some(conflict)
+    conflict_with_past(new_pool, members, member, used_members)
+        .or_else(|| conflict_with_branch(new_pool, members, member, used_members))
 }
 
 /// Returns a closure that describes a conflict. The closure outlives `used_members`, so it copies

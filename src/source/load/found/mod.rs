@@ -309,7 +309,7 @@ impl Search<'_> {
         types: FoundTypes,
     ) -> Result<LoadedVersion> {
         let version = Arc::new(Version::new(place.origin(), None));
-        let reader = Reader::new(self.context, place.tree.clone(), Some(selection));
+        let reader = Reader::new(self.context, place.tree.clone(), Some(selection), None);
         let read = match types {
             FoundTypes::Followed(_) => reader.directory(&place.path, &version),
             FoundTypes::WholeFile => reader.file(&place.path, &version),

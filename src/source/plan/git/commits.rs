@@ -10,7 +10,7 @@ use super::moves::{PathMove, classify_move};
 use super::renames::old_paths;
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
-use crate::model::{ErrorKind, OldNew, Result, with_slashes};
+use crate::model::{ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -235,11 +235,12 @@ impl CommitPlanner<'_> {
         let mut deleted = Vec::new();
         for (file, change) in diff.files.all() {
             let mut own_jobs = self.job.former_paths.iter();
-            let is_covered = file.starts_with(old_path)
+            let is_harmless = file.starts_with(old_path)
                 || own_jobs.any(|path| diff.roots.new.join(file).path.starts_with(path))
                 || self.context.exclusions().excludes_file(file, Path::new(""))
+                || is_test_or_third_party(&with_slashes(file), "")
                 || moved.contains(file);
-            if change == FileChange::Deleted && is_schema(file) && !is_covered {
+            if change == FileChange::Deleted && is_schema(file) && !is_harmless {
                 deleted.push(with_slashes(file));
             }
         }
@@ -290,7 +291,7 @@ pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result
     }
 
     let planned = PlannedVersion::at(&checked.place(), None);
-    let reader = Reader::new(context, checked.tree.clone(), None);
+    let reader = Reader::new(context, checked.tree.clone(), None, None);
     let loaded = match planned.source {
         VersionSource::File(file) => reader.file(&file.path, &planned.version),
         _ => reader.directory(&checked.path, &planned.version),

@@ -57,6 +57,14 @@ impl AvroSchema {
         types.find(|avro_type| avro_type.full_name() == Some(full_name))
     }
 
+    /// Returns `None` for any other kind of declaration.
+    pub fn field(&self, declaration: AvroDeclaration) -> Option<&AvroField> {
+        let AvroDeclaration::Field { record, index } = declaration else {
+            return None;
+        };
+        self.types[record].kind.fields().get(index)
+    }
+
     /// Formats a type for display: `int`, `shop.Money`, `null | string` or `array<int>`.
     pub fn describe(&self, id: TypeId) -> String {
         let avro_type = &self.types[id];

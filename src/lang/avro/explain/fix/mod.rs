@@ -54,7 +54,7 @@ impl<'a> MissingDefault<'a> {
             None => {
                 let value = zero::zero_value(self.schema, self.field.type_id)?;
                 let default = self.syntax(&value);
-                format!("add a default, such as `{default}`, that is right for old data")
+                format!("add a default, such as `{default}`; old records get that value")
             }
         })
     }
@@ -124,9 +124,10 @@ pub fn reorder_union(
     schema: &AvroSchema,
     document: Option<&AvroDocument>,
 ) -> Option<String> {
-    let field = new_field(problem, ProblemKind::UnusableDefault, schema)?;
+    let field = new_field(problem, ProblemKind::UnusableDefault, schema)
+        .or_else(|| new_field(problem, ProblemKind::InvalidDefault, schema))?;
     let default = field.default.as_ref()?;
-    if default.value.as_str() == Some("null") {
+    if matches!(default.value.as_str(), Some("null" | "NULL")) {
         return None;
     }
     let mut checker = DefaultChecker::new(schema, DefaultCriterion::Portable);

@@ -91,12 +91,7 @@ impl<'a> AvroLeftovers<'a> {
 
     fn fields(&self, edit: &AvroEdit) -> Option<OldNew<&'a AvroField>> {
         let declarations = self.schemas.zip(edit.declarations);
-        let fields = declarations.map(|(schema, declaration)| match declaration? {
-            AvroDeclaration::Field { record, index } => {
-                schema.types[record].kind.fields().get(index)
-            }
-            _ => None,
-        });
+        let fields = declarations.map(|(schema, declaration)| schema.field(declaration?));
         fields.both()
     }
 

@@ -9,8 +9,8 @@ use super::context::Context;
 use super::features::Feature;
 use crate::compiler::descriptor::{Kind, default_json_name};
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
-use crate::lang::protobuf::compare::matching::{Member, Members};
-use crate::model::{OldNew, Rule};
+use crate::lang::protobuf::compare::matching::{Member, Members, without_name_of};
+use crate::model::{Description, OldNew, Rule};
 
 /// The highest version suffix to try in a suggested field name, such as `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
@@ -47,11 +47,23 @@ impl<'c> Context<'c, '_> {
         }
     }
 
-    /// Returns the alternative to any help that treats a renamed field or value as the same one. If `ERASE`
-    /// took the number of `READ`, an alias would silence the check, and old data would mean `ERASE`.
-    pub fn if_meaning_changed(&self) -> String {
+    /// Adds the alternative to help that treats a renamed field or value as the same one. If `ERASE` took the
+    /// number of `READ`, an alias would silence the check, and old data would mean `ERASE`.
+    ///
+    /// A new spelling, such as `RIGHT_READ`, means the same, and would not compile next to the old one.
+    pub fn or_if_meaning_changed(&self, description: Description) -> Description {
+        let Some(members) = self.member() else {
+            return description;
+        };
+        let owner = self.enums().map_or("", |enums| &enums.new.name);
+        let names = members.map(|member| without_name_of(owner, member.name).replace('_', ""));
+        if names.old.eq_ignore_ascii_case(&names.new) {
+            return description;
+        }
         let noun = self.node.noun();
-        format!("if the meaning changed, keep the old {noun} and give the new one a new number")
+        description.or(format!(
+            "if the meaning changed, keep the old {noun} and give the new one a new number"
+        ))
     }
 
     /// Suggests restoring a removed declaration for a `duration`, such as `until no client calls it`.
@@ -66,7 +78,7 @@ impl<'c> Context<'c, '_> {
     }
 
     /// Returns the field or enum value in each version, if both have it.
-    pub fn member(&self) -> Option<OldNew<Member<'c>>> {
+    fn member(&self) -> Option<OldNew<Member<'c>>> {
         let sides = self.pools.zip(self.node.declarations);
         sides.map(|(pool, id)| Member::of(pool, id?)).both()
     }
@@ -98,9 +110,7 @@ impl<'c> Context<'c, '_> {
         let reuses_number = old.numbered(number).is_some();
         let reuses_name = old.named(name).is_some() || latest.reserved.has_name(name);
         match (reuses_number, reuses_name) {
-            (true, false) if self.needs_zero(number) => {
-                Some(self.restore_zero(old.numbered(0)?.name))
-            }
+            (true, _) if self.needs_zero(number) => Some(self.restore_zero(old.numbered(0)?.name)),
             (true, true) => Some(self.leave_number("a new name and a new number", number)),
             (true, false) => Some(self.leave_number("a new number", number)),
             (false, true) => Some(format!("use a new name instead of `{name}`")),

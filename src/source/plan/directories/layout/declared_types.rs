@@ -167,7 +167,7 @@ fn roots_of_descriptor(
     path: &Path,
 ) -> Result<Vec<TypeName>, Vec<InputError>> {
     let version = Version::new(tree.origin(path), None).into();
-    let latest = Reader::new(context, tree.clone(), None)
+    let latest = Reader::new(context, tree.clone(), None, None)
         .file(path, &version)?
         .versions
         .pop();
