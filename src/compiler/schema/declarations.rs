@@ -449,9 +449,8 @@ impl Enum {
     /// Returns the full names of the values, which are siblings of their enum: `shop.RED` for `shop.Color`.
     pub fn scoped_value_names(&self) -> impl Iterator<Item = String> {
         let scope = self.name.trim_end_matches(|c| c != '.');
-        self.values
-            .iter()
-            .map(move |value| format!("{scope}{}", value.name))
+        let values = self.values.iter();
+        values.map(move |value| format!("{scope}{}", value.name))
     }
 
     /// The first value with this name.

@@ -309,11 +309,8 @@ impl<'a> JobLoader<'a> {
             return read(self.context, planned, selection, query);
         }
 
-        let key = (
-            Arc::clone(&planned.version),
-            planned.source.clone(),
-            planned.root.clone(),
-        );
+        let version = Arc::clone(&planned.version);
+        let key = (version, planned.source.clone(), planned.root.clone());
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)
         })

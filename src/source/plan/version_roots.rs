@@ -27,11 +27,8 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         return;
     }
 
-    // `proto/shop` and `released/shop` become `proto` and `released`.
     if !versions.iter().any(|version| version.is_history_directory) {
-        while roots.iter().map(|root| root.path.file_name()).all_equal()
-            && let Some(parents) = roots.iter().map(parent_of).collect()
-        {
+        while let Some(parents) = without_shared_name(&roots) {
             roots = parents;
         }
     }
@@ -70,12 +67,21 @@ fn source_directory(version: &PlannedVersion) -> Option<TreePath> {
     has_root.then(|| tree.at(tree.absolute(directory)))
 }
 
-/// Returns `None` at the top of a repository, which imports must not leave, and just below `/`.
-fn parent_of(TreePath { tree, path }: &TreePath) -> Option<TreePath> {
-    let parent = path.parent()?;
-    let is_top = tree.root_around(path).as_ref() == Some(path);
-    let is_file_system_root = parent.has_root() && parent.parent().is_none();
-    (!is_top && !is_file_system_root).then(|| tree.at(parent))
+/// Drops the last component if all `directories` share it: `proto/shop` and `released/shop` become `proto` and
+/// `released`. Returns `None` if one is the top of a repository, which imports must not leave, or would become `/`.
+fn without_shared_name(directories: &[TreePath]) -> Option<Vec<TreePath>> {
+    let name = directories.first()?.path.file_name();
+    let mut parents = Vec::new();
+    for TreePath { tree, path } in directories {
+        let parent = path.parent()?;
+        let is_top = tree.root_around(path).as_ref() == Some(path);
+        let is_file_system_root = parent.has_root() && parent.parent().is_none();
+        if path.file_name() != name || is_top || is_file_system_root {
+            return None;
+        }
+        parents.push(tree.at(parent));
+    }
+    Some(parents)
 }
 
 /// Returns the innermost of the `directories` that contains `path`.

@@ -273,9 +273,8 @@ pub fn fetch_branch_command(remote: &str, branch: &str) -> String {
 
 /// Returns the quoted refspec that updates the remote-tracking branch, even in a single-branch clone.
 fn branch_refspec(remote: &str, branch: &str) -> String {
-    shell_quote(&format!(
-        "+refs/heads/{branch}:refs/remotes/{remote}/{branch}"
-    ))
+    let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
+    shell_quote(&refspec)
 }
 
 /// Returns the name that a revision starts from: `origin/main` for `refs/remotes/origin/main~2`.

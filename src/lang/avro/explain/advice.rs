@@ -239,10 +239,8 @@ impl<'a> AvroAdvice<'a> {
             None => schemas.map(|schema| schema.root),
         };
 
-        let sides = schemas
-            .zip(ids)
-            .versions(direction)
-            .zip(self.schemas.swapped());
+        let types = schemas.zip(ids).versions(direction);
+        let sides = types.zip(self.schemas.swapped());
         Some(sides.map(|((schema, id), other)| {
             let known: HashSet<_> = other.types.iter().filter_map(AvroType::full_name).collect();
             let ids = schema.named_types_in(id).into_iter();
@@ -279,11 +277,8 @@ impl<'a> AvroAdvice<'a> {
 
     fn have_defaults(&self, rename: &AvroFieldRename) -> OldNew<bool> {
         let fields = self.schemas.zip(rename.fields);
-        fields.map(|(schema, id)| {
-            schema
-                .field(id)
-                .is_some_and(|field| field.default.is_some())
-        })
+        let defaults = fields.map(|(schema, id)| schema.field(id)?.default.as_ref());
+        defaults.map(|default| default.is_some())
     }
 
     /// Returns the record or enum that declares the element in the new version.

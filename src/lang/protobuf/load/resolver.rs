@@ -153,10 +153,8 @@ impl<'a> ImportResolver<'a> {
             Ok(!is_doubtful || self.have_related_types(copy, &file)?)
         };
 
-        // With `-I proto`, `history/v1/money.proto` takes the place of `proto/money.proto`.
-        let in_root = self.root.iter().map(|root| root.join(import));
         if *owner == ImportPathOwner::Nobody
-            && let Some(own_copy) = self.first_file(in_root, importer)?
+            && let Some(own_copy) = self.first_file(self.places_in_root(import, &file), importer)?
             && is_copy(&own_copy)?
         {
             return Ok(Some(own_copy));
@@ -425,6 +423,16 @@ impl<'a> ImportResolver<'a> {
         }
 
         self.find_in_index(import, importer)
+    }
+
+    /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
+    ///
+    /// For `proto/money.proto`, that is `v1/money.proto`, or `v1/proto/money.proto` after `git archive`.
+    fn places_in_root(&self, import: &str, file: &TreePlace) -> impl Iterator<Item = TreePlace> {
+        let full_path = with_slashes(&self.trees[file.tree].path_to_read(&file.path));
+        let paths = [import.to_owned(), full_path].into_iter();
+        let inside = paths.filter(|path| is_import_path(path));
+        inside.filter_map(|path| Some(self.root.as_ref()?.join(&path)))
     }
 
     /// Whether a `file` of this version is missing from the other version, if `owner` is one. Otherwise,

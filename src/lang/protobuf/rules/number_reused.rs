@@ -118,9 +118,8 @@ fn describer(
     } else {
         "a new number"
     };
-    let former_name = used_members
-        .of_number(&member)
-        .map(|past| past.member.name.clone());
+    let past = used_members.of_number(&member);
+    let former_name = past.map(|past| past.member.name.clone());
 
     move |context| {
         let example = context.example_number_above(highest);
