@@ -49,7 +49,7 @@ jobs:
             maturin build --profile dist --target "$TARGET" --out dist $OPTIONS
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
-          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE -C "target/$TARGET/dist" "$program"
+          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE NOTICE -C "target/$TARGET/dist" "$program"
       - name: Run the binary in a git repository
         # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
         if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}

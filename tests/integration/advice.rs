@@ -6,8 +6,14 @@ use serde::Deserialize;
 
 use crate::support::scratch::Scratch;
 
-/// The directory with `google/api/annotations.proto`.
-const IMPORTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/histories/imports");
+/// Stands in for `google/api/annotations.proto`, with the options that the cases use.
+const HTTP_OPTIONS: &str = r#"
+syntax = "proto3";
+package google.api;
+import "google/protobuf/descriptor.proto";
+extend google.protobuf.MethodOptions { Route http = 72295728; }
+message Route { string get = 2; string put = 3; string body = 7; repeated Route additional_bindings = 11; }
+"#;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -45,10 +51,11 @@ fn advice_works() {
 }
 
 fn assert_compiles(scratch: &Scratch, file: &str) {
+    scratch.write("lib/google/api/annotations.proto", HTTP_OPTIONS);
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let output = scratch
         .command(protoc.to_str().expect("UTF-8"), "new")
-        .args([file, "-o", "../set.binpb", "-I", ".", "-I", IMPORTS, "-I"])
+        .args([file, "-o", "../set.binpb", "-I", ".", "-I", "../lib", "-I"])
         .arg(protoc_bin_vendored::include_path().expect("a folder"))
         .output()
         .expect("protoc runs");

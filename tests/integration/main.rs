@@ -13,7 +13,6 @@ mod docs;
 mod explain;
 mod fixes;
 mod git;
-mod histories;
 mod hostile;
 mod library;
 mod limits;

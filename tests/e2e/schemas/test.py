@@ -2,8 +2,7 @@
 
 usage: test.py [PROGRAM]
 
-`.ci/test-reports` installs the dependencies. Microsoft publishes the SARIF schema; its license is
-beside it.
+`.ci/test-reports` installs the dependencies, and downloads the SARIF schema.
 """
 
 import json
@@ -41,7 +40,7 @@ def validator(path, *referenced):
 
 CHECK = validator("src/output/json.schema.json")
 INSPECT = validator("src/output/inspect/json.schema.json", CHECK)
-SARIF = validator("tests/data/sarif/sarif-2.1.0.schema.json")
+SARIF = validator("target/reports/sarif-2.1.0-rtm.5.json")
 SETTINGS = validator("docs/protoward.schema.json")
 BY_COMMAND = {"check": CHECK, "audit": CHECK, "inspect": INSPECT}
 
