@@ -65,6 +65,9 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
 /// The help for [`wrong_case`]. Where file names ignore case, git does not notice a plain rename.
 pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`";
 
+/// The help for a descriptor set that lacks an import.
+pub const INCLUDE_IMPORTS: &str = "rebuild the descriptor set with `protoc --include_imports`";
+
 /// Says that an import misses `file` only because of its case.
 pub fn wrong_case(import: &str, file: &str) -> String {
     format!("the import `{import}` differs only in case from `{file}`")

@@ -10,8 +10,9 @@ use itertools::Itertools;
 
 use super::sequence::{History, NewSchema};
 use super::version::{LoadedVersion, no_sources};
-use crate::lang::avro::AvroRoot;
-use crate::lang::{EngineOptions, Engines, FoundTypes, protobuf};
+use crate::lang::avro::{AvroFiles, AvroRoot};
+use crate::lang::{EngineOptions, Engines, FoundTypes, SetContents, protobuf};
+use crate::model::rules::file_skipped;
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
 use crate::registry::{ComparedVersions, Locator, TopicHistory};
@@ -74,10 +75,20 @@ impl RootOptions<'_> {
         };
         let mut usable = history.clone();
         let count = root.map_or(0, |root| versions_before(&root, inputs));
-        if count > 0 {
-            let first = history.found_versions().len();
-            usable.versions.drain(first..first + count);
-            usable.provenance.why_new = Some(NewSchema::NotInGit);
+        let ([.., before], [oldest, ..]) = inputs.split_at(count) else {
+            return usable;
+        };
+
+        let first = history.found_versions().len();
+        usable.versions.drain(first..first + count);
+        usable.provenance.why_new = Some(NewSchema::NotInGit);
+        // The root may have been in a file that could not be read.
+        if let Some(error) = repaired_avro_error(before, oldest) {
+            let is_baseline = count + 1 == inputs.len();
+            let earlier = (!is_baseline).then(|| Arc::clone(&before.version));
+            let skipped = file_skipped::had_errors(error.input.path(), &error);
+            usable.notes.violations.push(skipped.against(earlier));
+            usable.provenance.why_new = Some(NewSchema::Skipped);
         }
         usable
     }
@@ -121,7 +132,9 @@ impl RootOptions<'_> {
             Some(_) if has_one_avro_schema && input.is_empty() => {
                 Err(no_sources(&input.version.origin).into())
             }
-            Some(schemas) => Ok(schemas.clone()),
+            Some(schemas) => {
+                validate_descriptor_set(input, options.levels.profile).map(|()| schemas.clone())
+            }
             None => Err(input.errors().to_vec()),
         });
         let (versions, errors) = versions.map(split_errors).unzip();
@@ -189,6 +202,26 @@ impl RootOptions<'_> {
         };
         inputs.iter().map(narrow).collect()
     }
+}
+
+/// Fails if `input` is a descriptor set whose files cannot be compared. Unlike sources, an invalid set still
+/// loads, because the broker may accept it as a topic's schema.
+fn validate_descriptor_set(input: &LoadedVersion, profile: Profile) -> Result<(), Vec<InputError>> {
+    let Some(files) = input.protobuf_files().filter(|files| !files.has_sources()) else {
+        return Ok(());
+    };
+    if profile == Profile::Pulsar {
+        files.require_bundled_imports(files.own_files(), &input.version.origin)?;
+    }
+    files.fatal_errors().map_or(Ok(()), Err)
+}
+
+/// Returns the error of an Avro file whose types are unknown in `old`, and that `new` repairs or deletes.
+fn repaired_avro_error(old: &LoadedVersion, new: &LoadedVersion) -> Option<InputError> {
+    let files = OldNew { old, new }.map(|input| input.schemas()?.avro()?.files());
+    let OldNew { old, new } = files.both()?.map(AvroFiles::unreadable_files);
+    let (_, error) = old.into_iter().find(|(file, _)| !new.contains_key(file))?;
+    Some(error)
 }
 
 /// Returns the number of commits at the start of `inputs` that predate `root`.

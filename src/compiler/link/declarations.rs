@@ -122,6 +122,13 @@ impl Declarations {
         &self.header.package
     }
 
+    pub fn import_paths(&self) -> impl Iterator<Item = Arc<str>> {
+        self.header
+            .imports
+            .iter()
+            .map(|import| Arc::clone(&import.path))
+    }
+
     /// Returns the imports in source order, with option imports last.
     pub fn imports_mut(&mut self) -> &mut [Import] {
         &mut self.header.imports

@@ -6,6 +6,7 @@ use super::declarations::Declarations;
 use crate::compiler::descriptor::numbers;
 use crate::compiler::schema::{FileId, Import, ImportKind, LinkError};
 use crate::model::to_u32;
+use crate::wording::INCLUDE_IMPORTS;
 
 /// The maximum number of `import public` edges to follow across all files. Without a limit, long
 /// chains would take quadratic time and memory.
@@ -178,7 +179,7 @@ impl<'f> ImportSorter<'f> {
             }
             ImportProblem::NoSuchFile => {
                 LinkError::new(file, &path, format!("import `{name}` is missing"))
-                    .help("rebuild the descriptor set with `protoc --include_imports`")
+                    .help(INCLUDE_IMPORTS)
             }
         }
     }

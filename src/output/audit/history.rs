@@ -218,9 +218,23 @@ fn describe_effect(
     // skips comparisons, as `ALWAYS_COMPATIBLE` does.
     let was_compared =
         was_read(matrix, index - 1) && !result.subject.strategy.directions().is_empty();
+    let previous = matrix.versions[index - 1].name();
     if !was_compared {
-        let previous = matrix.versions[index - 1].name();
         return (Verdict::Undecided, format!("not compared with {previous}"));
+    }
+    // If no rule left the pair undecided, a changed file had errors.
+    let cells = [
+        matrix.cells[index - 1][index],
+        matrix.cells[index][index - 1],
+    ];
+    if cells
+        .iter()
+        .any(|cell| cell.verdict == Verdict::Undecided && cell.rule.is_none())
+    {
+        return (
+            Verdict::Undecided,
+            format!("not fully compared with {previous}"),
+        );
     }
     (verdict, "no new breaks".to_owned())
 }

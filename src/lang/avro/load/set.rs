@@ -1,6 +1,6 @@
 //! The Avro schemas of one version.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
@@ -204,6 +204,14 @@ impl AvroFiles {
         })
     }
 
+    /// Returns the checked files whose errors hide which types they define.
+    pub fn unreadable_files(&self) -> BTreeMap<&Path, InputError> {
+        self.checked_files()
+            .filter(|(_, entry)| entry.text.outline().types.is_empty())
+            .filter_map(|(file, _)| Some((file, self.parse(file, None).err()?)))
+            .collect()
+    }
+
     /// Whether `file` is the symlink that a move into the checked path left behind. It would hide the move.
     pub fn is_left_behind(&self, file: &Path) -> bool {
         let target = self.index().files[file].symlink_target.as_ref();
@@ -289,7 +297,16 @@ impl AvroFiles {
         }
 
         let origin = &self.version.origin;
-        let message = format!("cannot determine the root type in `{origin}`");
+        let mut message = format!("cannot determine the root type in `{origin}`");
+        if candidates.is_empty()
+            && let Some((_, error)) = self.unreadable_files().pop_first()
+        {
+            message = format!(
+                "{message}, where `{}` has errors: {}",
+                error.input.path(),
+                error.message
+            );
+        }
         let help = format!(
             "pass a file, or select a type with `--root`: {}",
             wording::list(names)

@@ -4,7 +4,7 @@
 //! earlier version declared it, however, then either its file was removed or a name or import is
 //! wrong.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -47,9 +47,8 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
             continue;
         }
         // If the declaring file is unchanged, it might simply not have been loaded. In that case,
-        // report the type only if the referencing file could resolve it before. A descriptor set has no
-        // text, so its files are never known to be unchanged.
-        let is_same = files.old.has_sources() && files.old.has_same_text(files.new, old_file);
+        // report the type only if the referencing file could resolve it before.
+        let is_same = files.old.has_same_text(files.new, old_file);
         if is_same && !old_uses.contains(&(file, *old_file)) {
             continue;
         }
@@ -58,6 +57,39 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
         violations.push((user, violation.located(files.new.locate(user))));
     }
     violations
+}
+
+/// Returns the imports that `lacking` cannot resolve, but whose types `complete` uses, or which declare a
+/// service there. A break in such a file goes unnoticed.
+pub fn one_sided_imports<'p>(lacking: &FileSet, complete: &'p Pool) -> BTreeSet<&'p str> {
+    let missing: HashSet<_> = lacking
+        .imports()
+        .filter(|import| import.is_missing && !lacking.is_broken(&import.path))
+        .map(|import| &import.written)
+        .collect();
+    if missing.is_empty() {
+        return BTreeSet::new();
+    }
+
+    let uses = files_with_used_files(complete);
+    let services = complete.services.iter();
+    let with_services: HashSet<_> = services
+        .map(|service| &complete[service.file].name)
+        .collect();
+    let mut imports = BTreeSet::new();
+    for file in &complete.files {
+        for import in file
+            .imports
+            .iter()
+            .filter(|import| missing.contains(&import.written))
+        {
+            if uses.contains(&(&*file.name, &*import.path)) || with_services.contains(&import.path)
+            {
+                imports.insert(&*import.written);
+            }
+        }
+    }
+    imports
 }
 
 /// Returns the first use of each unresolved type in each new file, skipping excluded files and

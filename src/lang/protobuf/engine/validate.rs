@@ -14,7 +14,7 @@ use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
 use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
-use crate::wording::FIX_THE_CASE;
+use crate::wording::{self, FIX_THE_CASE};
 
 /// Implements [`Engine::validate`](crate::lang::engine::Engine::validate). An invalid source file is
 /// not reported if an existing version has the same text, either at the same path or before a move,
@@ -28,6 +28,10 @@ pub(super) fn validate(
         results: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
+    validation
+        .diagnostics
+        .extend(notes_on_imports(engine, existing.clone(), proposed));
+
     // A version with a root message needs no per-file validation, because any invalid source has
     // already made it fail to load.
     let Some(new) = engine.files(proposed) else {
@@ -96,6 +100,40 @@ fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
     let mut files = files.pool().files.iter();
     let cause = files.find_map(File::describe_wrong_case)?;
     Some(Diagnostic::Note(format!("{cause}: {FIX_THE_CASE}")))
+}
+
+fn notes_on_imports(
+    engine: &ProtobufEngine,
+    existing: Range<usize>,
+    proposed: usize,
+) -> impl Iterator<Item = Diagnostic> {
+    let both_ways = existing.flat_map(move |old| [(old, proposed), (proposed, old)]);
+    both_ways.filter_map(|(lacking, complete)| note_on_one_sided_imports(engine, lacking, complete))
+}
+
+/// Returns a note on the imports that only the `complete` version resolves. An export has no repository in
+/// which to search for a sibling module. Two commits are searched alike, so they need no note.
+fn note_on_one_sided_imports(
+    engine: &ProtobufEngine,
+    lacking: usize,
+    complete: usize,
+) -> Option<Diagnostic> {
+    let versions = &engine.options.versions;
+    let files = engine
+        .sources(lacking)
+        .filter(|files| files.has_sources())?;
+    let other = engine.sources(complete)?;
+    if other.has_sources() && versions[lacking.min(complete)].origin.is_in_git() {
+        return None;
+    }
+
+    let imports = missing_types::one_sided_imports(files, other.pool());
+    let note = format!(
+        "imports that `{}` cannot resolve were not compared: {}; add their directory with `-I DIR`",
+        versions[lacking].origin,
+        wording::list(&imports)
+    );
+    (!imports.is_empty()).then_some(Diagnostic::Note(note))
 }
 
 fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {

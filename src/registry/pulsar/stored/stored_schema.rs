@@ -436,9 +436,16 @@ impl StoredSchema {
         Unreadable::invalid(error.with_position(&location))
     }
 
-    /// Returns an error if this `.avsc` file uses names that Pulsar rejects but other registries
-    /// allow.
+    /// Returns an error for an input that only Pulsar rejects: a descriptor set without a well-known
+    /// import, or an `.avsc` file with hyphens in its names.
     pub fn invalid_in_pulsar(&self) -> Option<InputError> {
+        if let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition {
+            let file = files.pool()[*root].file;
+            return files
+                .require_bundled_imports(&[file], &self.version.origin)
+                .err();
+        }
+
         let document = self.avro_document()?;
         let hyphen_error = document.schema().ok()?.hyphen_error.as_ref()?;
         let error = document.input_error(hyphen_error, &self.version);

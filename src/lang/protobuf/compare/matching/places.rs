@@ -1,5 +1,7 @@
 //! File identity across versions, and how much to report for each file.
 
+use foldhash::HashSet;
+
 use crate::compiler::import_root;
 use crate::compiler::schema::{ElementId, File, FileId, Pool};
 use crate::lang::protobuf::FileSet;
@@ -9,7 +11,8 @@ use crate::wording::simple_name;
 /// How much is reported about the declarations of a file, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Coverage {
-    /// The file ships with Protobuf, so its version depends on the compiler.
+    /// The file ships with Protobuf, so its version depends on the compiler, or is a library that only one
+    /// version has.
     Nothing,
     /// The file is third-party code. Only changes that affect readers are reported.
     OnlyReadability,
@@ -24,6 +27,8 @@ pub(super) struct Places<'p> {
     /// The old and new file sets, or `None` if file names are irrelevant.
     sets: Option<OldNew<&'p FileSet>>,
     coverages: OldNew<Vec<Coverage>>,
+    /// The [libraries](FileSet::libraries_missing_from) that only one version has.
+    pub(super) libraries: HashSet<&'p str>,
 }
 
 impl<'p> Places<'p> {
@@ -31,12 +36,16 @@ impl<'p> Places<'p> {
     pub(super) fn of_files(sets: OldNew<&'p FileSet>) -> Self {
         // If the input consists only of well-known files, the user clearly wants them checked.
         let reports_well_known = has_only_well_known_files(sets.new);
+        let mut libraries = sets.old.libraries_missing_from(sets.new);
+        libraries.extend(sets.new.libraries_missing_from(sets.old));
 
         let coverages = sets.map(|files| {
             let mut coverages = Vec::new();
             for id in files.pool().file_ids() {
                 let file = &files.pool()[id];
-                coverages.push(if file.is_well_known() && !reports_well_known {
+                coverages.push(if libraries.contains(&*file.name) {
+                    Coverage::Nothing
+                } else if file.is_well_known() && !reports_well_known {
                     coverage_of_well_known(file)
                 } else {
                     coverage_by_owner(files, id)
@@ -48,6 +57,7 @@ impl<'p> Places<'p> {
             pools: sets.map(|files| &**files.pool()),
             sets: Some(sets),
             coverages,
+            libraries,
         }
     }
 
@@ -78,6 +88,7 @@ impl<'p> Places<'p> {
             pools,
             sets: None,
             coverages: pools.map(|pool| pool.files.iter().map(coverage).collect()),
+            libraries: HashSet::default(),
         }
     }
 

@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use super::file_set::FileSet;
 use super::source_info::SourceInfo;
 use crate::compiler::descriptor::FileDescriptor;
 use crate::compiler::descriptor::decode::{TOO_MANY, decode_set};
 use crate::compiler::descriptor::numbers::{file, set};
 use crate::compiler::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
-use crate::compiler::{Declarations, OPTION_FILES, link};
+use crate::compiler::{self, Declarations, OPTION_FILES, link};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// The field number of buf's `FileDescriptorProto` extension.
@@ -21,7 +23,7 @@ const BUF_IS_IMPORT: u32 = 1;
 const FILE_TAG: u8 = 0x0a;
 
 /// Decodes and links a descriptor set. Every file belongs to the input unless buf marked it as an
-/// import. Any of the [`OPTION_FILES`] can be absent.
+/// import. Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
 ///
 /// # Errors
 ///
@@ -38,6 +40,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         .map(Declarations::from_descriptor)
         .collect();
     mark_missing_option_files(&mut declarations, &descriptors);
+    add_bundled_imports(&mut declarations, &descriptors);
     let own_names = own_file_names(&descriptors, &bytes);
     // The linker only needs the declarations, so free the descriptors before linking.
     drop(descriptors);
@@ -47,6 +50,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let (pool, link_errors) = link(declarations, root_file);
 
     let mut files = FileSet::new(pool, &own_names);
+    files.may_include_libraries = !is_buf_image(&bytes);
     files.source_info = Some(SourceInfo::new(bytes));
     files.is_tree = true;
 
@@ -83,6 +87,32 @@ fn mark_missing_option_files(
     for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
         import.is_missing = missing_paths.contains(&&*import.path);
     }
+}
+
+/// Adds the bundled files that the set imports but lacks, as it does after plain `protoc -o`.
+fn add_bundled_imports(declarations: &mut Vec<Declarations>, descriptors: &[FileDescriptor<'_>]) {
+    let mut names: HashSet<Arc<str>> = descriptors
+        .iter()
+        .map(|file| Arc::from(&*file.name))
+        .collect();
+    let imports = declarations.iter().flat_map(Declarations::import_paths);
+    let mut pending = Vec::from_iter(imports);
+
+    while let Some(path) = pending.pop() {
+        if let Some(text) = compiler::bundled(&path)
+            && names.insert(Arc::clone(&path))
+        {
+            let parsed = compiler::parse(&path, text.as_bytes());
+            let mut file = Declarations::from_source(&parsed.file, Arc::clone(&path));
+            file.mark_as_bundled();
+            pending.extend(file.import_paths());
+            declarations.push(file);
+        }
+    }
+}
+
+fn is_buf_image(encoded_set: &[u8]) -> bool {
+    bytes_fields(encoded_set, set::FILE).any(|file| is_message_with_field(file, BUF_IMAGE_FILE))
 }
 
 /// Returns the names of the files that buf did not mark as imports. `descriptors` must be decoded

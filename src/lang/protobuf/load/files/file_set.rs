@@ -44,6 +44,8 @@ pub struct FileSet {
     pub texts: HashMap<Arc<str>, SourceText>,
     /// Source locations. Only set for descriptor sets.
     pub(super) source_info: Option<SourceInfo>,
+    /// Whether the input is a descriptor set that does not mark its imports, so that they count as own files.
+    pub(super) may_include_libraries: bool,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
     /// All excluded files, including imports.
@@ -171,7 +173,7 @@ impl FileSet {
         redirected
     }
 
-    fn imports(&self) -> impl Iterator<Item = &Import> {
+    pub fn imports(&self) -> impl Iterator<Item = &Import> {
         self.pool.files.iter().flat_map(|file| &file.imports)
     }
 
@@ -188,16 +190,23 @@ impl FileSet {
 
     /// Returns the names of all files transitively imported by production files.
     pub fn imported_by_production(&self) -> HashSet<&str> {
+        self.imported_by(self.production_files())
+    }
+
+    fn production_files(&self) -> impl Iterator<Item = &File> {
+        let own_files = self.own_files.iter().map(|&id| &self.pool[id]);
+        own_files.filter(|file| !file.is_test_or_third_party())
+    }
+
+    /// Returns the names of all files that `importers` import, directly or not.
+    fn imported_by<'s>(&'s self, importers: impl Iterator<Item = &'s File>) -> HashSet<&'s str> {
         let by_name: HashMap<&str, &File> = self
             .pool
             .files
             .iter()
             .map(|file| (&*file.name, file))
             .collect();
-        let own_files = self.own_files.iter().map(|&id| &self.pool[id]);
-        let mut pending: Vec<&File> = own_files
-            .filter(|file| !file.is_test_or_third_party())
-            .collect();
+        let mut pending = importers.collect_vec();
 
         let mut imported = HashSet::default();
         while let Some(file) = pending.pop() {
@@ -242,6 +251,51 @@ impl FileSet {
             top_files.push(last);
         }
         top_files
+    }
+}
+
+/// The imports of descriptor sets.
+impl FileSet {
+    /// Returns the names of the files in this set that `other` imports, directly or not, but lacks.
+    ///
+    /// `protoc --include_imports` copies `google/api/http.proto` into a set, while the sources need not have
+    /// that file on disk. A file in a package of `other` is no library: it was deleted, and an import of it
+    /// was forgotten.
+    pub fn libraries_missing_from(&self, other: &Self) -> HashSet<&str> {
+        if !self.may_include_libraries {
+            return HashSet::default();
+        }
+        let names: HashSet<_> = other.pool.files.iter().map(|file| &file.name).collect();
+        let packages: HashSet<_> = other.production_files().map(|file| &file.package).collect();
+        let mut missing = Vec::from_iter(&self.pool.files);
+        missing.retain(|file| !names.contains(&file.name) && !packages.contains(&file.package));
+
+        let mut imported: HashSet<_> = other.imports().map(|import| &*import.path).collect();
+        let direct = missing.iter().filter(|file| imported.contains(&*file.name));
+        imported.extend(self.imported_by(direct.copied()));
+
+        let missing = missing.into_iter().map(|file| &*file.name);
+        missing.filter(|name| imported.contains(name)).collect()
+    }
+
+    /// Fails if this is a descriptor set that leaves out a bundled file which `importers` need. Under
+    /// PIP-246, the broker supplies no imports.
+    pub fn require_bundled_imports(&self, importers: &[FileId], input: &Origin) -> Result<()> {
+        if self.has_sources() {
+            return Ok(());
+        }
+        let imported = self.imported_by(importers.iter().map(|&id| &self.pool[id]));
+        let mut files = self.pool.files.iter();
+        let Some(file) = files.rfind(|file| file.is_bundled && imported.contains(&*file.name))
+        else {
+            return Ok(());
+        };
+        let message = format!(
+            "import `{}` is missing, and Pulsar needs every import",
+            file.name
+        );
+        Err(InputError::new(ErrorKind::InvalidSchema, input, message)
+            .help(wording::INCLUDE_IMPORTS))
     }
 }
 
@@ -420,9 +474,12 @@ impl FileSet {
         self.texts.get(name).map(SourceText::read_again)
     }
 
-    /// Whether the [`Self::text`] of a file is the same in both sets, apart from line endings.
+    /// Whether the [`Self::text`] of a file is the same in both sets, apart from line endings. A
+    /// descriptor set has no text, so its files are never known to be the same.
     pub fn has_same_text(&self, other: &Self, name: &str) -> bool {
-        self.text(name).map(with_lf) == other.text(name).map(with_lf)
+        self.has_sources()
+            && other.has_sources()
+            && self.text(name).map(with_lf) == other.text(name).map(with_lf)
     }
 
     /// Returns the location of a declaration, if known.

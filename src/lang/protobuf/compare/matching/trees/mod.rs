@@ -216,6 +216,8 @@ fn declaration_pairs(
 struct TreeSearch<'s, 'p> {
     files: OldNew<&'p FileSet>,
     pools: OldNew<&'p Pool>,
+    /// The files whose declarations are neither removed, added nor renamed.
+    libraries: &'s HashSet<&'p str>,
     uses: UseSearch<'s, 'p>,
     services: Vec<OldNew<ServiceId>>,
     /// The paired services, and the copies of renamed declarations.
@@ -239,6 +241,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         Self {
             files,
             pools,
+            libraries: &places.libraries,
             uses: UseSearch::new(pools, places),
             services: Vec::new(),
             settled: OldNew::default(),
@@ -327,6 +330,7 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
         let unpaired = pairing.unpaired.map(|side| {
             side.into_iter()
                 .filter(|left| left.is_own || left.files.is_beside_input(left.file_id))
+                .filter(|left| !self.libraries.contains(left.path()))
                 .sorted_by_key(|left| left.id)
         });
         self.renamed_or_gone.old.extend(unpaired.old);
