@@ -20,36 +20,55 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         Some(FormerState::Baseline(_)) | None => None,
     };
     let all = job.versions.iter_mut().chain(former);
-    let (versions, mut roots): (Vec<_>, Vec<_>) = all
+    let (versions, directories): (Vec<_>, Vec<_>) = all
         .filter_map(|version| source_directory(version).map(|directory| (version, directory)))
         .unzip();
-    if roots.iter().map(TreePath::location).all_equal() {
+    if directories.iter().map(TreePath::location).all_equal() {
         return;
     }
 
-    if !versions.iter().any(|version| version.is_history_directory) {
-        while let Some(parents) = without_shared_name(&roots) {
-            roots = parents;
-        }
-    }
-
+    let roots = choose_roots(&versions, directories);
     let locations = roots.iter().map(TreePath::location).collect_vec();
-    let around = import_paths.iter().map(|path| innermost(&locations, path));
-    let import_paths = around.zip(import_paths).collect_vec();
+    let enclosing = import_paths.iter().map(|path| innermost(&locations, path));
+    let import_paths = import_paths.iter().zip(enclosing).collect_vec();
     for (version, root) in versions.into_iter().zip(roots) {
         let location = root.location();
-        let owners = import_paths.iter().map(|(around, path)| match around {
-            Some(around) if *around == location => ImportPathOwner::ThisVersion,
-            Some(around) => ImportPathOwner::OtherVersion(around.to_path_buf()),
-            // With `-I .`, a history inside the repository must still import its own files.
-            None if version.is_history_directory => ImportPathOwner::Nobody,
-            None if path_below(path, &location).is_some() => ImportPathOwner::ThisVersion,
-            None => ImportPathOwner::Nobody,
-        });
+        let owners = import_paths
+            .iter()
+            .map(|&(path, enclosing)| owner_of(path, enclosing, version, &location));
         version.root = Some(VersionRoot {
             path: root.path,
             import_path_owners: owners.collect(),
         });
+    }
+}
+
+/// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.
+fn choose_roots(versions: &[&mut PlannedVersion], mut directories: Vec<TreePath>) -> Vec<TreePath> {
+    if versions.iter().any(|version| version.is_history_directory) {
+        return directories;
+    }
+    while let Some(parents) = without_shared_name(&directories) {
+        directories = parents;
+    }
+    directories
+}
+
+/// Classifies an `-I` directory for the `version` at `root`. `enclosing` is the innermost root of any version
+/// that contains the directory.
+fn owner_of(
+    import_path: &Path,
+    enclosing: Option<&Path>,
+    version: &PlannedVersion,
+    root: &Path,
+) -> ImportPathOwner {
+    match enclosing {
+        Some(enclosing) if enclosing == root => ImportPathOwner::ThisVersion,
+        Some(enclosing) => ImportPathOwner::OtherVersion(enclosing.to_owned()),
+        // With `-I .`, a history inside the repository must still import its own files.
+        None if version.is_history_directory => ImportPathOwner::Nobody,
+        None if path_below(import_path, root).is_some() => ImportPathOwner::ThisVersion,
+        None => ImportPathOwner::Nobody,
     }
 }
 

@@ -39,6 +39,8 @@ pub struct ImportResolver<'a> {
     import_directories: Vec<ImportDirectory>,
     /// The location of the input's [`VersionRoot`], if it has one.
     root: Option<TreePlace>,
+    /// Whether the input is a single file directly in `root`.
+    is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
     file_index: OnceCell<Option<TreeIndex>>,
     /// The input's own files, which need no lookup.
@@ -87,6 +89,7 @@ impl<'a> ImportResolver<'a> {
             loader,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
+            is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
             own_files: HashSet::default(),
@@ -105,7 +108,10 @@ impl<'a> ImportResolver<'a> {
         root: Option<&VersionRoot>,
     ) -> Result<Self> {
         let directory = file.and_then(Path::parent).unwrap_or(Path::new(""));
-        Self::new(loader, tree, directory, root)
+        Ok(Self {
+            is_file_in_root: root.is_some_and(|root| root.path == tree.absolute(directory)),
+            ..Self::new(loader, tree, directory, root)?
+        })
     }
 
     /// Creates a resolver for the files in a directory.
@@ -165,6 +171,7 @@ impl<'a> ImportResolver<'a> {
         if (!file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_)))
             && let Some(old_copy) = self.find_nearest(import, importer, import_root)?
             && self.has_moved(&old_copy, owner)?
+            && !self.is_distant_namesake(&old_copy, import, owner)
             && is_copy(&old_copy)?
         {
             return Ok(Some(old_copy));
@@ -428,9 +435,11 @@ impl<'a> ImportResolver<'a> {
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
     ///
     /// For `proto/money.proto`, that is `v1/money.proto`, or `v1/proto/money.proto` after `git archive`.
+    /// That keeps the path from where it ran, which may be the working directory or the top of the tree.
     fn places_in_root(&self, import: &str, file: &TreePlace) -> impl Iterator<Item = TreePlace> {
-        let full_path = with_slashes(&self.trees[file.tree].path_to_read(&file.path));
-        let paths = [import.to_owned(), full_path].into_iter();
+        let ImportTree { files, top, .. } = &self.trees[file.tree];
+        let from_here = with_slashes(&files.relative(&top.join(&*file.path)));
+        let paths = [import.to_owned(), from_here, file.path.to_string()].into_iter();
         let inside = paths.filter(|path| is_import_path(path));
         inside.filter_map(|path| Some(self.root.as_ref()?.join(&path)))
     }
@@ -446,6 +455,20 @@ impl<'a> ImportResolver<'a> {
         }
         let path = Path::new(&*file.path);
         Ok(file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?)
+    }
+
+    /// Whether `file` merely ends with `import`, in a root that is no export of its own.
+    ///
+    /// If `old.proto` is saved at the top of a repository, its root also holds the other version and unrelated
+    /// modules. That `server/` lacks a `client/types.proto` does not mean that the file has moved.
+    fn is_distant_namesake(&self, file: &TreePlace, import: &str, owner: &ImportPathOwner) -> bool {
+        let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner) else {
+            return false;
+        };
+        let ImportTree { files, top, .. } = self.input_tree();
+        let location = files.location(&top.join(&*root.path));
+        let are_nested = location.starts_with(other_root) || other_root.starts_with(&location);
+        self.is_file_in_root && are_nested && file.path_from(root) != Some(import)
     }
 
     /// Whether two files share their package or the name of a type, or one of them declares no types.
