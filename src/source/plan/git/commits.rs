@@ -267,6 +267,10 @@ impl CommitPlanner<'_> {
             return Err(latest.missing(&self.tracked.path));
         }
         self.job.provenance.why_new = Some(NewSchema::NotInGit);
+        // A mistyped path is not new. Loading reports it.
+        if self.tracked.place().exists() == Ok(false) {
+            return Ok(());
+        }
         self.job.notes.diagnostics.note(format!(
             "`{}` is new: it does not exist in {}; if it was moved, pass its old path: \
              `--against {}:OLD-PATH`",
