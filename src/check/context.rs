@@ -63,7 +63,7 @@ impl<'a> CheckContext<'a> {
             strategy: strategy.unwrap_or(profile.default_strategy()),
             mode,
             has_verdict: history.has_verdict(),
-            exclusions: Arc::clone(&loaded.exclusions),
+            exclusions: Arc::clone(&history.exclusions),
             is_brief: subject.is_brief,
             trees: history
                 .versions

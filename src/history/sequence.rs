@@ -2,10 +2,12 @@
 
 use std::fmt::Display;
 
+use std::sync::Arc;
+
 use super::version::LoadedVersion;
 use crate::model::{
-    Diagnostics, ErrorKind, FileViolation, GitBaseline, Incomplete, IncompleteCause, InputError,
-    Origin, Strategy,
+    Diagnostics, ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, IncompleteCause,
+    InputError, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -21,6 +23,8 @@ pub struct History {
     pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
     pub notes: Notes,
+    /// The exclusions that the versions were loaded with.
+    pub exclusions: Arc<Exclusions>,
     pub live: LiveAnswers,
     /// Whether the registry has deleted all versions before these. [`Self::append`] then drops the older
     /// ones.

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
+use foldhash::HashSet;
 use globset::{Glob, GlobBuilder, GlobSet};
 use regex_lite::Regex;
 
@@ -75,6 +76,9 @@ fn with_parents(path: &str) -> impl Iterator<Item = &str> {
 pub struct Exclusions {
     paths: PathPatterns,
     namespaces: Vec<String>,
+    /// The files of saved releases that would stand in for changed sources, relative to the repository. The
+    /// user did not exclude them, so reports do not count them.
+    saved_copies: HashSet<String>,
 }
 
 impl Exclusions {
@@ -91,7 +95,24 @@ impl Exclusions {
         }
 
         let paths = PathPatterns::new(paths)?;
-        Ok(Self { paths, namespaces })
+        Ok(Self {
+            paths,
+            namespaces,
+            ..Self::default()
+        })
+    }
+
+    #[must_use]
+    pub fn with_saved_copies(&self, saved_copies: HashSet<String>) -> Self {
+        Self {
+            saved_copies,
+            ..self.clone()
+        }
+    }
+
+    /// Whether the file at this path in the repository is a saved copy.
+    pub fn is_saved_copy(&self, file: &Path) -> bool {
+        !self.saved_copies.is_empty() && self.saved_copies.contains(&with_slashes(file))
     }
 
     /// Whether any pattern is for paths.
@@ -108,10 +129,12 @@ impl Exclusions {
         self.paths.matches(path)
     }
 
-    /// Whether a pattern matches `file`, either as it is or relative to the `checked` directory.
+    /// Whether `file` is a saved copy, or matches a pattern either as it is or relative to the `checked`
+    /// directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
         let mut paths = std::iter::once(file).chain(file.strip_prefix(checked));
-        self.has_paths() && paths.any(|path| self.excludes_path(&with_slashes(path)))
+        self.is_saved_copy(file)
+            || (self.has_paths() && paths.any(|path| self.excludes_path(&with_slashes(path))))
     }
 
     pub fn excludes_namespace(&self, namespace: &str) -> bool {

@@ -43,6 +43,19 @@ impl<'a> JobLoader<'a> {
     }
 
     pub(super) fn load(&self, job: &Job) -> History {
+        if job.saved_copies.is_empty() {
+            return self.load_versions(job);
+        }
+        // The subject's other jobs compare the versions of histories, and must still read these files.
+        let exclusions = self
+            .context
+            .exclusions()
+            .with_saved_copies(job.saved_copies.clone());
+        let context = LoadContext::with_exclusions(self.context.inputs, Arc::new(exclusions));
+        JobLoader::new(&context, self.options).load_versions(job)
+    }
+
+    fn load_versions(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);
@@ -196,6 +209,7 @@ impl<'a> JobLoader<'a> {
         let mut history = History {
             provenance: job.provenance.clone(),
             notes: job.notes.clone(),
+            exclusions: Arc::clone(self.context.exclusions()),
             ..History::default()
         };
         let query = RegistryQuery {

@@ -1,10 +1,9 @@
 //! The result of loading a subject.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use crate::history::{AcceptFiles, History};
-use crate::model::{Diagnostics, Exclusions};
+use crate::model::Diagnostics;
 
 /// Everything loaded for one subject.
 #[derive(Debug, Default)]
@@ -17,7 +16,6 @@ pub struct Loaded {
     pub uncompared_files: Option<History>,
     /// The files in `.protoward/` that apply to the histories.
     pub accept_files: AcceptFiles,
-    pub exclusions: Arc<Exclusions>,
     /// Diagnostics not tied to a specific history.
     pub diagnostics: Diagnostics,
     /// A log of loaded and skipped inputs, for `--verbose`.

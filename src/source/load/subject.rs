@@ -26,7 +26,6 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         .chain(&inputs.against)
         .filter_map(Source::path);
     let mut loaded = Loaded {
-        exclusions: Arc::clone(&subject.exclusions),
         diagnostics: subject.diagnostics.clone().deduplicated(),
         files: arguments.map(Path::to_owned).collect(),
         ..Loaded::default()

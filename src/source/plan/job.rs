@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use crate::history::{FormerState, Notes, Provenance, no_sources};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
@@ -28,6 +30,8 @@ pub struct Job {
     /// versions in a history directory, so another job or a violation accounts for them.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
+    /// The [saved copies](super::saved_copies) that this job excludes, relative to the repository.
+    pub saved_copies: HashSet<String>,
     /// The files whose contents may differ, if the job compares two directories and git provides no diff,
     /// as in `check new --against old`.
     pub directory_diff: Option<TreeDiff>,

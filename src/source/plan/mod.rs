@@ -13,6 +13,7 @@
 //! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
 //! | `version_roots` | gives versions at different paths their own imports |
+//! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
 
@@ -23,6 +24,7 @@ mod directories;
 mod existing;
 mod audits;
 mod version_roots;
+mod saved_copies;
 mod planner;
 mod status;
 

@@ -22,7 +22,7 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use super::version_roots;
+use super::{saved_copies, version_roots};
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -361,6 +361,18 @@ impl Planner<'_> {
             && matches!(proposed.source, VersionSource::Unavailable(_))
         {
             self.skip(source, SkipReason::InputError);
+        }
+        // A root is found even in an excluded file, so there, a saved copy would hide its removal.
+        if let Some(base) = &job.provenance.base
+            && job.directories().is_some()
+            && self.options.extent == Extent::Files
+        {
+            let tracked = self.context.track(source)?;
+            let scope = ChangeScope {
+                diff: tracked.diff_since(base)?,
+                checked: tracked.path,
+            };
+            job.saved_copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
         }
         job.finds_earlier_commits =
             job.provenance.kind == HistoryKind::Found && self.options.is_transitive();

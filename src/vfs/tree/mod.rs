@@ -451,6 +451,11 @@ impl TreePath {
         locations
     }
 
+    /// See [`FileTree::for_reading`].
+    pub fn for_reading(&self, count: usize) -> Result<Self> {
+        Ok(self.tree.for_reading(count)?.at(&self.path))
+    }
+
     pub fn exists(&self) -> Result<bool> {
         self.tree.exists(&self.path)
     }

@@ -289,7 +289,10 @@ impl Engine for AvroEngine {
                 .iter()
                 .filter(|file| file.is_checked(exclusions))
                 .count();
-            size.excluded = set.checked_files().count().saturating_sub(size.files);
+            let counted = set
+                .checked_files()
+                .filter(|(file, _)| !exclusions.is_saved_copy(file));
+            size.excluded = counted.count().saturating_sub(size.files);
         }
 
         // Count changed files only if a directory is checked against a single baseline.

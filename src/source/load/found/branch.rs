@@ -95,7 +95,7 @@ impl<'a> BranchFiles<'a> {
     /// Scans those of `paths` that are in a checked language. A symlink counts as absent, because its
     /// target is scanned under its own path.
     fn scan(&self, top: &TreePath, index: &FileIndex, paths: &[String]) -> Result<FileStates> {
-        let top = top.tree.for_reading(paths.len())?.at(&top.path);
+        let top = top.for_reading(paths.len())?;
         let mut files = FileStates::new();
         for path in paths {
             let Some(language) = self.languages.iter().find(|language| language.owns(path)) else {

@@ -190,13 +190,9 @@ impl TypeFlow {
         file: &Path,
         language: Language,
     ) -> Result<Self> {
-        let names = |root: &TreePath| match root.join(file).read(context.inputs.max_size) {
-            Ok(text) => Ok(BTreeSet::from_iter(
-                language.scan_movable_names(file, &text),
-            )),
-            Err(error) if error.kind == ErrorKind::Git => Err(error),
-            // The file is missing, or the job that checks it reports the error.
-            Err(_) => Ok(BTreeSet::new()),
+        let names = |root: &TreePath| {
+            read_for_scan(context, &root.join(file))
+                .map(|text| BTreeSet::from_iter(language.scan_movable_names(file, &text)))
         };
         let old = names(&diff.roots.old)?;
         // If only the case of its path changed, a deleted file can still be read on macOS and Windows.
@@ -209,5 +205,14 @@ impl TypeFlow {
             gained: &new - &old,
             lost: &old - &new,
         })
+    }
+}
+
+/// Reads a file, and only fails if git does. After another error, the text is empty: the file is missing, or
+/// the job that checks it reports the error.
+pub fn read_for_scan(context: &LoadContext<'_>, file: &TreePath) -> Result<Vec<u8>> {
+    match file.read(context.inputs.max_size) {
+        Err(error) if error.kind != ErrorKind::Git => Ok(Vec::new()),
+        read => read,
     }
 }

@@ -273,7 +273,9 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
             is_named_by_user,
             shared_types: &set.shared_types,
             has_excluded_path: !is_named_by_user
-                && (is_excluded(file) || checked_path.is_some_and(is_excluded)),
+                && (exclusions.is_saved_copy(file)
+                    || is_excluded(file)
+                    || checked_path.is_some_and(is_excluded)),
         });
     }
     files

@@ -50,7 +50,7 @@ pub struct FileSet {
     broken: Vec<BrokenFile>,
     /// All excluded files, including imports.
     excluded: HashSet<FileId>,
-    /// The number of files that exclusions removed from `own_files`.
+    /// The number of files that the user's patterns removed from `own_files`.
     excluded_own_count: usize,
     /// Whether the input is a directory or descriptor set, in which file names are import paths. A
     /// single-file input can have any name.
@@ -306,23 +306,27 @@ impl FileSet {
     #[must_use]
     pub fn excluding(mut self, exclusions: &Exclusions) -> Self {
         let prefix = &self.prefix;
+        let is_saved_copy = |name: &str| exclusions.is_saved_copy(&Path::new(prefix).join(name));
         let has_excluded_path = |name: &str| {
             let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
             exclusions.has_paths()
                 && (exclusions.excludes_path(name)
                     || exclusions.excludes_path(&with_slashes(&from_top())))
         };
-        self.broken.retain(|file| !has_excluded_path(&file.name));
+        self.broken
+            .retain(|file| !has_excluded_path(&file.name) && !is_saved_copy(&file.name));
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
-            if !has_excluded_path(&file.name) && !exclusions.excludes_namespace(&file.package) {
+            let matches_pattern =
+                has_excluded_path(&file.name) || exclusions.excludes_namespace(&file.package);
+            if !matches_pattern && !is_saved_copy(&file.name) {
                 continue;
             }
             self.excluded.insert(id);
             if self.is_own[id.index()] {
                 self.is_own[id.index()] = false;
-                self.excluded_own_count += 1;
+                self.excluded_own_count += usize::from(matches_pattern);
             }
         }
         self.own_files.retain(|id| self.is_own[id.index()]);

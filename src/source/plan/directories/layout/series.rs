@@ -166,7 +166,7 @@ impl Series {
     }
 
     /// Returns the paths of the entries, given the path of their directory.
-    fn paths_from(&self, directory: &Path) -> impl Iterator<Item = PathBuf> {
+    pub fn paths_from(&self, directory: &Path) -> impl Iterator<Item = PathBuf> {
         self.entries
             .iter()
             .map(|entry| directory.join(&entry.label))
@@ -254,7 +254,8 @@ fn input_names(
     Ok(files.into_iter().map(|file| file.name).collect())
 }
 
-fn is_within(path: &Path, directories: &HashSet<PathBuf>) -> bool {
+/// Whether `path` is at or below one of the `directories`.
+pub fn is_within(path: &Path, directories: &HashSet<PathBuf>) -> bool {
     path.ancestors().any(|outer| directories.contains(outer))
 }
 
