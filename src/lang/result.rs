@@ -18,7 +18,8 @@ pub struct Rollout {
     /// that, so it does not fail the check, but the oldest data is still misread.
     pub has_inherited_reuse: bool,
     /// Whether a Protobuf field changed both its name and its type, so that another field has probably taken
-    /// its number. No order makes an old `dry_run: true` mean `MODE_LIVE`.
+    /// its number. No order makes an old `dry_run: true` mean `MODE_LIVE`. Also set if an Avro field seems
+    /// renamed without an alias, which loses its values in any order.
     pub replaces_field: bool,
     /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
     /// fail on the type that they lack.

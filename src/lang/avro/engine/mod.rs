@@ -320,7 +320,10 @@ struct Comparer<'a> {
 impl Comparer<'_> {
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
         let violations = compare_schemas(self.request, schemas);
+        let mut nodes = violations.iter().map(|violation| &violation.node);
         let rollout = Rollout {
+            replaces_field: self.request.is_latest()
+                && nodes.any(AvroNode::is_rename_without_alias),
             removals: classify_removals(&violations),
             adds_defaulted_values: violations
                 .iter()

@@ -63,6 +63,10 @@ impl<'a> AvroAdvice<'a> {
             ProblemKind::UnknownSymbol if self.adds_default_symbol() => {
                 Some("add the symbol in a version of its own".to_owned())
             }
+            // Readers cannot have a symbol as their default before it exists.
+            ProblemKind::UnknownSymbol if is_neutral(simple_name(&self.problem.element)) => {
+                Some("add the symbol as the enum's `default`, in a version of its own".to_owned())
+            }
             ProblemKind::MissingDefault if !is_backward => {
                 let field = self
                     .latest_field()
@@ -342,6 +346,12 @@ fn add_type_alias(types: OldNew<&AvroType>) -> Option<String> {
     let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
     let dot = if is_ambiguous { "." } else { "" };
     Some(format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`"))
+}
+
+/// Whether a symbol is named like a placeholder, such as `UNKNOWN` or `GLAZE_UNSPECIFIED`.
+fn is_neutral(symbol: &str) -> bool {
+    let symbol = symbol.to_ascii_uppercase();
+    matches!(symbol.rsplit('_').next(), Some("UNKNOWN" | "UNSPECIFIED"))
 }
 
 fn find_field<'s>(record: &'s AvroType, name: &str) -> Option<&'s AvroField> {

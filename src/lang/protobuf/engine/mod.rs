@@ -100,6 +100,8 @@ pub struct ProtobufEngine {
     redirected: Cache<OldNew<usize>, HashSet<String>>,
     /// Caches [`Pool::enums_by_value`] for each version.
     enums_by_value: Cache<usize, Arc<EnumsByValue>>,
+    /// For each pair of versions, the old methods whose HTTP routes now belong to other methods.
+    taken_routes: Cache<OldNew<usize>, Arc<HashSet<ElementId>>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }
@@ -123,6 +125,7 @@ impl ProtobufEngine {
             users: Mutex::default(),
             redirected: Mutex::default(),
             enums_by_value: Mutex::default(),
+            taken_routes: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),
         })

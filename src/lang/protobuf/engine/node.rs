@@ -11,6 +11,7 @@ use super::ProtobufEngine;
 use crate::compiler::schema::{ElementId, File, FileId, Pool, Reserved};
 use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, FieldReplacement, Fixable, Node, Usage};
+use crate::lang::protobuf::annotations::http::methods_with_taken_routes;
 use crate::lang::protobuf::compare::matching::Member;
 use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, Suggester};
@@ -153,6 +154,10 @@ impl Node for EngineNode {
                 })
             },
             is_file_deleted: &|file| self.is_file_deleted(file) == Some(true),
+            is_route_taken: &|method| {
+                let find = || methods_with_taken_routes(pools.as_ref().map(Arc::as_ref)).into();
+                memoized(&engine.taken_routes, self.indices, find).contains(&method)
+            },
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),
         };

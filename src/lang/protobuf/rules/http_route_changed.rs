@@ -122,20 +122,29 @@ fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
         .collect()
 }
 
-fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
+/// Returns the help that makes the old requests work again.
+fn how_to_keep(broken: &BrokenRoutes) -> String {
     let OldNew { old, new } = &broken.routes;
     // A route that is still declared can only break because a field that it refers to was removed or renamed.
-    let is_declared = old.iter().all(|route| new.contains(route));
-    let mut keep = match (is_declared, broken.has_duplicate, broken.missing_fields.is_empty()) {
-        (true, ..) => "keep the fields that the route refers to",
-        (false, true, true) => "keep the old route, and use a new path",
-        (false, true, false) => "keep the old route, and use a new path; keep the fields that the old route refers to",
-        (false, false, true) => "keep the old route, for example in `additional_bindings`",
-        (false, false, false) => "keep the old route, for example in `additional_bindings`, and the fields that it refers to",
-    }.to_owned();
-    if !broken.missing_fields.is_empty() {
-        keep = format!("{keep}: {}", wording::list(&broken.missing_fields));
+    let (help, and_fields) = if old.iter().all(|route| new.contains(route)) {
+        ("keep the fields that the route refers to", "")
+    } else if broken.has_duplicate {
+        let help = "keep the old route, and use a new path";
+        (help, "; keep the fields that the old route refers to")
+    } else {
+        let help = "keep the old route, for example in `additional_bindings`";
+        (help, ", and the fields that it refers to")
+    };
+
+    match &broken.missing_fields[..] {
+        [] => help.to_owned(),
+        fields => format!("{help}{and_fields}: {}", wording::list(fields)),
     }
+}
+
+fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
+    let OldNew { old, new } = &broken.routes;
+    let keep = how_to_keep(broken);
     let correct = "fix the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
     let [old_text, new_text] = [old, new].map(|routes| wording::join_or_none(routes, "; "));

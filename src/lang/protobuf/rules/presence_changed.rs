@@ -42,7 +42,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     };
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 
-    if has_presence.new {
+    let description = if has_presence.new {
         Description::new(format!("{subject} gained presence"), help)
             .or(alternative)
             .labels("without presence", "with presence now")
@@ -56,5 +56,6 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
             .consequence(format!(
                 "a zero or empty value written {new} is not set {old}"
             ))
-    }
+    };
+    context.or_if_meaning_changed(description)
 }

@@ -92,6 +92,11 @@ impl AvroNode {
         self.problem_kind() == Some(ProblemKind::RenamedField)
     }
 
+    /// Whether a field seems renamed but has no alias, so that new readers lose its values.
+    pub fn is_rename_without_alias(&self) -> bool {
+        self.is_guess() || self.rename.iter().any(|rename| !rename.has_alias())
+    }
+
     pub fn is_added_symbol(&self) -> bool {
         matches!(self.words, AvroWords::OfRule(AvroCause::SymbolAdded))
     }

@@ -16,4 +16,6 @@ mod tests;
 
 pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route, gains_body};
 pub use route::{OPTION, fields_without_json_name, has_route};
-pub use shadowed::{Reordering, Shadowing, reordered_routes, shadowed_routes};
+pub use shadowed::{
+    Reordering, Shadowing, methods_with_taken_routes, reordered_routes, shadowed_routes,
+};

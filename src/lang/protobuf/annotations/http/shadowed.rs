@@ -72,6 +72,29 @@ pub fn shadowed_routes(
     result
 }
 
+/// Returns the old methods with a route that a method of another name has gained.
+pub fn methods_with_taken_routes(pools: OldNew<&Pool>) -> HashSet<ElementId> {
+    // An example request identifies a route, whatever its variables are called.
+    let OldNew { old, mut new } = pools.map(|pool| {
+        let mut methods: HashMap<_, Vec<_>> = HashMap::default();
+        for id in pool.method_ids() {
+            for route in routes_of(pool, id) {
+                let request = format!("{} {}", route.method, route.path.example());
+                let key = (request, pool.full_name(id));
+                methods.entry(key).or_default().push(id);
+            }
+        }
+        methods
+    });
+
+    new.retain(|key, _| !old.contains_key(key));
+    let gained: HashSet<_> = new.keys().map(|(request, _)| request).collect();
+    let taken = old
+        .iter()
+        .filter(|((request, _), _)| gained.contains(request));
+    taken.flat_map(|(_, ids)| ids).copied().collect()
+}
+
 /// A route that moved behind an overlapping route of the same service.
 pub struct Reordering {
     pub method: OldNew<ElementId>,

@@ -56,17 +56,21 @@ impl Context<'_, '_> {
     /// Returns `restore it`, followed by the deleted types that the old declaration needs.
     pub fn restore_it(&self) -> String {
         let mut restoration = self.restoration(self.needed_types(), "its types");
-        restoration.has_clash |= self
-            .node
-            .declarations
-            .old
-            .is_some_and(|id| self.has_clash(id));
+        let old = self.node.declarations.old;
+        restoration.has_clash |= old.is_some_and(|id| self.has_clash(id));
 
         let remark = restoration.remark();
+        // A gateway cannot serve one route with two methods.
+        let restore = match old {
+            Some(id @ ElementId::Method(..)) if (self.suggester.is_route_taken)(id) => {
+                "restore it (without its route)"
+            }
+            _ => "restore it",
+        };
         match &restoration.deleted[..] {
-            [] => format!("restore it{remark}"),
-            [only] => format!("restore it and {only}{remark}"),
-            several => format!("restore it, {}{remark}", wording::join_with_and(several)),
+            [] => format!("{restore}{remark}"),
+            [only] => format!("{restore} and {only}{remark}"),
+            several => format!("{restore}, {}{remark}", wording::join_with_and(several)),
         }
     }
 

@@ -44,6 +44,8 @@ pub struct Suggester<'h> {
     pub new_enums_by_value: &'h dyn Fn() -> Arc<EnumsByValue>,
     /// Whether a file of the old version was deleted.
     pub is_file_deleted: &'h dyn Fn(FileId) -> bool,
+    /// Whether another method has taken an HTTP route of an old method.
+    pub is_route_taken: &'h dyn Fn(ElementId) -> bool,
     pub levels: &'h LevelPolicy,
     pub suggestions: &'h mut Suggestions,
 }
