@@ -1,7 +1,6 @@
 //! The ordered versions of one schema.
 
 use std::fmt::Display;
-
 use std::sync::Arc;
 
 use super::version::LoadedVersion;

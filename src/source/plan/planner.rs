@@ -362,7 +362,7 @@ impl Planner<'_> {
         {
             self.skip(source, SkipReason::InputError);
         }
-        // A root is found even in an excluded file, so there, a saved copy would hide its removal.
+        // A root is found even in an excluded file. With saved copies, a deleted root would seem to exist.
         if let Some(base) = &job.provenance.base
             && job.directories().is_some()
             && self.options.extent == Extent::Files

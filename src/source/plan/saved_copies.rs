@@ -16,6 +16,7 @@ use itertools::Itertools;
 use super::directories::layout::{Intent, Series, is_within};
 use super::git::moves::{TypeFlow, read_for_scan};
 use super::job::ChangeScope;
+use crate::compiler::import_root;
 use crate::lang::Language;
 use crate::model::{Result, file_name, is_test_or_third_party, with_slashes};
 use crate::parallel;
@@ -97,16 +98,15 @@ impl CopySearch<'_> {
         }
 
         let top = diff.roots.new.for_reading(candidates.len())?;
-        let copies = parallel::map(candidates, FILES_PER_TASK, |(file, place)| {
+        let copies = parallel::map(candidates, FILES_PER_TASK, |(file, evidence)| {
             let path = Path::new(&file);
-            let names = self
-                .language
-                .scan_movable_names(path, &read_for_scan(self.context, &top.join(path))?);
-            let mut sources = names
+            let text = unless_unfetched(&top, read_for_scan(self.context, &top.join(path)))?;
+            let names = self.language.scan_movable_names(path, &text);
+            let mut related = names
                 .iter()
                 .filter_map(|name| originals.get(name))
                 .flatten();
-            let is_copy = sources.any(|source| place.holds_releases_of(source));
+            let is_copy = related.any(|original| original.is_saved_as(&file, evidence));
             let is_saved = is_copy && !(diff.files.contains(path) && diff.differs(path));
             Ok(is_saved.then_some(file))
         });
@@ -115,73 +115,83 @@ impl CopySearch<'_> {
 
     /// Returns the files in histories and release directories. A symlink such as `latest` is judged by its
     /// target.
-    fn candidates(&self) -> Result<Vec<(String, Place)>> {
+    fn candidates(&self) -> Result<Vec<(String, ReleaseEvidence)>> {
         let ChangeScope { diff, checked } = self.scope;
         let top = &diff.roots.new;
         let index = top.tree.index(&top.path)?.files;
+        let exclusions = self.context.exclusions();
         let mut files = index.below("");
-        // Only Avro matches types with unchanged files outside the checked path.
         files.retain(|file| {
-            self.language.owns(file.name)
-                && (self.language == Language::Avro || Path::new(file.name).starts_with(checked))
-        });
-        files.retain(|file| {
-            !self
-                .context
-                .exclusions()
-                .excludes_file(file.name.as_ref(), checked)
+            let path = Path::new(file.name);
+            // Only Avro matches types with unchanged files outside the checked path.
+            let is_matched = self.language == Language::Avro || path.starts_with(checked);
+            is_matched && self.language.owns(path) && !exclusions.excludes_file(path, checked)
         });
 
-        // Finding every history means looking into each `v1/` of a large repository. If all types stay in
-        // their files, no copy can stand in for one, so only files with the same name are worth that.
-        let may_lose_types = self.may_lose_types()?;
-        let names: HashSet<_> = self.changed.iter().map(|file| file_name(file)).collect();
-        let paths = files.iter().map(|file| file.path);
-        let searched = paths.filter(|path| may_lose_types || names.contains(file_name(path)));
-        let versions = self.versions_around(&top.for_reading(files.len())?, searched)?;
-
-        let places = files
-            .iter()
-            .map(|file| (file.name, Place::of(file.path, &versions)));
-        let stored = places.filter(|(_, place)| *place != Place::default());
-        Ok(stored
-            .map(|(file, place)| (file.to_owned(), place))
-            .collect())
-    }
-
-    fn may_lose_types(&self) -> Result<bool> {
-        if self.changed.len() > MANY_CHANGES {
-            return Ok(true);
+        let mut searched = files.iter().map(|file| file.path).collect_vec();
+        if let Some(endings) = self.endings_of_copies()? {
+            searched.retain(|path| endings.iter().any(|ending| path.ends_with(ending)));
         }
-        for file in &self.changed {
-            if !self.lost_names(file.as_ref())?.is_empty() {
-                return Ok(true);
+        let versions = self.versions_around(&top.for_reading(files.len())?, &searched)?;
+
+        let mut candidates = Vec::new();
+        for file in files {
+            let evidence = ReleaseEvidence::of(file.path, &versions);
+            if evidence.is_in_history || evidence.counts.iter().any(|&count| count > 0) {
+                candidates.push((file.name.to_owned(), evidence));
             }
         }
-        Ok(false)
+        Ok(candidates)
     }
 
-    /// Maps the names in the changed production files to the places of those files.
+    /// Returns the paths under which the changed files are probably imported, or `None` if a file may have
+    /// lost a type.
+    ///
+    /// Finding every history means looking into each `v1/` of a large repository. If all types stay in their
+    /// files, no copy can stand in for one, so it is enough to find the histories that have these files.
+    fn endings_of_copies(&self) -> Result<Option<Vec<&str>>> {
+        if self.changed.len() > MANY_CHANGES {
+            return Ok(None);
+        }
+        let mut endings = Vec::new();
+        for file in &self.changed {
+            if !self.lost_names(file.as_ref())?.is_empty() {
+                return Ok(None);
+            }
+            let text = read_for_scan(self.context, &self.scope.diff.roots.old.join(file))?;
+            let root = import_root(file, &self.language.scan_namespace(file.as_ref(), &text));
+            endings.push(root.map_or(file_name(file), |root| &file[root.len()..]));
+        }
+        Ok(Some(endings))
+    }
+
+    /// Returns the definitions in the changed production files outside histories, by full name.
     ///
     /// A nested Avro type only counts if its file lost it. Otherwise, a header that all records contain would
     /// make them copies of each other.
-    fn originals(&self) -> Result<HashMap<String, HashSet<Place>>> {
-        let diff = &self.scope.diff;
-        let mut changed = self.changed.iter().map(String::as_str).collect_vec();
-        changed.retain(|file| diff.files.is_deleted(file.as_ref()) || diff.differs(file.as_ref()));
-        let versions = self.versions_around(&diff.roots.old, changed.iter().copied())?;
+    fn originals(&self) -> Result<HashMap<String, HashSet<Original<'_>>>> {
+        let TreeDiff { roots, files } = &self.scope.diff;
+        let changed = self.changed.iter().map(String::as_str).collect_vec();
+        let versions = self.versions_around(&roots.old, &changed)?;
 
         let mut originals: HashMap<_, HashSet<_>> = HashMap::default();
         for file in changed {
             let path = Path::new(file);
-            let place = Place::of(file, &versions);
-            let text = read_for_scan(self.context, &diff.roots.old.join(path))?;
-            if place.is_in_history || !self.is_production(path, &text) {
+            let evidence = ReleaseEvidence::of(file, &versions);
+            let old = read_for_scan(self.context, &roots.old.join(path))?;
+            let new = read_for_scan(self.context, &roots.new.join(path))?;
+            let fingerprint = |text| self.language.scan_fingerprint(path, text);
+            let is_changed = files.is_deleted(path) || fingerprint(&old) != fingerprint(&new);
+            if evidence.is_in_history || !is_changed || !self.is_production(path, &old) {
                 continue;
             }
-            let top_level = self.language.scan_type_names(path, &text);
-            for name in top_level.into_iter().chain(self.lost_names(path)?) {
-                originals.entry(name).or_default().insert(place);
+
+            let lost = self.lost_names(path)?;
+            let top_level = self.language.scan_type_names(path, &old);
+            for name in top_level.iter().chain(&lost) {
+                let kept_in = (!lost.contains(name)).then(|| file_name(file));
+                let original = Original { evidence, kept_in };
+                originals.entry(name.clone()).or_default().insert(original);
             }
         }
         Ok(originals)
@@ -202,47 +212,64 @@ impl CopySearch<'_> {
     }
 
     /// Returns the paths of all versions in the histories that contain one of `files`.
-    fn versions_around<'f>(
-        &self,
-        top: &TreePath,
-        files: impl Iterator<Item = &'f str>,
-    ) -> Result<HashSet<PathBuf>> {
+    fn versions_around(&self, top: &TreePath, files: &[&str]) -> Result<HashSet<PathBuf>> {
         let intent = |_: &Path| Some(Intent::Discovered);
-        let histories = Series::around(self.context, top, files.map(Path::new), intent)?;
-        Ok(histories
-            .iter()
-            .flat_map(|(directory, history)| history.paths_from(directory))
-            .collect())
+        let histories = Series::around(self.context, top, files.iter().map(Path::new), intent);
+        let mut versions = HashSet::default();
+        for (directory, history) in unless_unfetched(top, histories)? {
+            versions.extend(history.paths_from(&directory));
+        }
+        Ok(versions)
     }
 }
 
+/// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
+/// Such a file stands in for nothing, and loading adds a note about it.
+fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
+    if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
+        return Ok(T::default());
+    }
+    result
+}
+
 /// The evidence in a file's path that it is part of a release.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
-struct Place {
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct ReleaseEvidence {
     is_in_history: bool,
     /// How often the path has each of the [`RELEASE_DIRECTORIES`].
     counts: [usize; RELEASE_DIRECTORIES.len()],
 }
 
-impl Place {
+impl ReleaseEvidence {
     fn of(path: &str, versions: &HashSet<PathBuf>) -> Self {
-        let mut counts = [0; RELEASE_DIRECTORIES.len()];
-        for part in path.split('/') {
-            if let Some(index) = RELEASE_DIRECTORIES.iter().position(|name| *name == part) {
-                counts[index] += 1;
-            }
-        }
+        let parts = path.split('/').collect_vec();
+        let count = |name| parts.iter().filter(|part| **part == name).count();
         Self {
             is_in_history: !versions.is_empty() && is_within(path.as_ref(), versions),
-            counts,
+            counts: RELEASE_DIRECTORIES.map(count),
         }
     }
+}
 
-    /// Whether a file here is saved, and one at `source` is live. Names in both paths cancel out, so
-    /// `proto/history/a.proto` is live beside `released/history/a.proto` and `history/v1/history/a.proto`.
-    fn holds_releases_of(&self, source: &Self) -> bool {
-        let mut counts = source.counts.iter().zip(&self.counts);
-        let is_source_live = counts.all(|(in_source, here)| in_source <= here);
-        is_source_live && (self.is_in_history || self.counts != source.counts)
+/// The old definition of a type, in a file that the branch deletes or edits.
+#[derive(PartialEq, Eq, Hash)]
+struct Original<'a> {
+    evidence: ReleaseEvidence,
+    /// The name of the file, if it still has the type.
+    kept_in: Option<&'a str>,
+}
+
+impl Original<'_> {
+    /// Whether this definition is live, and the one in `file` is part of a release.
+    fn is_saved_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
+        // Names in both paths cancel out, so `proto/history/a.proto` is live beside
+        // `released/history/a.proto` and `history/v1/history/a.proto`.
+        let mut counts = self.evidence.counts.iter().zip(&copy.counts);
+        let is_live = counts.all(|(in_original, in_copy)| in_original <= in_copy);
+        let is_in_release_directory = copy.counts != self.evidence.counts;
+
+        // An edit to `cart/cart.proto` must not exclude `history/log.proto` because both have an `Empty`.
+        let is_plausible = self.kept_in.is_none_or(|name| name == file_name(file));
+        is_live && (copy.is_in_history || (is_in_release_directory && is_plausible))
     }
 }

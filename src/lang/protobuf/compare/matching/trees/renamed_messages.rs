@@ -182,6 +182,9 @@ fn rate_fields<'p>(
 ) -> HashMap<(&'p str, &'p str), Rarity> {
     let mut messages = Candidate::messages(files);
     messages.retain(|message| packages.contains(message.package()));
+    // A saved or excluded copy of the old message would make all of its fields look common.
+    messages
+        .retain(|message| !files.is_excluded(message.file_id) || unmatched.contains(message.name));
 
     let mut rarities = HashMap::default();
     let mut first_owners = HashMap::default();
