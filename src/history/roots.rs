@@ -204,8 +204,8 @@ impl RootOptions<'_> {
     }
 }
 
-/// Fails if `input` is a descriptor set whose files cannot be compared. Unlike sources, an invalid set still
-/// loads, because the broker may accept it as a topic's schema.
+/// Fails if `input` is a descriptor set without a valid file, or without an import that `profile` needs.
+/// Loading lets such a set through, because the broker may accept it as a topic's schema.
 fn validate_descriptor_set(input: &LoadedVersion, profile: Profile) -> Result<(), Vec<InputError>> {
     let Some(files) = input.protobuf_files().filter(|files| !files.has_sources()) else {
         return Ok(());

@@ -64,7 +64,7 @@ impl<'a> AvroAdvice<'a> {
                 Some("add the symbol in a version of its own".to_owned())
             }
             // Readers cannot have a symbol as their default before it exists.
-            ProblemKind::UnknownSymbol if is_neutral(simple_name(&self.problem.element)) => {
+            ProblemKind::UnknownSymbol if self.is_only_neutral_symbol() => {
                 Some("add the symbol as the enum's `default`, in a version of its own".to_owned())
             }
             ProblemKind::MissingDefault if !is_backward => {
@@ -128,6 +128,20 @@ impl<'a> AvroAdvice<'a> {
         let default = self.owner().and_then(|owner| owner.kind.default_symbol());
         self.problem.kind == ProblemKind::UnknownSymbol
             && default == Some(simple_name(&self.problem.element))
+    }
+
+    /// Whether the element is the one placeholder of its enum, such as `UNKNOWN`, or `GLAZE_UNSPECIFIED` in
+    /// `Glaze`. In an enum of errors, `HOST_UNKNOWN` is an ordinary symbol.
+    fn is_only_neutral_symbol(&self) -> bool {
+        let element = &self.problem.element;
+        let normalize = |name: &str| name.replace('_', "").to_ascii_uppercase();
+        let prefix = normalize(simple_name(namespace_of(element)));
+        let is_neutral = |symbol: &&str| {
+            ["UNKNOWN", "UNSPECIFIED"].contains(&normalize(symbol).trim_start_matches(&prefix))
+        };
+        let symbols = self.owner().map_or(&[][..], |owner| owner.kind.symbols());
+        let neutral = symbols.iter().map(|symbol| &**symbol).filter(is_neutral);
+        neutral.eq([simple_name(element)])
     }
 
     /// Whether the field no longer uses a name that had no definition.
@@ -346,12 +360,6 @@ fn add_type_alias(types: OldNew<&AvroType>) -> Option<String> {
     let is_ambiguous = namespace_of(old).is_empty() && !namespace_of(new).is_empty();
     let dot = if is_ambiguous { "." } else { "" };
     Some(format!("add `\"{dot}{old}\"` to the `aliases` of `{new}`"))
-}
-
-/// Whether a symbol is named like a placeholder, such as `UNKNOWN` or `GLAZE_UNSPECIFIED`.
-fn is_neutral(symbol: &str) -> bool {
-    let symbol = symbol.to_ascii_uppercase();
-    matches!(symbol.rsplit('_').next(), Some("UNKNOWN" | "UNSPECIFIED"))
 }
 
 fn find_field<'s>(record: &'s AvroType, name: &str) -> Option<&'s AvroField> {

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool};
+use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool, Service};
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
 use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
@@ -59,8 +59,7 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
     violations
 }
 
-/// Returns the imports that `lacking` cannot resolve, but whose types `complete` uses, or which declare a
-/// service there. A break in such a file goes unnoticed.
+/// Returns the imports that `lacking` cannot resolve, but whose types `complete` uses.
 pub fn one_sided_imports<'p>(lacking: &FileSet, complete: &'p Pool) -> BTreeSet<&'p str> {
     let missing: HashSet<_> = lacking
         .imports()
@@ -72,24 +71,31 @@ pub fn one_sided_imports<'p>(lacking: &FileSet, complete: &'p Pool) -> BTreeSet<
     }
 
     let uses = files_with_used_files(complete);
-    let services = complete.services.iter();
-    let with_services: HashSet<_> = services
-        .map(|service| &complete[service.file].name)
-        .collect();
     let mut imports = BTreeSet::new();
     for file in &complete.files {
-        for import in file
-            .imports
-            .iter()
-            .filter(|import| missing.contains(&import.written))
-        {
-            if uses.contains(&(&*file.name, &*import.path)) || with_services.contains(&import.path)
-            {
+        for import in &file.imports {
+            if missing.contains(&import.written) && uses.contains(&(&*file.name, &*import.path)) {
                 imports.insert(&*import.written);
             }
         }
     }
     imports
+}
+
+/// Reports the services in the libraries that the new version lacks. A deleted package that a forgotten
+/// import still names looks just like a library, so these must not pass.
+pub fn services_of_libraries(OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileViolation> {
+    let libraries = old.libraries_missing_from(new);
+    let mut violations = Vec::new();
+    for Service { name, file, .. } in &old.pool().services {
+        let path = &*old.pool()[*file].name;
+        if libraries.contains(path) && old.is_own(*file) {
+            let message = format!("service `{name}` was not compared because `{path}` is missing");
+            let help = "restore the file or, if it is a library, add its directory with `-I DIR`";
+            violations.push(not_compared::change(&**name, message, help));
+        }
+    }
+    violations
 }
 
 /// Returns the first use of each unresolved type in each new file, skipping excluded files and

@@ -24,14 +24,7 @@ pub(super) fn validate(
     existing: Range<usize>,
     proposed: usize,
 ) -> Validation {
-    let mut validation = Validation {
-        results: unresolved_types(engine, existing.clone(), proposed),
-        ..Validation::default()
-    };
-    validation
-        .diagnostics
-        .extend(notes_on_imports(engine, existing.clone(), proposed));
-
+    let mut validation = validate_imports(engine, existing.clone(), proposed);
     // A version with a root message needs no per-file validation, because any invalid source has
     // already made it fail to load.
     let Some(new) = engine.files(proposed) else {
@@ -51,6 +44,10 @@ pub(super) fn validate(
         };
         if !old.has_sources() {
             validation.diagnostics.extend(old.errors());
+            for violation in missing_types::services_of_libraries(OldNew { old, new }) {
+                let result = ComparisonResult::file_level(Some(index), proposed, violation);
+                validation.results.push(result);
+            }
             continue;
         }
         let added = new
@@ -93,6 +90,25 @@ pub(super) fn validate(
     validation
 }
 
+/// Reports what could not be compared because a version lacks an import.
+fn validate_imports(
+    engine: &ProtobufEngine,
+    existing: Range<usize>,
+    proposed: usize,
+) -> Validation {
+    let mut validation = Validation {
+        results: unresolved_types(engine, existing.clone(), proposed),
+        ..Validation::default()
+    };
+    let both_ways = |old| [(old, proposed), (proposed, old)];
+    for (lacking, complete) in existing.flat_map(both_ways) {
+        let note = note_on_one_sided_imports(engine, lacking, complete);
+        validation.diagnostics.extend(note);
+    }
+
+    validation
+}
+
 /// Returns a note on the first import whose path only differs from a file in case, such as
 /// `Money.proto` for `money.proto`. Even if no comparison needs the import, the schema does not compile
 /// on Linux.
@@ -100,15 +116,6 @@ fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
     let mut files = files.pool().files.iter();
     let cause = files.find_map(File::describe_wrong_case)?;
     Some(Diagnostic::Note(format!("{cause}: {FIX_THE_CASE}")))
-}
-
-fn notes_on_imports(
-    engine: &ProtobufEngine,
-    existing: Range<usize>,
-    proposed: usize,
-) -> impl Iterator<Item = Diagnostic> {
-    let both_ways = existing.flat_map(move |old| [(old, proposed), (proposed, old)]);
-    both_ways.filter_map(|(lacking, complete)| note_on_one_sided_imports(engine, lacking, complete))
 }
 
 /// Returns a note on the imports that only the `complete` version resolves. An export has no repository in

@@ -171,6 +171,12 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
             keep,
         )
     };
+    if new.is_empty() && context.is_route_taken() {
+        let accept = "accept the change, if the method that took the route serves old clients";
+        description = description
+            .with_only_help(accept)
+            .or("move the route back to this method");
+    }
     description.consequence = Some(broken.consequence.clone());
     description.label_values(routes)
 }

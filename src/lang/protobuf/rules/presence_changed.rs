@@ -38,7 +38,9 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     {
         help
     } else {
-        context.with_types_of_declaration(format!("keep `{name}` unchanged and add a new field"))
+        let old_name = context.fields().old.map_or(name, |field| &field.name);
+        context
+            .with_types_of_declaration(format!("keep `{old_name}` unchanged and add a new field"))
     };
     let alternative = format!("accept the change if readers treat a missing `{name}` as zero");
 

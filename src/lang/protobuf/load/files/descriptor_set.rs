@@ -96,7 +96,7 @@ fn add_bundled_imports(declarations: &mut Vec<Declarations>, descriptors: &[File
         .map(|file| Arc::from(&*file.name))
         .collect();
     let imports = declarations.iter().flat_map(Declarations::import_paths);
-    let mut pending = Vec::from_iter(imports);
+    let mut pending: Vec<_> = imports.collect();
 
     while let Some(path) = pending.pop() {
         if let Some(text) = compiler::bundled(&path)

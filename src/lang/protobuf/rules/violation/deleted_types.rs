@@ -61,11 +61,10 @@ impl Context<'_, '_> {
 
         let remark = restoration.remark();
         // A gateway cannot serve one route with two methods.
-        let restore = match old {
-            Some(id @ ElementId::Method(..)) if (self.suggester.is_route_taken)(id) => {
-                "restore it (without its route)"
-            }
-            _ => "restore it",
+        let restore = if self.is_route_taken() {
+            "restore it (without its route)"
+        } else {
+            "restore it"
         };
         match &restoration.deleted[..] {
             [] => format!("{restore}{remark}"),

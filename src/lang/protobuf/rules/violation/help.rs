@@ -77,6 +77,12 @@ impl<'c> Context<'c, '_> {
         format!("{restore}, mark it as deprecated, and keep it {duration}")
     }
 
+    /// Whether the element is a method, and another method has taken one of its old HTTP routes.
+    pub fn is_route_taken(&self) -> bool {
+        let old = self.node.declarations.old;
+        matches!(old, Some(id @ ElementId::Method(..)) if (self.suggester.is_route_taken)(id))
+    }
+
     /// Returns the field or enum value in each version, if both have it.
     fn member(&self) -> Option<OldNew<Member<'c>>> {
         let sides = self.pools.zip(self.node.declarations);
