@@ -222,19 +222,14 @@ fn describe_effect(
     if !was_compared {
         return (Verdict::Undecided, format!("not compared with {previous}"));
     }
-    // If no rule left the pair undecided, a changed file had errors.
-    let cells = [
-        matrix.cells[index - 1][index],
-        matrix.cells[index][index - 1],
-    ];
-    if cells
-        .iter()
-        .any(|cell| cell.verdict == Verdict::Undecided && cell.rule.is_none())
-    {
-        return (
-            Verdict::Undecided,
-            format!("not fully compared with {previous}"),
-        );
+    // A cell is undecided without a rule if the comparison was incomplete, as when a changed file has errors.
+    let is_incomplete = |writer: usize, reader: usize| {
+        let cell = matrix.cells[writer][reader];
+        cell.verdict == Verdict::Undecided && cell.rule.is_none()
+    };
+    if is_incomplete(index - 1, index) || is_incomplete(index, index - 1) {
+        let effect = format!("not fully compared with {previous}");
+        return (Verdict::Undecided, effect);
     }
     (verdict, "no new breaks".to_owned())
 }

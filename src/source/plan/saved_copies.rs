@@ -224,7 +224,8 @@ impl CopySearch<'_> {
 }
 
 /// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
-/// Such a file stands in for nothing, and loading adds a note about it.
+/// Such a file stands in for nothing, and loading adds a note about it. If the error ends the search for
+/// histories, only the [`RELEASE_DIRECTORIES`] are recognized.
 fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
     if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
         return Ok(T::default());

@@ -171,7 +171,7 @@ impl<'a> ImportResolver<'a> {
         if (!file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_)))
             && let Some(old_copy) = self.find_nearest(import, importer, import_root)?
             && self.has_moved(&old_copy, owner)?
-            && !self.is_distant_namesake(&old_copy, import, owner)
+            && !self.is_stray_suffix_match(&old_copy, import, owner)
             && is_copy(&old_copy)?
         {
             return Ok(Some(old_copy));
@@ -435,7 +435,7 @@ impl<'a> ImportResolver<'a> {
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
     ///
     /// For `proto/money.proto`, that is `v1/money.proto`, or `v1/proto/money.proto` after `git archive`.
-    /// That keeps the path from where it ran, which may be the working directory or the top of the tree.
+    /// An archive has paths relative to where it was made: the working directory or the top of the tree.
     fn places_in_root(&self, import: &str, file: &TreePlace) -> impl Iterator<Item = TreePlace> {
         let ImportTree { files, top, .. } = &self.trees[file.tree];
         let from_here = with_slashes(&files.relative(&top.join(&*file.path)));
@@ -457,11 +457,16 @@ impl<'a> ImportResolver<'a> {
         Ok(file.is_in_input_tree() && self.input_tree().files.is_missing_on_disk(path)?)
     }
 
-    /// Whether `file` merely ends with `import`, in a root that is no export of its own.
+    /// Whether `file` merely ends with `import`, in a check of single files whose roots are nested.
     ///
     /// If `old.proto` is saved at the top of a repository, its root also holds the other version and unrelated
     /// modules. That `server/` lacks a `client/types.proto` does not mean that the file has moved.
-    fn is_distant_namesake(&self, file: &TreePlace, import: &str, owner: &ImportPathOwner) -> bool {
+    fn is_stray_suffix_match(
+        &self,
+        file: &TreePlace,
+        import: &str,
+        owner: &ImportPathOwner,
+    ) -> bool {
         let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner) else {
             return false;
         };

@@ -159,7 +159,13 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
             correct,
         )
     } else if broken.routes.new.is_empty() {
-        Description::new(format!("{subject} was removed: {}", routes.old), keep)
+        let message = format!("{subject} was removed: {}", routes.old);
+        if context.is_route_taken() {
+            let accept = "accept the change, if the method that took the route serves old clients";
+            Description::new(message, accept).or("move the route back to this method")
+        } else {
+            Description::new(message, keep)
+        }
     } else if old == new {
         Description::new(
             format!("{subject} refers to a changed field: {}", routes.old),
@@ -171,12 +177,6 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
             keep,
         )
     };
-    if new.is_empty() && context.is_route_taken() {
-        let accept = "accept the change, if the method that took the route serves old clients";
-        description = description
-            .with_only_help(accept)
-            .or("move the route back to this method");
-    }
     description.consequence = Some(broken.consequence.clone());
     description.label_values(routes)
 }
