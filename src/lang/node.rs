@@ -32,6 +32,12 @@ pub trait Node: Any + Send + Sync {
         false
     }
 
+    /// Whether the change would fail as `GENERATED_CODE_CHANGED` under a strategy that lets this violation
+    /// pass. An example is widening an Avro `int` in the `api` profile.
+    fn fails_for_generated_code(&self) -> bool {
+        false
+    }
+
     fn element(&self) -> Element;
 
     /// Returns keys that identify the element across proposed versions, to recognize old breaks.

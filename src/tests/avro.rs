@@ -25,6 +25,7 @@ fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<Avr
     let request = AvroOptions {
         directions: &[Direction::Backward],
         encoding: AvroEncoding::Binary,
+        is_enforced: &|_| false,
     };
 
     let mut violations = avro::compare(schemas, &request);
@@ -358,6 +359,7 @@ fn limit_that_only_readers_of_json_reach() {
             &AvroOptions {
                 directions,
                 encoding,
+                is_enforced: &|_| false,
             },
         );
         violations.iter().any(|violation| violation.is_undecided)

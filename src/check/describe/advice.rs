@@ -8,7 +8,11 @@ use foldhash::HashMap;
 use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
 use crate::lang::{AnyViolation, ComparisonResult, Removals, Rollout, Usage};
+use crate::model::rules::generated_code_changed;
 use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
+
+/// Ends the help for steps that keep data readable, but still fail as `GENERATED_CODE_CHANGED`.
+const THEN_ACCEPT: &str = "; then accept the change to generated code";
 
 /// An index of each finding's violations in both directions, regardless of the strategy.
 pub struct Advice<'a> {
@@ -126,7 +130,12 @@ fn how_to_pass(
     let levels = context.levels();
     let errors = errors_in(levels, violations, safe);
     if errors.is_empty() {
-        return Some(how_to_set_strategy(context, &strategy));
+        let mut how = how_to_set_strategy(context, &strategy);
+        let mut nodes = violations.iter().map(|violation| &violation.node);
+        if nodes.any(|node| node.fails_for_generated_code()) {
+            how.push_str(THEN_ACCEPT);
+        }
+        return Some(how);
     }
 
     // Accepting the break locally does not stop a registry or broker from rejecting it.
@@ -152,11 +161,16 @@ fn how_to_pass(
 /// Completes the help for an `edit` that only lets new readers read old data, such as adding an Avro
 /// alias. Unless the strategy only checks that direction, the user must also change the strategy.
 pub fn with_backward_strategy(context: &CheckContext<'_>, edit: String) -> String {
-    if context.options.strategy.directions() == [Direction::Backward] {
-        return edit;
+    let mut help = edit;
+    if context.options.strategy.directions() != [Direction::Backward] {
+        let how = how_to_set_strategy(context, &strategy_for(context, Direction::Backward));
+        help = format!("{help}, upgrade all readers first, and {how}");
     }
-    let how = how_to_set_strategy(context, &strategy_for(context, Direction::Backward));
-    format!("{edit}, upgrade all readers first, and {how}")
+    // An alias does not bring back the old name in generated code.
+    if context.levels().enforces(&generated_code_changed::RULE) {
+        help.push_str(THEN_ACCEPT);
+    }
+    help
 }
 
 /// Names the strategy that checks the same versions as the current one, but only in one direction.

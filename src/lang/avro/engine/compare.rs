@@ -9,14 +9,16 @@ use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{AvroEncoding, AvroReading};
 use crate::lang::avro::rules::violation::{self, AvroCollector, AvroNode};
 use crate::lang::avro::stack::on_large_stack;
-use crate::model::{Direction, OldNew, Violation};
+use crate::model::{Direction, OldNew, Rule, Violation};
 
 /// Options for a comparison.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub struct AvroOptions<'a> {
     /// The directions in which the versions must be compatible.
     pub directions: &'a [Direction],
     pub encoding: AvroEncoding,
+    /// Whether a rule is an error. A changed name or type is only `GENERATED_CODE_CHANGED` if that is one.
+    pub is_enforced: &'a (dyn Fn(&Rule) -> bool + Sync),
 }
 
 /// Returns violations for every difference between two versions, in this order:
@@ -44,7 +46,8 @@ fn find_violations(
     let matching = AvroMatching::new(schemas, &mut budget);
     let diff = AvroDiff::new(&matching, &mut budget);
 
-    let mut collector = AvroCollector::new(schemas, &diff);
+    let new_collector = || AvroCollector::new(&matching, &diff, options.is_enforced);
+    let mut collector = new_collector();
     let mut readings = AvroReadingViolations::new(&matching, options.encoding);
     for &direction in options.directions.iter().rev() {
         readings.add(direction, &mut collector);
@@ -56,7 +59,7 @@ fn find_violations(
             if !options.directions.contains(&direction) {
                 // This direction was not requested, so its violations must not mark changes as
                 // handled. A throwaway collector leaves those changes for `handle_rest`.
-                readings.add(direction, &mut AvroCollector::new(schemas, &diff));
+                readings.add(direction, &mut new_collector());
             }
         }
     }

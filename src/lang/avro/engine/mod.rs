@@ -33,8 +33,8 @@ use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::schema_reconstruction_failed;
 use crate::model::{
-    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, SchemaSize, SourceFile, Version,
-    Violation,
+    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, Profile, SchemaSize, SourceFile,
+    Version, Violation,
 };
 use crate::parallel::lock;
 
@@ -178,7 +178,14 @@ impl AvroEngine {
             .chain([result])
             .reduce(ComparisonResult::join)
             .unwrap_or_default();
-        comparer.settle(&plan.ambiguities, request, certain)
+        let mut result = comparer.settle(&plan.ambiguities, request, certain);
+        let has_changes = request.is_latest() && !result.violations.is_empty();
+        if has_changes && request.levels.profile == Profile::Json {
+            let note =
+                "JSON is only checked in Protobuf, so Avro schemas were compared as binary data";
+            result.diagnostics.note(note);
+        }
+        result
     }
 
     /// Collects the errors from planning the comparisons with all `existing` versions.
@@ -455,6 +462,7 @@ fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Vi
     let options = AvroOptions {
         directions: request.directions(),
         encoding: old.encoding,
+        is_enforced: &|rule| request.levels.enforces(rule),
     };
     compare(schemas, &options)
 }

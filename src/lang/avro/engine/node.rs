@@ -331,6 +331,10 @@ impl Node for EngineNode {
             .is_some_and(|advice| advice.adds_default_symbol())
     }
 
+    fn fails_for_generated_code(&self) -> bool {
+        self.node.changes_code
+    }
+
     fn evidence(&self) -> Option<Box<dyn Evidence>> {
         self.examples.as_ref()?.evidence(self.node.problem()?)
     }

@@ -416,7 +416,7 @@ impl AvroPlanner<'_> {
     /// Reports changes to an IDL file or protocol, excluding changes to its types. Also reports the file
     /// if those changes made it invalid.
     fn add_collection(&mut self, pair: &CollectionPair<'_>) -> Result<()> {
-        let violations = header_violations(pair)?;
+        let violations = header_violations(pair, &self.options.levels)?;
 
         // These changes can invalidate the file even if none of its types changed.
         if (!violations.is_empty() || statements_changed(pair))

@@ -13,10 +13,8 @@ use crate::compiler::schema::FileId;
 use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
 use crate::lang::protobuf::compare::diff::{Replacement, changed_types};
 pub use crate::model::rules::generated_code_changed::RULE;
+use crate::model::rules::generated_code_changed::with_help;
 use crate::wording;
-
-const HELP: &str = "revert the change";
-const ALTERNATIVE: &str = "notify users of the generated code, then accept the change";
 
 const USERS: &str = "code that uses it";
 const IMPORTERS: &str = "code that imports it";
@@ -163,7 +161,7 @@ fn describe_dissolved_file(context: &mut Context<'_, '_>) -> Description {
     let destinations = wording::list(context.changes.iter().map(|change| change.texts().new));
     let effect = describe_effect(IMPORTERS);
     let message = format!("the declarations of {subject} were moved to {destinations}: {effect}");
-    Description::new(message, HELP).or(ALTERNATIVE)
+    with_help(message)
 }
 
 fn describe_effect(affected: &str) -> String {
@@ -241,8 +239,7 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
 
     if change.property == Property::Name && context.node.declarations.new.is_none() {
         let noun = context.node.noun();
-        return Description::new(format!("{noun} {subject} was removed: {effect}"), HELP)
-            .or(ALTERNATIVE);
+        return with_help(format!("{noun} {subject} was removed: {effect}"));
     }
 
     let what = match &change.property {
@@ -264,7 +261,5 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
         Property::Request | Property::Response => format!("{subject} changed from {old} to {new}"),
         _ => format!("the {what} of {subject} changed from {old} to {new}"),
     };
-    Description::new(format!("{message}: {effect}"), HELP)
-        .or(ALTERNATIVE)
-        .label_values(labels)
+    with_help(format!("{message}: {effect}")).label_values(labels)
 }

@@ -8,8 +8,10 @@ use std::collections::BTreeSet;
 use super::collections::CollectionPair;
 use super::types::PairedFile;
 use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
-use crate::model::rules::{added, edited, not_compared};
-use crate::model::{Change, Description, FileViolation, OldNew, Property, Result, with_slashes};
+use crate::model::rules::{added, edited, generated_code_changed, not_compared};
+use crate::model::{
+    Change, Description, FileViolation, LevelPolicy, OldNew, Property, Result, with_slashes,
+};
 
 /// A violation, plus the byte offset of its element in each version that contains it.
 struct HeaderViolation {
@@ -20,7 +22,10 @@ struct HeaderViolation {
 /// Returns violations for changes to a protocol's name and messages, or to the `schema` statement.
 ///
 /// Returns nothing if either version has errors, since the errors are reported instead.
-pub fn header_violations(pair: &CollectionPair<'_>) -> Result<Vec<FileViolation>> {
+pub fn header_violations(
+    pair: &CollectionPair<'_>,
+    levels: &LevelPolicy,
+) -> Result<Vec<FileViolation>> {
     let files = pair.as_ref().map(Option::as_ref);
     let has_errors = |file: &PairedFile<'_>| file.outline().header.is_none();
     let Some(latest) = files.new.or(files.old) else {
@@ -33,7 +38,11 @@ pub fn header_violations(pair: &CollectionPair<'_>) -> Result<Vec<FileViolation>
     let headers = files.map(|file| file?.outline().header.as_deref());
     let mut found = message_violations(headers.map(|header| header?.protocol()));
     if let Some(headers) = headers.both() {
-        found.extend(header_violation(headers, &with_slashes(latest.file)));
+        found.extend(header_violation(
+            headers,
+            &with_slashes(latest.file),
+            levels,
+        ));
     }
     if found.is_empty() {
         return Ok(Vec::new());
@@ -64,7 +73,11 @@ fn open(file: &PairedFile<'_>) -> Result<AvroFile> {
 }
 
 /// Reports a change to a protocol's name or annotations, or to the `schema` statement in `file`.
-fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderViolation> {
+fn header_violation(
+    headers: OldNew<&AvroHeader>,
+    file: &str,
+    levels: &LevelPolicy,
+) -> Option<HeaderViolation> {
     let violation = match (headers.old, headers.new) {
         (AvroHeader::Empty, AvroHeader::Empty) => return None,
         (AvroHeader::Schema { json: old, .. }, AvroHeader::Schema { json: new, .. })
@@ -73,7 +86,7 @@ fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderVi
             return None;
         }
         (AvroHeader::Protocol(old), AvroHeader::Protocol(new)) => {
-            protocol_violation(OldNew { old, new })?
+            protocol_violation(OldNew { old, new }, levels)?
         }
         _ => edit_violation(
             file,
@@ -84,8 +97,24 @@ fn header_violation(headers: OldNew<&AvroHeader>, file: &str) -> Option<HeaderVi
     Some(HeaderViolation { violation, offsets })
 }
 
-fn protocol_violation(protocols: OldNew<&AvroProtocol>) -> Option<FileViolation> {
-    let OldNew { old, new } = protocols.map(|protocol| &protocol.name);
+fn protocol_violation(
+    protocols: OldNew<&AvroProtocol>,
+    levels: &LevelPolicy,
+) -> Option<FileViolation> {
+    let names = protocols.map(|protocol| &protocol.name);
+    let OldNew { old, new } = names;
+
+    // A protocol without messages only groups types, so nobody calls its generated interface.
+    let rule = &generated_code_changed::RULE;
+    if old != new && !protocols.old.messages.is_empty() && levels.enforces(rule) {
+        let description = generated_code_changed::with_help(format!(
+            "protocol `{old}` was renamed to `{new}`, which renames its generated interface"
+        ));
+        let mut violation = FileViolation::file_level(rule, new, description);
+        violation.changes.push(Change::new(Property::Name, names));
+        return Some(violation);
+    }
+
     let message = if old != new {
         format!("protocol `{old}` was renamed to `{new}`")
     } else if protocols.old.attributes != protocols.new.attributes {

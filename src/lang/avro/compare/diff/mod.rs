@@ -17,7 +17,7 @@ use foldhash::HashSet;
 use self::renames::{AvroRenameGuesser, UnpairedField};
 use super::budget::AvroBudget;
 use super::matching::{AvroMatching, AvroTypePair};
-use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroType, TypeId};
+use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Change, OldNew, Property};
 use crate::wording::shorten;
 
@@ -314,6 +314,13 @@ impl AvroDiffer<'_> {
 }
 
 impl AvroEdit {
+    /// Returns both versions of the declaration, if it is a field that both `schemas` have.
+    pub fn fields<'s>(&self, schemas: OldNew<&'s AvroSchema>) -> Option<OldNew<&'s AvroField>> {
+        let declarations = schemas.zip(self.declarations);
+        let fields = declarations.map(|(schema, declaration)| schema.field(declaration?));
+        fields.both()
+    }
+
     /// Creates the edit for an added field or symbol.
     fn added_member(
         owners: OldNew<&AvroType>,

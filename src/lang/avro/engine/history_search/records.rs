@@ -10,12 +10,15 @@ use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, FieldKey, TypeId};
 use crate::lang::avro::confluent_check::incompatibilities;
 use crate::lang::avro::engine::node::SchemaPair;
+use crate::lang::avro::readability::{AvroEncoding, AvroReading, ProblemKind};
+use crate::lang::avro::rules::avro_value_not_readable;
 use crate::lang::avro::rules::violation::AvroNode;
+use crate::lang::avro::stack::on_large_stack;
 use crate::lang::node::AnyViolation;
 use crate::model::rules::name_reused;
 use crate::model::{
-    Change, Description, Direction, Incomplete, IncompleteCause, MissingData, OldNew, Origin,
-    Property, Violation,
+    Change, DedupKey, Description, Direction, Incomplete, IncompleteCause, MissingData, OldNew,
+    Origin, Property, Violation,
 };
 use crate::wording::shorten_value;
 
@@ -75,18 +78,24 @@ impl<'a> TrackedRecord<'a> {
         Some(self.pair.old.as_ref()?.locate(self.types.old.offset)?.file)
     }
 
-    fn violation(&self, field: &AvroField, types: OldNew<&AvroSchema>, when: &str) -> AnyViolation {
+    fn violation(&self, field: &AvroField, change: Change, when: &str) -> AnyViolation {
         let element = format!("{}.{}", self.types.new.label(), field.name);
-        let types = types.map(|schema| shorten_value(schema.describe(schema.root)));
-        let message = format!(
-            "new field `{element}` cannot read old values: the name had type {} {when}",
-            types.old
-        );
+        let old = change.texts().old;
+        // A transitive strategy also reports the break. The same key makes the two one finding.
+        let (problem, dedup_key) = if change.property == Property::Type {
+            let problem = "cannot read old values: the name had type";
+            (problem, DedupKey::Property(Property::Type))
+        } else {
+            let problem = "misreads old values: they were written as";
+            (problem, DedupKey::Rule(avro_value_not_readable::RULE.id))
+        };
+        let message = format!("new field `{element}` {problem} {old} {when}");
         let description = Description::new(message, "use a new name, or restore the old type");
         let node = AvroNode::described(OldNew::only_new(field.offset), description);
-        let changes = vec![Change::new(Property::Type, types)];
-        self.pair
-            .attach(Violation::new(&name_reused::RULE, element, changes, node))
+        self.pair.attach(Violation {
+            dedup_key,
+            ..Violation::new(&name_reused::RULE, element, vec![change], node)
+        })
     }
 }
 
@@ -176,14 +185,29 @@ impl ReusedNames {
                 old: &writer,
                 new: &reader,
             };
-            match incompatibilities(types, Direction::Backward).as_deref() {
-                Some([]) => {}
-                Some(_) => self
-                    .violations
-                    .push(record.violation(field, types, &earlier.when)),
-                None => self.has_reached_limit = true,
+            if let Some(change) = self.breaking_change(types) {
+                let violation = record.violation(field, change, &earlier.when);
+                self.violations.push(violation);
             }
         }
+    }
+
+    /// Returns the change of type, unit or scale that keeps the new type from reading old values, if any.
+    fn breaking_change(&mut self, types: OldNew<&AvroSchema>) -> Option<Change> {
+        let mismatches = incompatibilities(types, Direction::Backward);
+        self.has_reached_limit |= mismatches.is_none();
+        if !mismatches?.is_empty() {
+            let texts = types.map(|schema| shorten_value(schema.describe(schema.root)));
+            return Some(Change::new(Property::Type, texts));
+        }
+
+        // Avro's own check ignores logical types.
+        let reading =
+            on_large_stack(|| AvroReading::new(types, Direction::Backward, AvroEncoding::Binary));
+        self.has_reached_limit |= reading.as_ref().is_none_or(|reading| reading.is_incomplete);
+        let mut problems = reading?.problems.into_iter();
+        let misread = problems.find(|problem| problem.kind == ProblemKind::Scale)?;
+        Some(misread.change)
     }
 
     pub fn incomplete(&self) -> Option<Incomplete> {

@@ -4,6 +4,7 @@ use std::mem;
 
 use foldhash::{HashMap, HashSet};
 
+use super::generated_code::{self, GeneratedCode};
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
 use super::{displaced_fields, unneeded_defaults};
@@ -11,7 +12,8 @@ use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
-use crate::model::{Change, Direction, OldNew, Property, Violation, WriterReader};
+use crate::model::rules::generated_code_changed;
+use crate::model::{Change, Direction, OldNew, Property, Rule, Violation, WriterReader};
 
 /// Creates violations and tracks which changes they cover.
 pub struct AvroCollector<'a> {
@@ -21,6 +23,10 @@ pub struct AvroCollector<'a> {
     /// if one type replaced several others.
     by_key: HashMap<ChangeKey, Vec<AvroChangeId>>,
     handled: HashSet<AvroChangeId>,
+    is_enforced: &'a dyn Fn(&Rule) -> bool,
+    /// The changes that alter generated code, and that no other rule has failed yet. Empty unless
+    /// `GENERATED_CODE_CHANGED` is enforced.
+    code_changes: HashSet<AvroChangeId>,
 }
 
 /// Identifies a change by its edit index and its index within that edit.
@@ -31,26 +37,41 @@ struct AvroChangeId {
 }
 
 impl<'a> AvroCollector<'a> {
-    pub fn new(schemas: OldNew<&'a AvroSchema>, diff: &'a AvroDiff) -> Self {
+    pub fn new(
+        matching: &AvroMatching<'a>,
+        diff: &'a AvroDiff,
+        is_enforced: &'a dyn Fn(&Rule) -> bool,
+    ) -> Self {
+        let code = is_enforced(&generated_code_changed::RULE).then(|| GeneratedCode::new(matching));
+        let mut code_changes = HashSet::default();
         let mut by_key: HashMap<ChangeKey, Vec<AvroChangeId>> = HashMap::default();
         for (edit_index, edit) in diff.edits.iter().enumerate() {
             let Some(declarations) = edit.declarations.both() else {
                 continue;
             };
+            let in_code = code
+                .as_ref()
+                .map_or_else(Vec::new, |code| code.affected_properties(edit));
             for (change_index, change) in edit.changes.iter().enumerate() {
-                let key = ChangeKey::new(declarations.new, change.property.clone());
-                by_key.entry(key).or_default().push(AvroChangeId {
+                let id = AvroChangeId {
                     edit: edit_index,
                     change: change_index,
-                });
+                };
+                let key = ChangeKey::new(declarations.new, change.property.clone());
+                by_key.entry(key).or_default().push(id);
+                if in_code.contains(&change.property) {
+                    code_changes.insert(id);
+                }
             }
         }
 
         Self {
-            schemas,
+            schemas: matching.schemas,
             diff,
             by_key,
             handled: HashSet::default(),
+            is_enforced,
+            code_changes,
         }
     }
 
@@ -72,6 +93,9 @@ impl<'a> AvroCollector<'a> {
             let mut violation = problem.into_violation(rename);
             for key in &causes {
                 self.give_changes(key, &mut violation);
+            }
+            if let Some(rename) = rename {
+                self.give_code_change(name_changes(rename).new, &mut violation);
             }
             violations.push(violation);
         }
@@ -103,7 +127,8 @@ impl<'a> AvroCollector<'a> {
             // Don't report lost values for an aliased field that the reader already fails on. A
             // second error would add nothing.
             if !(rename.has_alias() && field.is_some_and(|field| failing.contains(&field))) {
-                self.mark_names_as_handled(rename);
+                let OldNew { old, new } = name_changes(rename);
+                self.handled.extend([old, new]);
                 lost.push((problem, Some(rename)));
             }
         }
@@ -132,7 +157,7 @@ impl<'a> AvroCollector<'a> {
         violations
     }
 
-    /// Returns one violation for each unhandled change.
+    /// Returns one violation for each change that is unhandled, or that only fails for its generated code.
     fn handle_leftovers(&self) -> Vec<Violation<AvroNode>> {
         let mut violations = Vec::new();
         let mut leftovers = AvroLeftovers::new(self.schemas);
@@ -142,7 +167,9 @@ impl<'a> AvroCollector<'a> {
                     edit: edit_index,
                     change: change_index,
                 };
-                if !self.handled.contains(&id) {
+                if self.code_changes.contains(&id) {
+                    violations.push(generated_code::violation(edit, change));
+                } else if !self.handled.contains(&id) {
                     let cause = leftovers.cause(edit, change);
                     let changes = vec![change.clone()];
                     violations.push(cause.violation(edit.element.clone(), changes, edit.offsets));
@@ -150,13 +177,6 @@ impl<'a> AvroCollector<'a> {
             }
         }
         violations
-    }
-
-    /// Prevents a renamed field's old and new names from being reported again.
-    fn mark_names_as_handled(&mut self, rename: &AvroFieldRename) {
-        // A field's rename, addition or removal is always the first change in its edit.
-        let OldNew { old, new } = rename.edits.map(|edit| AvroChangeId { edit, change: 0 });
-        self.handled.extend([old, new]);
     }
 
     /// Creates the problem for a renamed field whose values are lost.
@@ -184,6 +204,7 @@ impl<'a> AvroCollector<'a> {
     fn give_changes(&mut self, key: &ChangeKey, violation: &mut Violation<AvroNode>) {
         for id in self.by_key.remove(key).unwrap_or_default() {
             self.handled.insert(id);
+            self.give_code_change(id, violation);
 
             let edit = &self.diff.edits[id.edit];
             let change = &edit.changes[id.change];
@@ -202,6 +223,20 @@ impl<'a> AvroCollector<'a> {
                 });
         }
     }
+
+    /// Leaves a change of generated code to `violation` if that fails the check, so that one edit is one
+    /// error. A mere warning must not hide the change.
+    fn give_code_change(&mut self, id: AvroChangeId, violation: &mut Violation<AvroNode>) {
+        if (self.is_enforced)(violation.rule) {
+            violation.node.changes_code |= self.code_changes.remove(&id);
+        }
+    }
+}
+
+/// Returns the changes that remove a renamed field's old name and add its new one.
+fn name_changes(rename: &AvroFieldRename) -> OldNew<AvroChangeId> {
+    // A field's rename, addition or removal is always the first change in its edit.
+    rename.edits.map(|edit| AvroChangeId { edit, change: 0 })
 }
 
 /// Returns the offset of the reader's field if the problem is a missing or unusable default.

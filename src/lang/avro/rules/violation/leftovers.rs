@@ -76,23 +76,18 @@ impl<'a> AvroLeftovers<'a> {
     }
 
     fn allows_old_default(&mut self, edit: &AvroEdit) -> bool {
-        self.fields(edit).is_some_and(|OldNew { old, new }| {
-            let is_valid = |default| self.restored_defaults.is_valid(default, new.type_id);
-            old.default.as_ref().is_some_and(is_valid)
-        })
+        edit.fields(self.schemas)
+            .is_some_and(|OldNew { old, new }| {
+                let is_valid = |default| self.restored_defaults.is_valid(default, new.type_id);
+                old.default.as_ref().is_some_and(is_valid)
+            })
     }
 
     /// Whether only the old version has the attribute `key` on the field itself.
     fn field_lost(&self, edit: &AvroEdit, key: &str) -> bool {
         let has_key = |field: &AvroField| field.properties.iter().any(|member| *member.key == *key);
-        self.fields(edit)
+        edit.fields(self.schemas)
             .is_some_and(|OldNew { old, new }| has_key(old) && !has_key(new))
-    }
-
-    fn fields(&self, edit: &AvroEdit) -> Option<OldNew<&'a AvroField>> {
-        let declarations = self.schemas.zip(edit.declarations);
-        let fields = declarations.map(|(schema, declaration)| schema.field(declaration?));
-        fields.both()
     }
 
     /// Returns whether a change to an existing declaration is known to be harmless.
@@ -112,7 +107,7 @@ impl<'a> AvroLeftovers<'a> {
     /// Any other change to a default also passes schema resolution. However, it affects the field's
     /// value in data that predates the field, and in records built without setting it.
     fn keeps_meaning_of_default(&mut self, edit: &AvroEdit) -> bool {
-        let Some(fields) = self.fields(edit) else {
+        let Some(fields) = edit.fields(self.schemas) else {
             return false;
         };
         if self.old_defaults.has_invalid_default(fields.old) {

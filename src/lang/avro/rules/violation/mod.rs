@@ -1,12 +1,14 @@
 //! Turns read problems and diff changes into violations. Start at [`AvroCollector`].
 //!
 //! `problems` maps each kind of read problem to a rule. `collector` attaches the changes that
-//! caused each violation, and `leftovers` classifies the remaining changes.
+//! caused each violation, `generated_code` finds those that alter a getter or class, and `leftovers`
+//! classifies the remaining changes.
 
 mod problems;
 mod node;
 mod unneeded_defaults;
 mod displaced_fields;
+mod generated_code;
 mod leftovers;
 mod collector;
 

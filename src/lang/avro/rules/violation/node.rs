@@ -21,6 +21,8 @@ pub struct AvroNode {
     words: AvroWords,
     /// The field rename that causes the violation. All of its violations get the same help.
     pub(in crate::lang::avro) rename: Option<Box<AvroFieldRename>>,
+    /// Whether the violation takes the place of a `GENERATED_CODE_CHANGED` error.
+    pub(in crate::lang::avro) changes_code: bool,
 }
 
 /// The source of a violation's description.
@@ -40,6 +42,7 @@ impl AvroNode {
             offsets,
             words,
             rename: None,
+            changes_code: false,
         }
     }
 
@@ -180,6 +183,7 @@ impl AvroCause {
             offsets,
             words: AvroWords::OfRule(self),
             rename: None,
+            changes_code: false,
         };
         Violation::new(rule, element, changes, node)
     }
