@@ -250,13 +250,18 @@ fn notes(
 /// Checks each version of a history against its predecessors.
 fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
     let has_schema = !context.history.has_no_schema();
-    let audit = Audit::new(context);
+    // Versions without files would all be compatible with each other.
+    let is_excluded = validate::all_excluded(context).is_some();
+    let (audit, mut verdict) = if is_excluded {
+        (Audit::default(), RegistryVerdict::Unknown)
+    } else {
+        (Audit::new(context), RegistryVerdict::Accepted)
+    };
     let mut diagnostics = validate::of_audit(context);
-    if audit.matrix.is_none() {
+    if audit.matrix.is_none() && !is_excluded {
         diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
     }
 
-    let mut verdict = RegistryVerdict::Accepted;
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
     for (proposed, results) in audit.results_by_version.into_iter().enumerate() {

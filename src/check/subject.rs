@@ -129,6 +129,7 @@ impl Subject {
             strategy: self.strategy,
             profile: self.profile,
             options_for_registry: self.options_for_registry(),
+            names_both_versions: self.is_changelog && self.name.is_none(),
             find_rule: Rule::named,
         }
     }

@@ -262,7 +262,7 @@ pub fn error(context: &CheckContext<'_>, kind: ErrorKind, message: &str) -> Inpu
 
 /// Reports that every file in every version is excluded. This is normal when checking a project
 /// whose packages are all unstable, but leaves an audit with no result.
-fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
+pub fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
     if context.subject.inputs.exclude.is_empty() {
         return None;
     }

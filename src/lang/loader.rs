@@ -8,14 +8,16 @@ use super::{Language, LanguageCaches, LoadSelection};
 use crate::model::{Exclusions, Result, Version, is_test_or_third_party};
 use crate::vfs::{DirectoryFile, FileTree, MaxSize, Workspace, absolute_path, path_below};
 
-/// Reads schema files.
+/// Reads schema files. Clones share their caches.
+#[derive(Clone)]
 pub struct Loader {
     pub options: FileOptions,
     pub workspace: Workspace,
-    pub(super) caches: LanguageCaches,
+    pub(super) caches: Arc<LanguageCaches>,
 }
 
 /// Options that apply to all languages.
+#[derive(Clone)]
 pub struct FileOptions {
     /// The `-I` directories, in order.
     pub import_paths: Vec<PathBuf>,
@@ -135,7 +137,7 @@ impl Loader {
         Self {
             options,
             workspace,
-            caches: LanguageCaches::default(),
+            caches: Arc::default(),
         }
     }
 
@@ -182,7 +184,7 @@ impl Loader {
 /// This is the first of the following that contains `directory`: the repository root, the outermost
 /// `-I` directory, the directory of the settings file, or `directory` itself. Protobuf imports can also
 /// reach a [`VersionRoot`] above it.
-pub(super) fn highest_importable_directory(
+pub fn highest_importable_directory(
     tree: &FileTree,
     directory: &Path,
     options: &FileOptions,

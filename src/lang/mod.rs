@@ -28,7 +28,7 @@ pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
     DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportPathOwner, Loader, SearchScope,
-    SharedTypes, VersionRoot,
+    SharedTypes, VersionRoot, highest_importable_directory,
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;

@@ -17,10 +17,12 @@ pub struct Rollout {
     /// Whether a member took the number of another one in an earlier version. No later version can undo
     /// that, so it does not fail the check, but the oldest data is still misread.
     pub has_inherited_reuse: bool,
-    /// Whether a Protobuf field changed both its name and its type, so that another field has probably taken
-    /// its number. No order makes an old `dry_run: true` mean `MODE_LIVE`. Also set if an Avro field seems
-    /// renamed without an alias, which loses its values in any order.
-    pub replaces_field: bool,
+    /// Whether the values of an old field are lost in any order.
+    ///
+    /// If a Protobuf field changes both its name and its type, another field has probably taken its number,
+    /// and no order makes an old `dry_run: true` mean `MODE_LIVE`. An Avro field loses its values if it seems
+    /// renamed without an alias.
+    pub loses_field_values: bool,
     /// Whether an Avro file that may be a topic's union gained or lost a type. If it is one, readers
     /// fail on the type that they lack.
     pub changes_union: bool,
@@ -60,14 +62,17 @@ impl Rollout {
             Removals::RequiredAvroFields => directions != [Direction::Backward],
             Removals::Other => true,
         };
-        has_unsafe_removal || self.has_inherited_reuse || self.replaces_field || self.changes_union
+        has_unsafe_removal
+            || self.has_inherited_reuse
+            || self.loses_field_values
+            || self.changes_union
     }
 
     fn join(self, other: Self) -> Self {
         Self {
             removals: self.removals.max(other.removals),
             has_inherited_reuse: self.has_inherited_reuse || other.has_inherited_reuse,
-            replaces_field: self.replaces_field || other.replaces_field,
+            loses_field_values: self.loses_field_values || other.loses_field_values,
             changes_union: self.changes_union || other.changes_union,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,

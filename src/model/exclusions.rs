@@ -1,6 +1,6 @@
 //! Patterns for `--exclude` and for the paths in `[[allow]]`.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 use foldhash::HashSet;
@@ -39,12 +39,8 @@ impl PathPatterns {
         parse_glob(pattern).map(drop)
     }
 
-    /// Whether a pattern matches a relative path, or one of its parent directories.
-    pub fn matches(&self, path: &str) -> bool {
-        !self.0.is_empty() && with_parents(path).any(|path| self.0.is_match(path))
-    }
-
-    /// Returns the indices of the patterns that [match](Self::matches), possibly with duplicates.
+    /// Returns the indices of the patterns that match a relative path or one of its parent directories,
+    /// possibly with duplicates.
     pub fn matching(&self, path: &str) -> impl Iterator<Item = usize> {
         with_parents(path).flat_map(|path| self.0.matches(path))
     }
@@ -75,6 +71,10 @@ fn with_parents(path: &str) -> impl Iterator<Item = &str> {
 #[derive(Clone, Debug, Default)]
 pub struct Exclusions {
     paths: PathPatterns,
+    /// The indices of the `paths` that exclude all of a named directory, and so only match relative to it.
+    only_relative: Vec<usize>,
+    /// The indices of the `paths` that exclude a named file, and so match nothing.
+    ignored: Vec<usize>,
     namespaces: Vec<String>,
     /// The files of saved releases that would stand in for changed sources, relative to the repository. The
     /// user did not exclude them, so reports do not count them.
@@ -110,6 +110,46 @@ impl Exclusions {
         }
     }
 
+    /// Returns the exclusions for a `directory` that the user names, or `None` if no pattern excludes it as a
+    /// whole. `files` are its schemas. All paths are relative to the repository.
+    ///
+    /// Such a pattern matches all the files, and would match one with any other name. So `released/`,
+    /// `released/**` and `released/*.proto` can exclude `released` as a whole. `released/drafts/` does not,
+    /// even if there are only drafts.
+    pub fn including_directory(&self, directory: &Path, files: &[PathBuf]) -> Option<Self> {
+        let any_file = directory
+            .join("*")
+            .with_extension(files.first()?.extension()?);
+        let mut whole = self.patterns_matching(&any_file);
+        whole.retain(|pattern| {
+            files
+                .iter()
+                .all(|file| self.patterns_matching(file).contains(pattern))
+        });
+        (!whole.is_empty()).then(|| Self {
+            only_relative: whole,
+            ..self.clone()
+        })
+    }
+
+    /// Like [`Self::including_directory`], but for a single file, which a pattern can also match by name.
+    pub fn including_file(&self, file: &Path) -> Option<Self> {
+        let mut ignored = self.patterns_matching(file);
+        ignored.extend(self.patterns_matching(file.file_name()?.as_ref()));
+        (!ignored.is_empty()).then(|| Self {
+            ignored,
+            ..self.clone()
+        })
+    }
+
+    /// Returns the indices of the patterns that apply to a path in the repository.
+    fn patterns_matching(&self, path: &Path) -> Vec<usize> {
+        let mut patterns: Vec<_> = self.paths.matching(&with_slashes(path)).collect();
+        patterns
+            .retain(|index| !self.only_relative.contains(index) && !self.ignored.contains(index));
+        patterns
+    }
+
     /// Whether the file at this path in the repository is a saved copy.
     pub fn is_saved_copy(&self, file: &Path) -> bool {
         !self.saved_copies.is_empty() && self.saved_copies.contains(&with_slashes(file))
@@ -125,16 +165,25 @@ impl Exclusions {
         !self.namespaces.is_empty()
     }
 
-    pub fn excludes_path(&self, path: &str) -> bool {
-        self.paths.matches(path)
+    /// Whether a pattern matches a path that is relative to the repository.
+    pub fn excludes_path(&self, path: &Path) -> bool {
+        self.has_paths() && !self.patterns_matching(path).is_empty()
+    }
+
+    /// Whether a pattern matches a path that is relative to the checked directory.
+    pub fn excludes_name(&self, name: &str) -> bool {
+        self.paths
+            .matching(name)
+            .any(|index| !self.ignored.contains(&index))
     }
 
     /// Whether `file` is a saved copy, or matches a pattern either as it is or relative to the `checked`
     /// directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
-        let mut paths = std::iter::once(file).chain(file.strip_prefix(checked));
+        let is_excluded = |name| self.excludes_name(&with_slashes(name));
         self.is_saved_copy(file)
-            || (self.has_paths() && paths.any(|path| self.excludes_path(&with_slashes(path))))
+            || self.excludes_path(file)
+            || (self.has_paths() && file.strip_prefix(checked).is_ok_and(is_excluded))
     }
 
     pub fn excludes_namespace(&self, namespace: &str) -> bool {

@@ -8,6 +8,7 @@ use crate::lang::{FileOptions, Loader};
 use crate::model::{ErrorKind, Exclusions, InputError, Result};
 use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
+#[derive(Clone)]
 pub struct LoadContext<'a> {
     pub inputs: &'a Inputs,
 
@@ -35,6 +36,15 @@ impl<'a> LoadContext<'a> {
             inputs,
             loader: Loader::new(options, inputs.workspace()),
         }
+    }
+
+    /// Returns a context that shares this one's caches, but has other `exclusions`, if any are given.
+    pub fn excluding(&self, exclusions: Option<&Arc<Exclusions>>) -> Self {
+        let mut context = self.clone();
+        if let Some(exclusions) = exclusions {
+            context.loader.options.exclusions = Arc::clone(exclusions);
+        }
+        context
     }
 
     pub fn exclusions(&self) -> &Arc<Exclusions> {

@@ -32,6 +32,7 @@ use crate::parallel;
 const MANY_RUNS: usize = 3;
 
 /// The comparisons of all versions.
+#[derive(Default)]
 pub struct Audit {
     /// For each version, the results selected by the strategy, with only the violations that the
     /// version introduced.

@@ -55,7 +55,7 @@ impl<'a> Advice<'a> {
             // Readers fail on a type that their Avro union lacks. `Forward` means that clients go first, and
             // they would call endpoints that old servers do not have.
             if has_unsafe_removal
-                || rollout.replaces_field
+                || rollout.loses_field_values
                 || rollout.changes_union
                 || (direction == Direction::Forward && rollout.adds_endpoints)
             {

@@ -85,7 +85,7 @@ pub struct AuditResult {
     pub sources: Vec<String>,
     /// All versions, oldest first.
     pub versions: Vec<Arc<Version>>,
-    /// The compatibility matrix. `None` if the history is too large or contains no schema.
+    /// The compatibility matrix. `None` if the history is too large, contains no schema, or is all excluded.
     pub matrix: Option<Matrix>,
     /// For a topic, the clients that the broker rejects.
     pub(crate) rejected_clients: Option<RejectedClients>,

@@ -5,6 +5,7 @@
 //! each rule gets.
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::entry::{Entry, Severity};
 use super::printer::Style;
@@ -194,11 +195,17 @@ impl<'a> ReportSection<'a> {
         } else {
             format!("{} more", rest.len())
         };
-        let mut names = Vec::new();
-        for entry in rest.iter().take(MAX_NAMED) {
-            names.push(format!("`{}`", wording::cut(&entry.element())));
+        // The errors in a directory are all named after that input, such as `.`.
+        if self.first().finding().is_none() && rest.iter().map(Entry::element).all_equal() {
+            return Some(format!("{number} {SEE_VERBOSE}"));
         }
-        if rest.len() > MAX_NAMED {
+
+        let mut names = Vec::new();
+        let mut elements = rest.iter().map(Entry::element).unique();
+        for element in elements.by_ref().take(MAX_NAMED) {
+            names.push(format!("`{}`", wording::cut(&element)));
+        }
+        if elements.next().is_some() {
             names.push("…".to_owned());
         }
         Some(format!("{number}: {} {SEE_VERBOSE}", words::commas(names)))

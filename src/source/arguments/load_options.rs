@@ -16,6 +16,9 @@ pub struct LoadOptions<'a> {
     /// The options in use that only make sense with the versions of a registry, such as `--as`. The text is
     /// ready for the error that reports a baseline of another kind.
     pub options_for_registry: Option<&'static str>,
+    /// Whether the proposed source is a version that the user names, as in `diff OLD NEW`. It is then read
+    /// even if it is excluded.
+    pub names_both_versions: bool,
     /// Resolves rule IDs in accept files. Supplied by the caller, which has the full rule list.
     pub find_rule: RuleLookup,
 }

@@ -181,7 +181,7 @@ impl<'a> JobLoader<'a> {
         };
         let roots = OldNew { old, new }.map(|version| version.root.as_ref());
 
-        let loader = &self.context.loader;
+        let loader = &self.context.excluding(new.exclusions.as_ref()).loader;
         let list = |TreePath { tree, path }: &TreePath, omitted: &BTreeSet<PathBuf>| {
             loader.list(tree, path).map(|mut listing| {
                 listing
@@ -314,10 +314,11 @@ impl<'a> JobLoader<'a> {
         selection: &LoadSelection,
         query: RegistryQuery<'_>,
     ) -> History {
-        // The cache key includes neither the selection, nor the commit that `read` records, nor the query.
+        // The cache key lacks the selection, the commit that `read` records, the exclusions and the query.
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
             || planned.commit.is_some()
+            || planned.exclusions.is_some()
             || matches!(planned.source, VersionSource::Registry(_));
         if depends_on_job {
             return read(self.context, planned, selection, query);
@@ -400,6 +401,7 @@ fn read(
     selection: &LoadSelection,
     query: RegistryQuery<'_>,
 ) -> History {
+    let context = &context.excluding(planned.exclusions.as_ref());
     let version = &planned.version;
     let tree = planned.source.place().map(|place| place.tree.clone());
     let files = tree.clone().unwrap_or_else(|| context.workspace().disk());

@@ -16,6 +16,7 @@ use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, Provenance};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
@@ -94,13 +95,14 @@ fn of_directory(
     roots: &[String],
     diagnostics: &mut Diagnostics,
 ) -> Result<Vec<Job>> {
-    let series = Series::below(context, directory, Intent::Versions)?;
+    let within = &named_versions::context_within(context, directory);
+    let series = Series::below(within, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
         ensure_first_version(context, directory, &series)?;
     }
 
     let split = notes_on_split(&series)?;
-    let histories = covered_histories(context, directory, series, roots)?;
+    let histories = covered_histories(within, directory, series, roots)?;
     let plan = |history: &Series| Job {
         provenance: Provenance {
             kind: HistoryKind::Explicit,
@@ -118,7 +120,11 @@ fn of_directory(
         notes.extend(note_on_other_files(directory, &histories)?);
         diagnostics.extend(notes.into_iter().map(Diagnostic::Note));
     }
-    Ok(histories.iter().map(plan).collect())
+    let mut jobs = histories.iter().map(plan).collect_vec();
+    for job in &mut jobs {
+        named_versions::include(context, &mut job.versions);
+    }
+    Ok(jobs)
 }
 
 /// Whether the names of all entries form one sequence: they have the same prefix, and no version occurs
@@ -262,6 +268,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     if tracked.diff_since(latest)?.differs(&tracked.path) {
         job.versions.push(PlannedVersion::at(&disk.at(path), None));
     }
+    named_versions::include(context, &mut job.versions);
     Ok(Some(job))
 }
 

@@ -8,6 +8,7 @@ use super::directories::baseline_directory::BaselineDirectory;
 use super::directories::layout::in_version_order;
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Job, PlannedVersion};
+use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{NameResolver, Source};
@@ -46,13 +47,24 @@ impl BaselinePlanner<'_> {
         });
         for source in earlier.unwrap_or(sources) {
             self.job.provenance.base = None;
+            let first = self.job.versions.len();
             if let Err(error) = self.add_source(source) {
                 self.job
                     .versions
                     .push(PlannedVersion::unavailable(source.origin(), error));
             }
+            if self.overrides_exclusions(source) {
+                named_versions::include(self.context, &mut self.job.versions[first..]);
+            }
         }
         Ok(())
+    }
+
+    /// Whether the versions of `source` are read even if they are excluded. If the proposed side is excluded
+    /// too, that would report all their types as removed.
+    fn overrides_exclusions(&self, source: &Source) -> bool {
+        let is_excluded = |proposed| named_versions::is_wholly_excluded(self.context, proposed);
+        source.bare_revision().is_none() && !self.proposed.is_some_and(is_excluded)
     }
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
@@ -103,7 +115,7 @@ impl BaselinePlanner<'_> {
             .proposed
             .and_then(|source| self.context.locate(source).ok()?);
         BaselineDirectory {
-            context: self.context,
+            context: &named_versions::context_within(self.context, place),
             directory: place,
             proposed,
         }
@@ -131,6 +143,11 @@ impl BaselinePlanner<'_> {
             }
             _ => Vec::new(),
         };
+        let context = if self.overrides_exclusions(source) {
+            &named_versions::context_within(self.context, &tracked.place())
+        } else {
+            self.context
+        };
         let NamedCommits {
             snapshots,
             note,
@@ -141,7 +158,7 @@ impl BaselinePlanner<'_> {
             CheckedPath {
                 imports: &imports,
                 first_parent_only: self.proposed.is_none(),
-                ..self.context.checked(&tracked.path)
+                ..context.checked(&tracked.path)
             },
             checked_revision,
         )?;

@@ -8,7 +8,7 @@ use foldhash::HashSet;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
-use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Version};
+use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
@@ -66,6 +66,8 @@ pub struct PlannedVersion {
     pub is_history_directory: bool,
     /// Set if the job has Protobuf versions at several paths.
     pub root: Option<VersionRoot>,
+    /// Replaces the subject's exclusions, if those would empty a [named version](super::named_versions).
+    pub exclusions: Option<Arc<Exclusions>>,
 }
 
 /// Where a version is read from.
@@ -205,6 +207,7 @@ impl PlannedVersion {
             changes: None,
             is_history_directory: false,
             root: None,
+            exclusions: None,
         }
     }
 

@@ -8,6 +8,7 @@
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
 //! | `defaults` | fills in the proposed sources and the baseline |
+//! | `named_versions` | keeps `exclude` from emptying a version that the user names |
 //! | `git` | follows a proposed path through git, and plans one version per commit |
 //! | `directories` | recognizes history directories, and compares their entries |
 //! | `existing` | expands a baseline to versions |
@@ -19,6 +20,7 @@
 
 mod job;
 mod defaults;
+mod named_versions;
 mod git;
 mod directories;
 mod existing;

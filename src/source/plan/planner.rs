@@ -22,7 +22,7 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use super::{saved_copies, version_roots};
+use super::{named_versions, saved_copies, version_roots};
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -67,9 +67,17 @@ impl SubjectPlan {
                 plan,
             };
             for source in &operands.proposed {
+                let first = planner.plan.jobs.len();
                 if let Err(error) = planner.add_source(source, &operands) {
                     planner.plan.diagnostics.push(error);
                     planner.skip(source, SkipReason::InputError);
+                }
+                if options.names_both_versions
+                    && named_versions::is_wholly_excluded(context, source)
+                {
+                    for job in &mut planner.plan.jobs[first..] {
+                        named_versions::include(context, &mut job.versions);
+                    }
                 }
             }
             for source in &context.inputs.against {

@@ -292,7 +292,7 @@ impl Engine for AvroEngine {
         let exclusions = &self.options.exclusions;
         if let Some(set) = self.set(index) {
             let set = set.files()?;
-            size.files = paired_files(set, exclusions)
+            size.files = paired_files(set)
                 .iter()
                 .filter(|file| file.is_checked(exclusions))
                 .count();
@@ -329,7 +329,7 @@ impl Comparer<'_> {
         let violations = compare_schemas(self.request, schemas);
         let mut nodes = violations.iter().map(|violation| &violation.node);
         let rollout = Rollout {
-            replaces_field: self.request.is_latest()
+            loses_field_values: self.request.is_latest()
                 && nodes.any(AvroNode::is_rename_without_alias),
             removals: classify_removals(&violations),
             adds_defaulted_values: violations

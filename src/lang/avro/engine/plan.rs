@@ -242,10 +242,7 @@ impl AvroPlanner<'_> {
         &mut self,
         file_sets: OldNew<Option<&'f AvroFiles>>,
     ) -> OldNew<Vec<PairedFile<'f>>> {
-        let files = file_sets.map(|set| {
-            set.map(|set| paired_files(set, &self.options.exclusions))
-                .unwrap_or_default()
-        });
+        let files = file_sets.map(|set| set.map(paired_files).unwrap_or_default());
         self.scan(&files);
         files
     }

@@ -111,8 +111,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
             (index_directory(loader, tree, path, &names)?, PathBuf::new())
         }
     };
-    let importer = AvroImporter::new(loader, index)?;
-    let mut set = AvroFiles::new(importer, version, checked, Some(scope));
+    let mut set = AvroFiles::new(loader, index, version, checked, Some(scope))?;
     if let Some(selection) = directory.selection {
         set.omitted.clone_from(&selection.omitted);
         set.shared_types.clone_from(&selection.shared_types);
@@ -134,12 +133,7 @@ fn load_collection(
         path.parent().unwrap_or(Path::new("")),
         &[name],
     )?;
-    let files = AvroFiles::new(
-        AvroImporter::new(loader, index)?,
-        version,
-        name.to_owned(),
-        None,
-    );
+    let files = AvroFiles::new(loader, index, version, name.to_owned(), None)?;
     Ok(AvroSet::Collection(files.parse(name, None)?, files))
 }
 

@@ -14,9 +14,9 @@ use super::document::{AvroDocument, AvroRoot};
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
 use crate::lang::avro::compiler::namespace_of;
-use crate::lang::loader::{SearchScope, SharedTypes};
+use crate::lang::loader::{Loader, SearchScope, SharedTypes};
 use crate::lang::schemas::{Dependency, SetContents};
-use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, Exclusions, InputError, Origin, Result, Version};
 use crate::parallel::lock;
 use crate::wording;
 use crate::wording::simple_name;
@@ -49,6 +49,8 @@ pub struct AvroFiles {
     /// Files that are not part of this version, relative to `checked`.
     pub omitted: BTreeSet<PathBuf>,
     pub shared_types: SharedTypes,
+    /// The exclusions that this version was loaded with.
+    pub exclusions: Arc<Exclusions>,
     /// See [`LoadSelection::move_candidates`](crate::lang::LoadSelection::move_candidates).
     pub move_candidates: Vec<PathBuf>,
     /// Where to look for other versions of the checked types. `None` for a collection, whose index
@@ -170,22 +172,24 @@ impl SetContents for AvroSet {
 
 impl AvroFiles {
     pub(super) fn new(
-        importer: AvroImporter,
+        loader: &Loader,
+        index: Arc<AvroIndex>,
         version: &Arc<Version>,
         checked: PathBuf,
         scope: Option<SearchScope>,
-    ) -> Self {
-        Self {
-            importer,
+    ) -> Result<Self> {
+        Ok(Self {
+            importer: AvroImporter::new(loader, index)?,
             version: Arc::clone(version),
             checked,
             omitted: BTreeSet::new(),
             shared_types: SharedTypes::default(),
+            exclusions: Arc::clone(&loader.options.exclusions),
             move_candidates: Vec::new(),
             scope,
             documents: Mutex::default(),
             extracted_size: AtomicUsize::new(0),
-        }
+        })
     }
 
     pub fn index(&self) -> &Arc<AvroIndex> {

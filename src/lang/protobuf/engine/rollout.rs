@@ -18,7 +18,7 @@ pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Directi
         } else {
             Removals::None
         },
-        replaces_field: replaces_field(diff),
+        loses_field_values: replaces_field(diff),
         adds_endpoints: adds_endpoints(diff),
         adds_json_names: adds_json_names(diff, audience, directions),
         ..Rollout::default()

@@ -31,5 +31,11 @@ pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
     }
 
     // Without names, the help is printed only once for many renames.
-    context.or_if_meaning_changed(Description::new(message, "keep the old name"))
+    let help = match context.fields().both() {
+        Some(OldNew { old, new }) if old.json_name() != new.json_name() => {
+            "keep the old name, because JSON uses it"
+        }
+        _ => "keep the old name",
+    };
+    context.or_if_meaning_changed(Description::new(message, help))
 }

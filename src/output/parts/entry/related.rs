@@ -120,7 +120,7 @@ pub(super) fn details(main: &Finding, related: &[Entry<'_>]) -> Vec<Detail> {
         ));
     }
     if !removed.is_empty() {
-        let names = wording::list(removed.iter().map(|entry| entry.element()));
+        let names = wording::list(removed.iter().map(|entry| entry.element()).unique());
         let headings = removed
             .iter()
             .map(|entry| entry.heading())

@@ -248,11 +248,8 @@ impl<'a> PairedFile<'a> {
 }
 
 /// Returns the files that take part in pairing: every file in scope.
-pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<PairedFile<'a>> {
+pub fn paired_files(set: &AvroFiles) -> Vec<PairedFile<'_>> {
     let index = set.index();
-    let is_excluded =
-        |path: &Path| exclusions.has_paths() && exclusions.excludes_path(&with_slashes(path));
-
     let mut files = Vec::new();
     for (file, entry) in &index.files {
         let Some(path) = paired_path(set, file) else {
@@ -273,9 +270,7 @@ pub fn paired_files<'a>(set: &'a AvroFiles, exclusions: &Exclusions) -> Vec<Pair
             is_named_by_user,
             shared_types: &set.shared_types,
             has_excluded_path: !is_named_by_user
-                && (exclusions.is_saved_copy(file)
-                    || is_excluded(file)
-                    || checked_path.is_some_and(is_excluded)),
+                && set.exclusions.excludes_file(file, &set.checked),
         });
     }
     files

@@ -24,7 +24,7 @@ use crate::compiler::schema::{
 use crate::lang::loader::SharedTypes;
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
-    is_test_or_third_party, with_lf, with_slashes,
+    is_test_or_third_party, with_lf,
 };
 use crate::vfs::without_dots;
 use crate::wording;
@@ -270,12 +270,31 @@ impl FileSet {
         let mut missing = Vec::from_iter(&self.pool.files);
         missing.retain(|file| !names.contains(&file.name) && !packages.contains(&file.package));
 
-        let mut imported: HashSet<_> = other.imports().map(|import| &*import.path).collect();
+        let imports = other.without_drafts(self).flat_map(|file| &file.imports);
+        let mut imported: HashSet<_> = imports.map(|import| &*import.path).collect();
         let direct = missing.iter().filter(|file| imported.contains(&*file.name));
         imported.extend(self.imported_by(direct.copied()));
 
         let missing = missing.into_iter().map(|file| &*file.name);
         missing.filter(|name| imported.contains(name)).collect()
+    }
+
+    /// Returns all files, except the excluded ones that `set` lacks. Nobody compiles such a draft, so it can
+    /// import a deleted file.
+    fn without_drafts<'s>(&'s self, set: &'s Self) -> impl Iterator<Item = &'s File> {
+        // The two can have different roots, as with `shop/order.proto` and `proto/shop/order.proto`.
+        let key = |file: &'s File| (&file.package, file.name.rsplit('/').next());
+        let mut unmatched: HashSet<_> = set.pool.files.iter().map(key).collect();
+        for file in self.production_files() {
+            unmatched.remove(&key(file));
+        }
+
+        self.pool
+            .file_ids()
+            .filter(move |id| {
+                !self.excluded.contains(id) || unmatched.contains(&key(&self.pool[*id]))
+            })
+            .map(|id| &self.pool[id])
     }
 
     /// Fails if this is a descriptor set that leaves out a bundled file which `importers` need. Under
@@ -310,8 +329,7 @@ impl FileSet {
         let has_excluded_path = |name: &str| {
             let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
             exclusions.has_paths()
-                && (exclusions.excludes_path(name)
-                    || exclusions.excludes_path(&with_slashes(&from_top())))
+                && (exclusions.excludes_name(name) || exclusions.excludes_path(&from_top()))
         };
         self.broken
             .retain(|file| !has_excluded_path(&file.name) && !is_saved_copy(&file.name));

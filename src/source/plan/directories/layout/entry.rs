@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::declared_types::DeclaredTypes;
 use super::version_name::VersionName;
 use crate::lang::{Language, is_schema};
-use crate::model::{Exclusions, Result, with_slashes};
+use crate::model::{Exclusions, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::vfs::{Child, TreePath};
@@ -121,9 +121,8 @@ impl VersionEntry {
         let TreePath { tree, path } = &self.place;
         let from_top = || tree.path_below(&tree.root_around(path)?, path);
         exclusions.has_paths()
-            && (exclusions.excludes_path(&self.label)
-                || exclusions
-                    .excludes_path(&with_slashes(&from_top().unwrap_or_else(|| path.clone()))))
+            && (exclusions.excludes_name(&self.label)
+                || exclusions.excludes_path(&from_top().unwrap_or_else(|| path.clone())))
     }
 
     /// Guesses whether one of this entry's versioned `packages` replaces a package of `previous`.

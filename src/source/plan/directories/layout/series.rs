@@ -19,6 +19,7 @@ use super::version_name::{self, VersionName};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::arguments::{Inputs, Source};
 use crate::source::context::LoadContext;
+use crate::source::plan::named_versions::exclusions_within;
 use crate::vfs::{TreePath, shell_quote, walk_files};
 use crate::{parallel, wording};
 
@@ -286,8 +287,13 @@ fn scan(
         entries.extend(entry.with_minor_versions()?);
     }
 
+    let is_included = |entry: &VersionEntry| {
+        // `history/v2/**` does not match the entry itself, but leaves no version to compare with.
+        let is_emptied =
+            intent == Intent::Versions && exclusions_within(context, &entry.place).is_some();
+        !is_emptied && !entry.is_excluded(context.exclusions())
+    };
     // A history that is excluded as a whole can still be a baseline.
-    let is_included = |entry: &VersionEntry| !entry.is_excluded(context.exclusions());
     if entries.iter().any(is_included) {
         entries.retain(is_included);
     }
