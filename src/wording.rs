@@ -68,6 +68,10 @@ pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`
 /// The help for a descriptor set that lacks an import.
 pub const INCLUDE_IMPORTS: &str = "rebuild the descriptor set with `protoc --include_imports`";
 
+/// The note for a changed Avro schema in the `json` profile.
+pub const NO_JSON_RULES_FOR_AVRO: &str =
+    "JSON is only checked in Protobuf, so Avro schemas were compared as binary data";
+
 /// Says that an import misses `file` only because of its case.
 pub fn wrong_case(import: &str, file: &str) -> String {
     format!("the import `{import}` differs only in case from `{file}`")

@@ -3,6 +3,7 @@
 #![expect(clippy::panic, reason = "tests fail by panicking")]
 
 mod advice;
+mod avro_api;
 mod cli;
 mod config;
 mod confluent;

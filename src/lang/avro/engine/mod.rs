@@ -20,7 +20,7 @@ pub use plan::AvroPlan;
 use plan::IndexedSet;
 
 use super::compare::changed_types::paired_files;
-use super::compiler::AvroSchema;
+use super::compiler::{AvroSchema, namespace_of};
 use super::engine::compare::{AvroOptions, compare};
 use super::load::AvroSet;
 use super::rules::violation::AvroNode;
@@ -37,6 +37,7 @@ use crate::model::{
     Version, Violation,
 };
 use crate::parallel::lock;
+use crate::wording;
 
 pub mod compare;
 mod node;
@@ -181,9 +182,7 @@ impl AvroEngine {
         let mut result = comparer.settle(&plan.ambiguities, request, certain);
         let has_changes = request.is_latest() && !result.violations.is_empty();
         if has_changes && request.levels.profile == Profile::Json {
-            let note =
-                "JSON is only checked in Protobuf, so Avro schemas were compared as binary data";
-            result.diagnostics.note(note);
+            result.diagnostics.note(wording::NO_JSON_RULES_FOR_AVRO);
         }
         result
     }
@@ -290,8 +289,11 @@ impl Engine for AvroEngine {
     fn size(&self, index: usize) -> Option<SchemaSize> {
         let mut size = SchemaSize::default();
         let exclusions = &self.options.exclusions;
-        if let Some(set) = self.set(index) {
-            let set = set.files()?;
+        if let Some(AvroSet::Schema(document)) = self.set(index) {
+            let namespace = namespace_of(document.name().unwrap_or_default());
+            size.excluded = usize::from(exclusions.excludes_namespace(namespace));
+        }
+        if let Some(set) = self.set(index).and_then(AvroSet::files) {
             size.files = paired_files(set)
                 .iter()
                 .filter(|file| file.is_checked(exclusions))

@@ -127,23 +127,22 @@ fn standard_logical_type(avro_type: &AvroType) -> Option<&str> {
 /// Reports a change to one of the [affected properties](GeneratedCode::affected_properties).
 pub(super) fn violation(edit: &AvroEdit, change: &Change) -> Violation<AvroNode> {
     let element = &edit.element;
-    let old = change.texts().old;
-    let code = match edit.declarations.new {
-        Some(AvroDeclaration::Field { .. }) => "getter and setter",
-        _ => "class",
+    let OldNew { old, new } = change.texts();
+    let what = match change.property {
+        Property::Name => format!("`{old}` was renamed to `{element}`"),
+        Property::Package => format!("`{element}` has a new namespace"),
+        Property::Type => format!("`{element}` changed from {old} to {new}"),
+        _ => Description::of_change(element, change, "").message,
     };
-    let message = match change.property {
-        Property::Name => {
-            format!("`{old}` was renamed to `{element}`, which renames its generated {code}")
-        }
-        Property::Package => {
-            format!("the namespace of `{element}` changed, which moves its generated {code}")
-        }
-        _ => {
-            let edit = Description::of_change(element, change, "").message;
-            format!("{edit}, which changes its type in generated code")
-        }
+    let is_field = matches!(edit.declarations.new, Some(AvroDeclaration::Field { .. }));
+    let effect = match change.property {
+        Property::Name if is_field => "renames its generated getter and setter",
+        Property::Name | Property::Package => "renames its generated class",
+        _ if is_field => "changes the type that its generated getter returns",
+        _ => "changes its class in generated code",
     };
+
+    let message = format!("{what}, which {effect}");
     let description = with_help(message).label_values(change.texts());
     let node = AvroNode::described(edit.offsets, description);
     Violation::new(&RULE, element.clone(), vec![change.clone()], node)
