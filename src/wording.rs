@@ -69,8 +69,7 @@ pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`
 pub const INCLUDE_IMPORTS: &str = "rebuild the descriptor set with `protoc --include_imports`";
 
 /// The note for a changed Avro schema in the `json` profile.
-pub const NO_JSON_RULES_FOR_AVRO: &str =
-    "JSON is only checked in Protobuf, so Avro schemas were compared as binary data";
+pub const NO_JSON_RULES_FOR_AVRO: &str = "the JSON rules only exist for Protobuf, so the `json` profile fails the same Avro changes as `standard`";
 
 /// Says that an import misses `file` only because of its case.
 pub fn wrong_case(import: &str, file: &str) -> String {

@@ -9,6 +9,7 @@ use crate::source::{Extent, Inputs, LoadOptions, Source};
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Subject {
     /// A name for reports.
     pub name: Option<String>,
@@ -37,6 +38,8 @@ pub struct Subject {
     pub(crate) is_brief: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
+    /// See [`LoadOptions::names_both_versions`]. Has no effect on a subject from the settings.
+    pub(crate) names_both_versions: bool,
     /// The number of most recent versions for which an audit's matrix also lists the
     /// incompatibilities.
     pub(crate) explained_versions: usize,
@@ -79,6 +82,7 @@ impl Subject {
         }
         self.broker = None;
         self.is_changelog = true;
+        self.names_both_versions = true;
         self
     }
 
@@ -129,7 +133,7 @@ impl Subject {
             strategy: self.strategy,
             profile: self.profile,
             options_for_registry: self.options_for_registry(),
-            names_both_versions: self.is_changelog && self.name.is_none(),
+            names_both_versions: self.names_both_versions && self.name.is_none(),
             find_rule: Rule::named,
         }
     }

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use foldhash::HashSet;
 use globset::{Glob, GlobBuilder, GlobSet};
+use itertools::Itertools;
 use regex_lite::Regex;
 
 use super::error::InvalidValue;
@@ -113,19 +114,18 @@ impl Exclusions {
     /// Returns the exclusions for a `directory` that the user names, or `None` if no pattern excludes it as a
     /// whole. `files` are its schemas. All paths are relative to the repository.
     ///
-    /// Such a pattern matches all the files, and would match one with any other name. So `released/`,
-    /// `released/**` and `released/*.proto` can exclude `released` as a whole. `released/drafts/` does not,
-    /// even if there are only drafts.
+    /// All the files must be excluded, and the pattern must also match a file with any other name. So
+    /// `released/`, `released/**` and `released/*.proto` can exclude `released` as a whole. `released/drafts/`
+    /// does not, even if there are only drafts.
     pub fn including_directory(&self, directory: &Path, files: &[PathBuf]) -> Option<Self> {
-        let any_file = directory
-            .join("*")
-            .with_extension(files.first()?.extension()?);
-        let mut whole = self.patterns_matching(&any_file);
-        whole.retain(|pattern| {
-            files
-                .iter()
-                .all(|file| self.patterns_matching(file).contains(pattern))
-        });
+        if !files.iter().all(|file| self.excludes_path(file)) {
+            return None;
+        }
+        let mut whole = Vec::new();
+        for extension in files.iter().filter_map(|file| file.extension()).unique() {
+            let any_file = directory.join("*").with_extension(extension);
+            whole.extend(self.patterns_matching(&any_file));
+        }
         (!whole.is_empty()).then(|| Self {
             only_relative: whole,
             ..self.clone()
@@ -171,7 +171,7 @@ impl Exclusions {
     }
 
     /// Whether a pattern matches a path that is relative to the checked directory.
-    pub fn excludes_name(&self, name: &str) -> bool {
+    pub fn excludes_relative_path(&self, name: &str) -> bool {
         self.paths
             .matching(name)
             .any(|index| !self.ignored.contains(&index))
@@ -180,7 +180,7 @@ impl Exclusions {
     /// Whether `file` is a saved copy, or matches a pattern either as it is or relative to the `checked`
     /// directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
-        let is_excluded = |name| self.excludes_name(&with_slashes(name));
+        let is_excluded = |name| self.excludes_relative_path(&with_slashes(name));
         self.is_saved_copy(file)
             || self.excludes_path(file)
             || (self.has_paths() && file.strip_prefix(checked).is_ok_and(is_excluded))

@@ -38,8 +38,9 @@ impl<'a> LoadContext<'a> {
         }
     }
 
-    /// Returns a context that shares this one's caches, but has other `exclusions`, if any are given.
-    pub fn excluding(&self, exclusions: Option<&Arc<Exclusions>>) -> Self {
+    /// Returns a context that shares this one's caches, but uses the `exclusions` of a version, if it has
+    /// its own.
+    pub fn for_version(&self, exclusions: Option<&Arc<Exclusions>>) -> Self {
         let mut context = self.clone();
         if let Some(exclusions) = exclusions {
             context.loader.options.exclusions = Arc::clone(exclusions);

@@ -28,6 +28,11 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         check: mut args,
     } = args;
     ensure_accept_files_count(&args)?;
+    // The audit of an excluded history suggests `accept history/v2 --against history/v1`.
+    args.names_both_versions = args
+        .against
+        .iter()
+        .any(|old| old.path().is_some_and(Path::exists));
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 

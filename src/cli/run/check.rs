@@ -81,6 +81,7 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
 fn template(args: &CheckArgs) -> Subject {
     let mut template = args.comparison.template();
     template.is_brief = !lists_compatible_changes(args);
+    template.names_both_versions = args.names_both_versions;
     template.inputs.staged = args.staged;
 
     template

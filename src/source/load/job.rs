@@ -181,7 +181,8 @@ impl<'a> JobLoader<'a> {
         };
         let roots = OldNew { old, new }.map(|version| version.root.as_ref());
 
-        let loader = &self.context.excluding(new.exclusions.as_ref()).loader;
+        // Excluded files are counted by their paths in the new version.
+        let loader = &self.context.for_version(new.exclusions.as_ref()).loader;
         let list = |TreePath { tree, path }: &TreePath, omitted: &BTreeSet<PathBuf>| {
             loader.list(tree, path).map(|mut listing| {
                 listing
@@ -401,7 +402,7 @@ fn read(
     selection: &LoadSelection,
     query: RegistryQuery<'_>,
 ) -> History {
-    let context = &context.excluding(planned.exclusions.as_ref());
+    let context = &context.for_version(planned.exclusions.as_ref());
     let version = &planned.version;
     let tree = planned.source.place().map(|place| place.tree.clone());
     let files = tree.clone().unwrap_or_else(|| context.workspace().disk());

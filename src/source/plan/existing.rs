@@ -45,6 +45,10 @@ impl BaselinePlanner<'_> {
                 .split(|source| Some(source) == self.proposed && !self.context.inputs.is_deployment)
                 .next()
         });
+        // If the proposed side is excluded too, all types of an included version would look removed.
+        let is_excluded = |proposed| named_versions::is_wholly_excluded(self.context, proposed);
+        let keeps_exclusions =
+            Source::are_bare_revisions(sources) || self.proposed.is_some_and(is_excluded);
         for source in earlier.unwrap_or(sources) {
             self.job.provenance.base = None;
             let first = self.job.versions.len();
@@ -53,18 +57,11 @@ impl BaselinePlanner<'_> {
                     .versions
                     .push(PlannedVersion::unavailable(source.origin(), error));
             }
-            if self.overrides_exclusions(source) {
+            if !keeps_exclusions && source.bare_revision().is_none() {
                 named_versions::include(self.context, &mut self.job.versions[first..]);
             }
         }
         Ok(())
-    }
-
-    /// Whether the versions of `source` are read even if they are excluded. If the proposed side is excluded
-    /// too, that would report all their types as removed.
-    fn overrides_exclusions(&self, source: &Source) -> bool {
-        let is_excluded = |proposed| named_versions::is_wholly_excluded(self.context, proposed);
-        source.bare_revision().is_none() && !self.proposed.is_some_and(is_excluded)
     }
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
@@ -143,7 +140,8 @@ impl BaselinePlanner<'_> {
             }
             _ => Vec::new(),
         };
-        let context = if self.overrides_exclusions(source) {
+        // A range leaves out the commits that only change excluded files.
+        let context = if path.is_some() {
             &named_versions::context_within(self.context, &tracked.place())
         } else {
             self.context
@@ -162,14 +160,12 @@ impl BaselinePlanner<'_> {
             },
             checked_revision,
         )?;
-        self.job
-            .notes
-            .diagnostics
-            .extend(note.map(Diagnostic::Note));
+        let diagnostics = &mut self.job.notes.diagnostics;
+        diagnostics.extend(note.map(Diagnostic::Note));
         if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete) {
             self.job.provenance.gap = HistoryGap::of_shallow_clone(missing);
         }
-        self.job.notes.diagnostics.extend(incomplete);
+        diagnostics.extend(incomplete);
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()

@@ -27,7 +27,8 @@ pub struct Job {
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
     /// The files that this job leaves out on each side, relative to the compared directory. They are
-    /// versions in a history directory, so another job or a violation accounts for them.
+    /// versions in a history directory, so another job or a violation accounts for them, or they are the
+    /// excluded baseline.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
     /// The [saved copies](super::saved_copies) that this job excludes, relative to the repository.

@@ -10,9 +10,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::job::PlannedVersion;
+use super::job::{Job, PlannedVersion};
 use crate::lang::{highest_importable_directory, is_schema};
-use crate::model::Exclusions;
+use crate::model::{Exclusions, OldNew};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::vfs::TreePath;
@@ -27,7 +27,27 @@ pub(super) fn include(context: &LoadContext<'_>, versions: &mut [PlannedVersion]
 
 /// Returns the context in which to search a named path for versions.
 pub(super) fn context_within<'a>(context: &LoadContext<'a>, place: &TreePath) -> LoadContext<'a> {
-    context.excluding(exclusions_within(context, place).as_ref())
+    context.for_version(exclusions_within(context, place).as_ref())
+}
+
+/// If the proposed directory contains an excluded baseline, returns the files that its patterns exclude,
+/// relative to that directory.
+///
+/// In `check . --against history`, a deleted service would otherwise seem to have moved to `history/v2/`.
+pub(super) fn files_inside_proposed(context: &LoadContext<'_>, job: &Job) -> Option<Vec<PathBuf>> {
+    let within = job.versions.iter().nth_back(1)?.exclusions.as_ref()?;
+    let OldNew { old, new } = job.directories()?;
+    if !old.location().starts_with(new.location()) {
+        return None;
+    }
+
+    let SchemaPaths {
+        directory,
+        mut files,
+    } = SchemaPaths::list(context, &new)?;
+    files.retain(|file| context.exclusions().excludes_path(file) && !within.excludes_path(file));
+    let names = files.iter().flat_map(|file| file.strip_prefix(&directory));
+    Some(names.map(Path::to_owned).collect())
 }
 
 /// Whether `source` has schema files, and path patterns exclude them all.

@@ -73,7 +73,8 @@ impl SubjectPlan {
                     planner.skip(source, SkipReason::InputError);
                 }
                 if options.names_both_versions
-                    && named_versions::is_wholly_excluded(context, source)
+                    && let Ok(Some(place)) = context.locate(source)
+                    && named_versions::exclusions_within(context, &place).is_some()
                 {
                     for job in &mut planner.plan.jobs[first..] {
                         named_versions::include(context, &mut job.versions);
@@ -240,6 +241,8 @@ impl Planner<'_> {
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         if needs_whole {
             whole.omitted = histories.omitted;
+            let baseline = named_versions::files_inside_proposed(self.context, &whole);
+            whole.omitted.new.extend(baseline.unwrap_or_default());
             whole.shared_types = histories.shared_types;
             whole.notes.violations.extend(histories.violations);
             self.push(source, whole, followed.as_ref())?;

@@ -17,7 +17,7 @@ pub struct AvroOptions<'a> {
     /// The directions in which the versions must be compatible.
     pub directions: &'a [Direction],
     pub encoding: AvroEncoding,
-    /// Whether a rule is an error. A changed name or type is only `GENERATED_CODE_CHANGED` if that is one.
+    /// Whether a rule is an error. Names and types are only checked for generated code if that rule is.
     pub is_enforced: &'a (dyn Fn(&Rule) -> bool + Sync),
 }
 

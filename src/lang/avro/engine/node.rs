@@ -332,7 +332,7 @@ impl Node for EngineNode {
     }
 
     fn fails_for_generated_code(&self) -> bool {
-        self.node.changes_code
+        self.node.fails_for_generated_code
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {

@@ -13,7 +13,7 @@ use crate::compiler::schema::FileId;
 use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
 use crate::lang::protobuf::compare::diff::{Replacement, changed_types};
 pub use crate::model::rules::generated_code_changed::RULE;
-use crate::model::rules::generated_code_changed::with_help;
+use crate::model::rules::generated_code_changed::description;
 use crate::wording;
 
 const USERS: &str = "code that uses it";
@@ -161,7 +161,7 @@ fn describe_dissolved_file(context: &mut Context<'_, '_>) -> Description {
     let destinations = wording::list(context.changes.iter().map(|change| change.texts().new));
     let effect = describe_effect(IMPORTERS);
     let message = format!("the declarations of {subject} were moved to {destinations}: {effect}");
-    with_help(message)
+    description(message)
 }
 
 fn describe_effect(affected: &str) -> String {
@@ -239,7 +239,7 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
 
     if change.property == Property::Name && context.node.declarations.new.is_none() {
         let noun = context.node.noun();
-        return with_help(format!("{noun} {subject} was removed: {effect}"));
+        return description(format!("{noun} {subject} was removed: {effect}"));
     }
 
     let what = match &change.property {
@@ -261,5 +261,5 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
         Property::Request | Property::Response => format!("{subject} changed from {old} to {new}"),
         _ => format!("the {what} of {subject} changed from {old} to {new}"),
     };
-    with_help(format!("{message}: {effect}")).label_values(labels)
+    description(format!("{message}: {effect}")).label_values(labels)
 }

@@ -38,7 +38,9 @@ pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &Tree
         exclusions.excludes_namespace(namespace) || is_test_or_third_party(&inside, namespace)
     };
     let mut namespaces = entry.types.namespaces().pad_using(1, |_| "");
-    entry.is_excluded(exclusions) || exclusions.excludes_name(&inside) || namespaces.all(is_exempt)
+    entry.is_excluded(exclusions)
+        || exclusions.excludes_relative_path(&inside)
+        || namespaces.all(is_exempt)
 }
 
 /// Returns a note for each entry such as `latest.proto`, which declares the types of a history in

@@ -107,7 +107,7 @@ fn protocol_violation(
     // A protocol without messages only groups types, so nobody calls its generated interface.
     let rule = &generated_code_changed::RULE;
     if old != new && !protocols.old.messages.is_empty() && levels.enforces(rule) {
-        let description = generated_code_changed::with_help(format!(
+        let description = generated_code_changed::description(format!(
             "protocol `{old}` was renamed to `{new}`, which renames its generated interface"
         ));
         let mut violation = FileViolation::file_level(rule, new, description);

@@ -202,6 +202,10 @@ impl ReusedNames {
         }
 
         // Avro's own check ignores logical types.
+        let mut parts = types.old.types.iter().chain(&types.new.types);
+        if parts.all(|part| part.logical_type().is_none()) {
+            return None;
+        }
         let reading =
             on_large_stack(|| AvroReading::new(types, Direction::Backward, AvroEncoding::Binary));
         self.has_reached_limit |= reading.as_ref().is_none_or(|reading| reading.is_incomplete);

@@ -228,7 +228,7 @@ impl<'a> AvroCollector<'a> {
     /// error. A mere warning must not hide the change.
     fn give_code_change(&mut self, id: AvroChangeId, violation: &mut Violation<AvroNode>) {
         if (self.is_enforced)(violation.rule) {
-            violation.node.changes_code |= self.code_changes.remove(&id);
+            violation.node.fails_for_generated_code |= self.code_changes.remove(&id);
         }
     }
 }

@@ -9,7 +9,7 @@ use super::node::AvroNode;
 use crate::lang::avro::compare::diff::AvroEdit;
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroDeclaration, AvroSchema, AvroType, TypeId};
-use crate::model::rules::generated_code_changed::{RULE, with_help};
+use crate::model::rules::generated_code_changed::{RULE, description};
 use crate::model::{Change, Description, OldNew, Property, Violation};
 
 /// The attributes that select the Java class of a value, and of a map's keys.
@@ -134,16 +134,14 @@ pub(super) fn violation(edit: &AvroEdit, change: &Change) -> Violation<AvroNode>
         Property::Type => format!("`{element}` changed from {old} to {new}"),
         _ => Description::of_change(element, change, "").message,
     };
-    let is_field = matches!(edit.declarations.new, Some(AvroDeclaration::Field { .. }));
-    let effect = match change.property {
-        Property::Name if is_field => "renames its generated getter and setter",
-        Property::Name | Property::Package => "renames its generated class",
-        _ if is_field => "changes the type that its generated getter returns",
-        _ => "changes its class in generated code",
+    // Generators differ: Java has the same getter for `string` and `null | string`, but Rust does not.
+    let code = match edit.declarations.new {
+        Some(AvroDeclaration::Field { .. }) => "getter and setter",
+        _ => "class",
     };
 
-    let message = format!("{what}, which {effect}");
-    let description = with_help(message).label_values(change.texts());
+    let message = format!("{what}: code that uses its generated {code} may break");
+    let description = description(message).label_values(change.texts());
     let node = AvroNode::described(edit.offsets, description);
     Violation::new(&RULE, element.clone(), vec![change.clone()], node)
 }

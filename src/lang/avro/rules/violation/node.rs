@@ -22,7 +22,7 @@ pub struct AvroNode {
     /// The field rename that causes the violation. All of its violations get the same help.
     pub(in crate::lang::avro) rename: Option<Box<AvroFieldRename>>,
     /// Whether the violation takes the place of a `GENERATED_CODE_CHANGED` error.
-    pub(in crate::lang::avro) changes_code: bool,
+    pub(in crate::lang::avro) fails_for_generated_code: bool,
 }
 
 /// The source of a violation's description.
@@ -42,7 +42,7 @@ impl AvroNode {
             offsets,
             words,
             rename: None,
-            changes_code: false,
+            fails_for_generated_code: false,
         }
     }
 
@@ -183,7 +183,7 @@ impl AvroCause {
             offsets,
             words: AvroWords::OfRule(self),
             rename: None,
-            changes_code: false,
+            fails_for_generated_code: false,
         };
         Violation::new(rule, element, changes, node)
     }

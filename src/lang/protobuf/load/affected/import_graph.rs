@@ -196,7 +196,7 @@ fn is_symlink(name: &str, places: &OldNew<Option<TreePlace>>, directory: &TreePl
 
 fn has_excluded_path(name: &str, directory: &TreePlace, exclusions: &Exclusions) -> bool {
     exclusions.has_paths()
-        && (exclusions.excludes_name(name)
+        && (exclusions.excludes_relative_path(name)
             || exclusions.excludes_path(Path::new(&*directory.join(name).path)))
 }
 

@@ -270,8 +270,7 @@ impl FileSet {
         let mut missing = Vec::from_iter(&self.pool.files);
         missing.retain(|file| !names.contains(&file.name) && !packages.contains(&file.package));
 
-        let imports = other.without_drafts(self).flat_map(|file| &file.imports);
-        let mut imported: HashSet<_> = imports.map(|import| &*import.path).collect();
+        let mut imported = other.imports_outside_drafts(self);
         let direct = missing.iter().filter(|file| imported.contains(&*file.name));
         imported.extend(self.imported_by(direct.copied()));
 
@@ -279,22 +278,27 @@ impl FileSet {
         missing.filter(|name| imported.contains(name)).collect()
     }
 
-    /// Returns all files, except the excluded ones that `set` lacks. Nobody compiles such a draft, so it can
-    /// import a deleted file.
-    fn without_drafts<'s>(&'s self, set: &'s Self) -> impl Iterator<Item = &'s File> {
-        // The two can have different roots, as with `shop/order.proto` and `proto/shop/order.proto`.
+    /// Returns the imported paths, except those of drafts: the excluded files that `set` lacks. Nobody
+    /// compiles a draft, so it can import a deleted file.
+    fn imports_outside_drafts<'s>(&'s self, set: &'s Self) -> HashSet<&'s str> {
+        // The set's `shop/order.proto` can be `proto/shop/order.proto` here. It is not also the copy in
+        // `drafts/order.proto`.
         let key = |file: &'s File| (&file.package, file.name.rsplit('/').next());
         let mut unmatched: HashSet<_> = set.pool.files.iter().map(key).collect();
         for file in self.production_files() {
             unmatched.remove(&key(file));
         }
+        // If `v1alpha1` becomes `v1alpha2`, its files look like drafts, but keep their libraries.
+        let inherited = set.imported_by(set.excluded.iter().map(|&id| &set.pool[id]));
 
-        self.pool
-            .file_ids()
-            .filter(move |id| {
-                !self.excluded.contains(id) || unmatched.contains(&key(&self.pool[*id]))
-            })
-            .map(|id| &self.pool[id])
+        let mut imported = HashSet::default();
+        for id in self.pool.file_ids() {
+            let file = &self.pool[id];
+            let is_draft = self.excluded.contains(&id) && !unmatched.contains(&key(file));
+            let paths = file.imports.iter().map(|import| &*import.path);
+            imported.extend(paths.filter(|path| !is_draft || inherited.contains(path)));
+        }
+        imported
     }
 
     /// Fails if this is a descriptor set that leaves out a bundled file which `importers` need. Under
@@ -329,7 +333,8 @@ impl FileSet {
         let has_excluded_path = |name: &str| {
             let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
             exclusions.has_paths()
-                && (exclusions.excludes_name(name) || exclusions.excludes_path(&from_top()))
+                && (exclusions.excludes_relative_path(name)
+                    || exclusions.excludes_path(&from_top()))
         };
         self.broken
             .retain(|file| !has_excluded_path(&file.name) && !is_saved_copy(&file.name));

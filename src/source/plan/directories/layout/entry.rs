@@ -121,7 +121,7 @@ impl VersionEntry {
         let TreePath { tree, path } = &self.place;
         let from_top = || tree.path_below(&tree.root_around(path)?, path);
         exclusions.has_paths()
-            && (exclusions.excludes_name(&self.label)
+            && (exclusions.excludes_relative_path(&self.label)
                 || exclusions.excludes_path(&from_top().unwrap_or_else(|| path.clone())))
     }
 
