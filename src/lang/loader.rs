@@ -112,7 +112,7 @@ impl SharedTypes {
 }
 
 /// The unparsed files in a directory.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct DirectoryListing {
     pub path: PathBuf,
     pub files: Vec<DirectoryFile>,

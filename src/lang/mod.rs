@@ -245,7 +245,7 @@ impl Schemas {
 }
 
 /// Controls which files are loaded for one side of a check.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.

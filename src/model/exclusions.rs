@@ -150,6 +150,15 @@ impl Exclusions {
         patterns
     }
 
+    /// Returns the indices of the patterns that exclude the path `name` in the `checked` directory, possibly
+    /// with duplicates. They match either `name`, or the whole path in the repository.
+    pub fn patterns_for_entry(&self, checked: &Path, name: &Path) -> Vec<usize> {
+        let mut patterns = self.patterns_matching(&checked.join(name));
+        patterns.extend(self.paths.matching(&with_slashes(name)));
+        patterns.retain(|index| !self.ignored.contains(index));
+        patterns
+    }
+
     /// Whether the file at this path in the repository is a saved copy.
     pub fn is_saved_copy(&self, file: &Path) -> bool {
         !self.saved_copies.is_empty() && self.saved_copies.contains(&with_slashes(file))

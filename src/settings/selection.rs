@@ -100,6 +100,9 @@ impl Selection {
             let mut subject = self.build_subject(settings, arguments.revision, against)?;
             if let Some(parts) = parts {
                 subject.inputs.proposed = parts;
+            } else if subject.name.is_some() {
+                let mut paths = settings.proposed.iter();
+                subject.inputs.is_proposed_by_settings = !paths.all(|path| self.names_path(path));
             }
             subjects.push(subject);
         }
@@ -137,6 +140,13 @@ impl Selection {
     /// Whether every subject in the file is checked, and nothing else.
     pub fn selects_all_subjects(&self) -> bool {
         self.command_line.proposed.is_empty()
+    }
+
+    /// Whether an argument is the path of `source`. The name of a subject does not count as a path.
+    fn names_path(&self, source: &Source) -> bool {
+        self.command_line.proposed.iter().any(|argument| {
+            self.top_level.subject_named(argument).is_none() && is_same_source(argument, source)
+        })
     }
 
     fn configured_subjects(&self) -> impl Iterator<Item = &Settings> {

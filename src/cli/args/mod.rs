@@ -112,7 +112,6 @@ pub enum Command {
 #[derive(Debug, Args)]
 #[command(override_usage = "protoward check [OPTIONS] [PROPOSED]... [--against <HISTORY>...]")]
 #[command(after_long_help = examples::help("check"))]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub struct CheckArgs {
     /// Files, directories, revisions or subjects [default: all].
     #[arg(value_hint = ValueHint::AnyPath)]
@@ -131,10 +130,6 @@ pub struct CheckArgs {
     /// Check staged files instead of the working tree.
     #[arg(long)]
     pub staged: bool,
-
-    /// Set by `accept NEW --against OLD`, which reads both versions even if they are excluded.
-    #[arg(skip)]
-    pub names_both_versions: bool,
 
     /// Add missing reservations and null defaults.
     #[arg(long)]

@@ -28,11 +28,6 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
         check: mut args,
     } = args;
     ensure_accept_files_count(&args)?;
-    // The audit of an excluded history suggests `accept history/v2 --against history/v1`.
-    args.names_both_versions = args
-        .against
-        .iter()
-        .any(|old| old.path().is_some_and(Path::exists));
 
     let (elements, run) = take_elements_and_check(&mut args)?;
 
@@ -44,7 +39,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
 
-    let run = check::fix(&mut args, run)?;
+    let run = check::fix(&mut args, run, Purpose::Accept)?;
     let breaks = chosen_breaks(
         &run.report,
         &elements,
@@ -56,9 +51,9 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     }
 
     write_accept_file(&directory, &reason.0, &breaks, &args)?;
-    let run = check::check_again(&mut args)?;
+    let run = check::check_again(&mut args, Purpose::Accept)?;
     // A value of a closed enum only has a fix once its removal is accepted.
-    let run = check::fix(&mut args, run)?;
+    let run = check::fix(&mut args, run, Purpose::Accept)?;
     check::finish(&args, run)
 }
 
@@ -112,7 +107,7 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
     // An element name can look like a path or topic. Run a check without arguments first, so that
     // its findings show which arguments are elements.
     let arguments = mem::take(&mut args.proposed);
-    let mut run = run::check(args, Purpose::Edit)?;
+    let mut run = run::check(args, Purpose::Accept)?;
 
     let mut elements = Vec::new();
     for argument in arguments {
@@ -124,7 +119,7 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
     }
 
     if !args.proposed.is_empty() {
-        run = run::check(args, Purpose::Edit)?;
+        run = run::check(args, Purpose::Accept)?;
     }
     Ok((elements, run))
 }

@@ -38,12 +38,12 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     }
 
     let purpose = if args.fix {
-        Purpose::Edit
+        Purpose::Fix
     } else {
         Purpose::Report
     };
     let run = run::check(&args, purpose)?;
-    let mut run = fix(&mut args, run)?;
+    let mut run = fix(&mut args, run, purpose)?;
     if let Some(commit) = &commit
         && args.staged
     {
@@ -127,17 +127,17 @@ fn next_commit(args: &CheckArgs) -> anyhow::Result<Option<NextCommit<'static>>> 
 }
 
 /// With `--fix`, applies the fixes and reruns the check if a file changed. Returns the last run.
-pub fn fix(args: &mut CheckArgs, run: Run) -> anyhow::Result<Run> {
+pub fn fix(args: &mut CheckArgs, run: Run, purpose: Purpose) -> anyhow::Result<Run> {
     if args.fix && edit::fix_schemas(&run.report, &writable_paths(args, &run))? {
-        return check_again(args);
+        return check_again(args, purpose);
     }
     Ok(run)
 }
 
 /// Repeats the check after files were written.
-pub fn check_again(args: &mut CheckArgs) -> anyhow::Result<Run> {
+pub fn check_again(args: &mut CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     args.comparison.reading.workspace = new_workspace();
-    run::check(args, Purpose::Edit)
+    run::check(args, purpose)
 }
 
 /// Returns the canonical paths that `--fix` can edit: the arguments, and each project's repository

@@ -35,8 +35,10 @@ pub struct Run {
 pub enum Purpose {
     /// The findings are only reported.
     Report,
-    /// Files may be edited afterwards, so the inputs must be readable a second time.
-    Edit,
+    /// Schemas may be edited afterwards, so the inputs must be readable a second time.
+    Fix,
+    /// Like `Fix`, but breaks may be accepted too.
+    Accept,
 }
 
 /// Checks the selected subjects, each path with its own settings.
@@ -56,7 +58,7 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
         args,
         purpose,
         progress,
-        template: template(args),
+        template: template(args, purpose),
         reported_files: HashSet::default(),
     };
 
@@ -78,10 +80,12 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
 }
 
 /// Builds the template for all subjects from the arguments that have no settings key.
-fn template(args: &CheckArgs) -> Subject {
+fn template(args: &CheckArgs, purpose: Purpose) -> Subject {
     let mut template = args.comparison.template();
     template.is_brief = !lists_compatible_changes(args);
-    template.names_both_versions = args.names_both_versions;
+    // The audit of an excluded history suggests `accept history/v2 --against history/v1`.
+    let mut baselines = args.against.iter().filter_map(Source::path);
+    template.names_both_versions = purpose == Purpose::Accept && baselines.any(Path::exists);
     template.inputs.staged = args.staged;
 
     template
@@ -163,7 +167,7 @@ impl ProjectChecker<'_> {
         for subject in &subjects {
             ensure_separate_schemas(&subject.inputs, self.args)?;
         }
-        if self.purpose == Purpose::Edit {
+        if self.purpose != Purpose::Report {
             for subject in &subjects {
                 if self.args.fix {
                     ensure_fixable(&subject.inputs)?;

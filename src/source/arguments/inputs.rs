@@ -36,6 +36,8 @@ pub struct Inputs {
     pub(crate) covers_branch: bool,
     /// Whether the settings have a `[[subject]]`, so that a check without a path only covers the subjects.
     pub(crate) has_subjects: bool,
+    /// Whether `proposed` comes from a `[[subject]]`, and the command line does not name the same paths.
+    pub(crate) is_proposed_by_settings: bool,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions

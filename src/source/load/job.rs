@@ -3,6 +3,7 @@
 //! When two directories are compared, only the files that the change can affect are parsed. A version that
 //! cannot be read stays in the history with its errors, unless its [`VersionRole`] allows skipping it.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -183,7 +184,7 @@ impl<'a> JobLoader<'a> {
 
         // Excluded files are counted by their paths in the new version.
         let loader = &self.context.for_version(new.exclusions.as_ref()).loader;
-        let list = |TreePath { tree, path }: &TreePath, omitted: &BTreeSet<PathBuf>| {
+        let list = |TreePath { tree, path }: &TreePath, omitted: BTreeSet<PathBuf>| {
             loader.list(tree, path).map(|mut listing| {
                 listing
                     .files
@@ -192,8 +193,8 @@ impl<'a> JobLoader<'a> {
             })
         };
         let listings = OldNew {
-            old: list(&directories.old, &omitted.old)?,
-            new: list(&directories.new, &omitted.new)?,
+            old: list(&directories.old, &omitted.old | &old.inner_files)?,
+            new: list(&directories.new, &omitted.new | &new.inner_files)?,
         };
         let diff = job.directory_diff.as_ref();
         LoadSelection::affected(loader, directories, roots, listings, diff)
@@ -318,6 +319,7 @@ impl<'a> JobLoader<'a> {
         // The cache key lacks the selection, the commit that `read` records, the exclusions and the query.
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
+            || !planned.inner_files.is_empty()
             || planned.commit.is_some()
             || planned.exclusions.is_some()
             || matches!(planned.source, VersionSource::Registry(_));
@@ -403,10 +405,15 @@ fn read(
     query: RegistryQuery<'_>,
 ) -> History {
     let context = &context.for_version(planned.exclusions.as_ref());
+    let mut selection = Cow::Borrowed(selection);
+    if !planned.inner_files.is_empty() {
+        selection.to_mut().omitted = &selection.omitted | &planned.inner_files;
+    }
+
     let version = &planned.version;
     let tree = planned.source.place().map(|place| place.tree.clone());
     let files = tree.clone().unwrap_or_else(|| context.workspace().disk());
-    let reader = Reader::new(context, files, Some(selection), planned.root.as_ref());
+    let reader = Reader::new(context, files, Some(&selection), planned.root.as_ref());
     let read = match &planned.source {
         VersionSource::File(file) => reader.file(&file.path, version),
         VersionSource::Directory(directory) => reader.directory(&directory.path, version),

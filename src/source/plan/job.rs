@@ -27,8 +27,7 @@ pub struct Job {
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
     /// The files that this job leaves out on each side, relative to the compared directory. They are
-    /// versions in a history directory, so another job or a violation accounts for them, or they are the
-    /// excluded baseline.
+    /// versions in a history directory, so another job or a violation accounts for them.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
     /// The [saved copies](super::saved_copies) that this job excludes, relative to the repository.
@@ -69,6 +68,9 @@ pub struct PlannedVersion {
     pub root: Option<VersionRoot>,
     /// Replaces the subject's exclusions, if those would empty a [named version](super::named_versions).
     pub exclusions: Option<Arc<Exclusions>>,
+    /// The files that this directory leaves out because of [inner versions](super::inner_versions), relative
+    /// to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.
+    pub inner_files: BTreeSet<PathBuf>,
 }
 
 /// Where a version is read from.
@@ -209,6 +211,7 @@ impl PlannedVersion {
             is_history_directory: false,
             root: None,
             exclusions: None,
+            inner_files: BTreeSet::new(),
         }
     }
 

@@ -13,6 +13,7 @@
 //! | `directories` | recognizes history directories, and compares their entries |
 //! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
+//! | `inner_versions` | keeps one version from reading another as its own |
 //! | `version_roots` | gives versions at different paths their own imports |
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `planner` | turns a subject's arguments into jobs |
@@ -25,6 +26,7 @@ mod git;
 mod directories;
 mod existing;
 mod audits;
+mod inner_versions;
 mod version_roots;
 mod saved_copies;
 mod planner;

@@ -10,9 +10,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::job::{Job, PlannedVersion};
+use super::job::PlannedVersion;
 use crate::lang::{highest_importable_directory, is_schema};
-use crate::model::{Exclusions, OldNew};
+use crate::model::Exclusions;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::vfs::TreePath;
@@ -28,26 +28,6 @@ pub(super) fn include(context: &LoadContext<'_>, versions: &mut [PlannedVersion]
 /// Returns the context in which to search a named path for versions.
 pub(super) fn context_within<'a>(context: &LoadContext<'a>, place: &TreePath) -> LoadContext<'a> {
     context.for_version(exclusions_within(context, place).as_ref())
-}
-
-/// If the proposed directory contains an excluded baseline, returns the files that its patterns exclude,
-/// relative to that directory.
-///
-/// In `check . --against history`, a deleted service would otherwise seem to have moved to `history/v2/`.
-pub(super) fn files_inside_proposed(context: &LoadContext<'_>, job: &Job) -> Option<Vec<PathBuf>> {
-    let within = job.versions.iter().nth_back(1)?.exclusions.as_ref()?;
-    let OldNew { old, new } = job.directories()?;
-    if !old.location().starts_with(new.location()) {
-        return None;
-    }
-
-    let SchemaPaths {
-        directory,
-        mut files,
-    } = SchemaPaths::list(context, &new)?;
-    files.retain(|file| context.exclusions().excludes_path(file) && !within.excludes_path(file));
-    let names = files.iter().flat_map(|file| file.strip_prefix(&directory));
-    Some(names.map(Path::to_owned).collect())
 }
 
 /// Whether `source` has schema files, and path patterns exclude them all.
@@ -84,16 +64,16 @@ pub(super) fn exclusions_within(
 
 /// The schema files at or below a path, spelled as loading matches them: relative to the repository, or
 /// to the directory that takes its place outside git.
-struct SchemaPaths {
+pub(super) struct SchemaPaths {
     /// The path itself, or the parent of a file.
-    directory: PathBuf,
-    files: Vec<PathBuf>,
+    pub(super) directory: PathBuf,
+    pub(super) files: Vec<PathBuf>,
 }
 
 impl SchemaPaths {
     /// Returns `None` if there are no such files. A descriptor set is none, because patterns match the
     /// names inside it.
-    fn list(context: &LoadContext<'_>, place: &TreePath) -> Option<Self> {
+    pub(super) fn list(context: &LoadContext<'_>, place: &TreePath) -> Option<Self> {
         let TreePath { tree, path } = place;
         let from_top = |directory: &Path| {
             let top = highest_importable_directory(tree, directory, &context.loader.options);

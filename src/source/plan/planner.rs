@@ -6,12 +6,15 @@
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
 //!    For a transitive strategy, loading adds the commits before the default baseline.
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
-//!    A path that moved only in part can get one, too.
+//!    A path that moved only in part can get one, too. An excluded history that is an argument
+//!    only gets a job for its latest version.
+//! 4. Each directory leaves out the versions inside it, or the subject fails.
 //!
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
 use std::collections::BTreeSet;
+use std::mem;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -22,7 +25,7 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use super::{named_versions, saved_copies, version_roots};
+use super::{inner_versions, named_versions, saved_copies, version_roots};
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -106,7 +109,8 @@ impl SubjectPlan {
         let mut plan = Self::default();
         let result = LoadContext::new(&inputs).and_then(|context| {
             plan.exclusions = Arc::clone(context.exclusions());
-            fill(&context, &mut plan)
+            fill(&context, &mut plan)?;
+            plan.omit_inner_versions(&context)
         });
         if let Err(error) = result {
             plan.diagnostics.push(error);
@@ -120,6 +124,21 @@ impl SubjectPlan {
         }
         Self { inputs, ..plan }
     }
+
+    /// Keeps [inner versions](inner_versions) out of the directories around them. If that fails, drops all
+    /// jobs, so that `--fix` and `accept` write nothing for this subject.
+    fn omit_inner_versions(&mut self, context: &LoadContext<'_>) -> Result<()> {
+        // A revision without a path only yields an earlier state of the checked path.
+        if Source::are_bare_revisions(&context.inputs.against) {
+            return Ok(());
+        }
+        let mut jobs = mem::take(&mut self.jobs);
+        for job in &mut jobs {
+            inner_versions::omit(context, &mut job.versions)?;
+        }
+        self.jobs = jobs;
+        Ok(())
+    }
 }
 
 struct Planner<'a> {
@@ -131,6 +150,11 @@ struct Planner<'a> {
 impl Planner<'_> {
     /// Plans the comparison of `source` with each of its baselines.
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
+        if let Some(histories) = self.plan_excluded_histories(source)? {
+            self.add_only_histories(source, histories);
+            return Ok(());
+        }
+
         let baselines = match operands.baselines(self.context, source) {
             Ok(baselines) => baselines,
             Err(error) => return self.add_without_baseline(source, error),
@@ -141,6 +165,28 @@ impl Planner<'_> {
         let outer_changes = self.changes_around_link(source, operands)?;
         self.plan.outer_changes.extend(outer_changes);
         Ok(())
+    }
+
+    /// Plans the histories in a wholly excluded argument, as in `check history` with `exclude = ["history/"]`.
+    /// Returns `None` for any other source, and if the user named a baseline.
+    ///
+    /// The directory is not compared with git, so its other files stay excluded.
+    fn plan_excluded_histories(&self, source: &Source) -> Result<Option<HistoryJobs>> {
+        let inputs = self.context.inputs;
+        let is_argument = !inputs.proposed.is_empty() && !inputs.is_proposed_by_settings;
+        if is_argument
+            && inputs.against.is_empty()
+            && let Ok(Some(directory)) = self.context.locate_version_directory(source)
+            && named_versions::is_wholly_excluded(self.context, source)
+        {
+            let within = named_versions::context_within(self.context, &directory);
+            let mut histories = HistoryPlanner::new(&within, self.options, source)?.plan_all()?;
+            for job in &mut histories.jobs {
+                named_versions::include(self.context, &mut job.versions);
+            }
+            return Ok((!histories.jobs.is_empty()).then_some(histories));
+        }
+        Ok(None)
     }
 
     /// Handles a `source` for which git has no baseline. History directories are still checked, because
@@ -229,7 +275,14 @@ impl Planner<'_> {
         // `tree:` turns off the detection of history directories.
         let histories = match &changes {
             Some(scope) if !source.is_tree() => {
-                HistoryPlanner::new(self.context, self.options, source)?.plan_changes(scope)?
+                // `diff main history` reads an excluded history, so it must also recognize its versions.
+                let context = if self.options.names_both_versions {
+                    let checked = scope.diff.roots.new.join(&scope.checked);
+                    &named_versions::context_within(self.context, &checked)
+                } else {
+                    self.context
+                };
+                HistoryPlanner::new(context, self.options, source)?.plan_changes(scope)?
             }
             _ => HistoryJobs::default(),
         };
@@ -241,8 +294,6 @@ impl Planner<'_> {
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         if needs_whole {
             whole.omitted = histories.omitted;
-            let baseline = named_versions::files_inside_proposed(self.context, &whole);
-            whole.omitted.new.extend(baseline.unwrap_or_default());
             whole.shared_types = histories.shared_types;
             whole.notes.violations.extend(histories.violations);
             self.push(source, whole, followed.as_ref())?;

@@ -393,6 +393,8 @@ impl<'a> ReleaseSearch<'a> {
             help = format!(
                 "{help}; if this is the first release, start at it: `git:{name}..{pattern}`"
             );
+        } else if self.has_checked_commit && self.first.is_none() {
+            help = format!("{help}; if there is no release yet, compare with `HEAD~1`");
         }
         Ok(self.repository.revision_error(message).help(help))
     }

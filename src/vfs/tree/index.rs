@@ -25,6 +25,7 @@ pub struct TreeIndex {
 }
 
 /// A file in a directory tree.
+#[derive(Clone)]
 pub struct DirectoryFile {
     /// The path relative to the directory, with `/` as the separator.
     pub name: String,

@@ -95,7 +95,7 @@ pub(in crate::lang::avro) enum ProblemKind {
     InvalidDefault,
     /// The reader fails on an unknown enum symbol.
     UnknownSymbol,
-    /// A decimal's scale or a time type's unit differs.
+    /// A decimal's scale or encoding, or a time type's unit, differs.
     Scale,
     /// A union member is read as a different record with compatible fields.
     ConfusedMember,

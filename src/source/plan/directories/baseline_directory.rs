@@ -4,7 +4,9 @@ use foldhash::HashSet;
 use itertools::{Itertools, iproduct};
 
 use super::entries::{note_on_other_files, notes_on_unnumbered, plan_entry};
-use super::layout::{DeclaredTypes, Intent, Series, is_hidden_or_document, naming_error};
+use super::layout::{
+    DeclaredTypes, Intent, NAMING_HELP, Series, is_hidden_or_document, naming_error,
+};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
@@ -50,14 +52,14 @@ impl BaselineDirectory<'_> {
                 && series.is_empty()
                 && DeclaredTypes::scan(context, directory)?.has_copies
             {
-                return Err(naming_error(
-                    directory,
-                    "contains copies of a schema without version numbers",
-                ));
+                let message = "contains copies of a schema without version numbers";
+                return Err(self.with_usable_help(naming_error(directory, message)));
             }
             return Ok(false);
         };
-        history.ensure_ordered()?;
+        history
+            .ensure_ordered()
+            .map_err(|error| self.with_usable_help(error))?;
 
         job.ordered_by = Some(directory.origin());
         // A deployment keeps all versions, because a registry can already have the proposed and later ones.
@@ -79,6 +81,15 @@ impl BaselineDirectory<'_> {
             .diagnostics
             .extend(notes.into_iter().map(Diagnostic::Note));
         Ok(true)
+    }
+
+    /// Drops the hint to use `tree:DIR` from a [`naming_error`] if one version would then contain the other.
+    fn with_usable_help(&self, error: InputError) -> InputError {
+        let is_around = |outer: &TreePath| self.directory.location().starts_with(outer.location());
+        if self.contains_proposed() || self.proposed.as_ref().is_some_and(is_around) {
+            return error.help(NAMING_HELP);
+        }
+        error
     }
 
     /// Whether this directory is an older copy of the proposed directory, as in `check new --against old`.

@@ -14,6 +14,9 @@ const SAMPLE_DAY: i64 = 19_723;
 /// The last byte of every sample decimal. A single digit fits any precision.
 const SAMPLE_DIGIT: char = '\u{5}';
 
+/// 0.05 as a `big-decimal`: the length 1, the digit, and the scale 2. Length and scale are zigzag-encoded.
+const SAMPLE_BIG_DECIMAL: &str = "\u{2}\u{5}\u{4}";
+
 /// Returns a sample value for a logical type, or `None` if the type needs no special value.
 pub(super) fn sample(avro_type: &AvroType) -> Option<Value> {
     Some(match (avro_type.logical_type()?, &avro_type.kind) {
@@ -22,6 +25,7 @@ pub(super) fn sample(avro_type: &AvroType) -> Option<Value> {
             "123e4567-e89b-12d3-a456-426614174000".into()
         }
         ("decimal", AvroKind::Primitive(Primitive::Bytes)) => SAMPLE_DIGIT.to_string().into(),
+        ("big-decimal", AvroKind::Primitive(Primitive::Bytes)) => SAMPLE_BIG_DECIMAL.into(),
         ("decimal", AvroKind::Fixed(size)) => {
             let padding = "\0".repeat(size.checked_sub(1)? as usize);
             format!("{padding}{SAMPLE_DIGIT}").into()
@@ -41,6 +45,7 @@ pub(super) fn display(avro_type: &AvroType, value: &Value) -> Option<String> {
             value.as_str()?,
             avro_type.integer_property("scale").parse().ok()?,
         ),
+        "big-decimal" if value == SAMPLE_BIG_DECIMAL => Some("0.05".to_owned()),
         "date" => format_time(value.as_i64()?.checked_mul(SECONDS_PER_DAY)?, "%F"),
         "time-millis" | "time-micros" => Some(format!("{value} ({name})")),
         _ => format_time(value.as_i64()?.div_euclid(ticks_per_second(name)?), "%FT%T"),

@@ -129,8 +129,8 @@ fn is_inexact_promotion(types: WriterReader<&AvroType>, reader_schema: &AvroSche
 struct ValueMeaning<'a> {
     /// A human-readable type, such as `decimal(10, 2)` or `timestamp-millis`.
     description: String,
-    /// A decimal scale, a time unit or `text`. Types with the same unit interpret values the same
-    /// way.
+    /// A decimal scale, `big-decimal`, a time unit or `text`. Types with the same unit interpret values the
+    /// same way.
     unit: &'a str,
 }
 
@@ -154,9 +154,11 @@ fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
         });
     }
 
+    // A `big-decimal` starts with its length and ends with its scale, which a `decimal` takes for digits.
+    let is_big_decimal = logical_type == "big-decimal" && avro_type.kind.keyword() == "bytes";
     // `date`, `time-millis`, `local-timestamp-micros` and so on.
     let last_word = logical_type.rsplit('-').next()?;
-    if matches!(last_word, "date" | "millis" | "micros" | "nanos") {
+    if is_big_decimal || matches!(last_word, "date" | "millis" | "micros" | "nanos") {
         return Some(ValueMeaning {
             description: logical_type.to_owned(),
             unit: logical_type.trim_start_matches("local-"),

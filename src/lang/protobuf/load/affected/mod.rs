@@ -26,6 +26,7 @@ pub struct AffectedFiles {
 }
 
 /// The `.proto` files of a directory that a change can affect.
+#[derive(Clone)]
 pub struct ChosenFiles {
     pub directory: PathBuf,
     pub files: Vec<NamedFile>,

@@ -26,6 +26,9 @@ use crate::{parallel, wording};
 /// The minimum number of entries to scan in parallel.
 const MANY_ENTRIES: usize = 16;
 
+/// The help for a directory whose entries are not named like versions.
+pub const NAMING_HELP: &str = "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`";
+
 /// How the user referred to a directory. The more explicit the reference, the less evidence is needed to
 /// treat the entries as a history.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -552,8 +555,7 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
 pub fn naming_error(directory: &TreePath, message: impl Into<String>) -> InputError {
     let origin = directory.origin();
     let help = format!(
-        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; if the directory is a \
-         single version, use `tree:{}`",
+        "{NAMING_HELP}; if the directory is a single version, use `tree:{}`",
         origin.argument()
     );
     InputError::new(ErrorKind::InvalidInput, &origin, message).help(help)
