@@ -32,11 +32,11 @@ struct VersionBelow {
 /// for a history that is compared with its own versions.
 pub(super) fn omit(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -> Result<()> {
     let by_directory = group_by_ancestor(versions);
-    // A deployment of `history/v2/order.proto` is compared with all of `history`, including `v2`.
-    for outer in versions
-        .iter_mut()
-        .filter(|outer| !outer.is_history_directory)
-    {
+    for outer in versions {
+        // A deployment of `history/v2/order.proto` is compared with all of `history`, including `v2`.
+        if outer.is_history_directory {
+            continue;
+        }
         let VersionSource::Directory(directory) = &outer.source else {
             continue;
         };
@@ -139,7 +139,7 @@ fn is_history_of(
     let mut histories = Series::in_directory(context, directory, Intent::Named, |_| true)?;
     histories.retain(Series::is_history);
     let entries = histories.iter().flat_map(|history| &history.entries);
-    let forms = Vec::from_iter(entries.flat_map(VersionEntry::forms));
+    let forms: Vec<_> = entries.flat_map(VersionEntry::forms).collect();
     let is_entry = |name: &Path| forms.iter().any(|form| name.starts_with(&form.label));
     if !versions.iter().all(|inner| is_entry(&inner.name)) {
         return Ok(false);
