@@ -1,16 +1,18 @@
 //! The context that all stages share for one history and root.
 
+use std::slice;
 use std::sync::Arc;
 
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, HistoryBeforeBranch, ResolvedHistory};
 use crate::lang::{AnyViolation, ComparisonResult, EngineOptions, Mode, Schemas};
 use crate::model::{
-    ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, SchemaSize, Strategy,
-    Version,
+    ChangeKind, DeclaredNames, Finding, Fingerprint, LevelPolicy, OldNew, Origin, SchemaSize,
+    Strategy, Version,
 };
 use crate::registry::{CheckRequest, ComparedVersions, Registry, select_registry};
-use crate::source::Loaded;
+use crate::source::{Loaded, Source};
+use crate::vfs::{path_from_directory, repository_top};
 
 /// A history with its settings, engines and registry.
 pub struct CheckContext<'a> {
@@ -135,6 +137,28 @@ impl<'a> CheckContext<'a> {
 
     pub fn are_usable(&self, indices: OldNew<usize>) -> bool {
         self.is_usable(indices.old) && self.is_usable(indices.new)
+    }
+
+    /// Whether a path pattern matches `file`, relative to the repository or a checked directory. Outside git,
+    /// the project or an `-I` directory takes the place of the repository.
+    pub fn excludes_file(&self, file: &Origin) -> bool {
+        let (inputs, exclusions) = (&self.subject.inputs, &self.history.exclusions);
+        if !exclusions.has_paths() {
+            return false;
+        }
+        let tops = match repository_top(file.path().as_ref()) {
+            Some(top) => vec![top],
+            None => [
+                &inputs.proto_paths,
+                slice::from_ref(&inputs.project_directory),
+            ]
+            .concat(),
+        };
+        let checked = inputs.proposed.iter().filter_map(Source::path);
+        checked
+            .chain(tops.iter().map(AsRef::as_ref))
+            .filter_map(|directory| path_from_directory(directory, file))
+            .any(|path| exclusions.excludes_relative_path(&path))
     }
 
     /// Returns the request to check a version against all earlier ones, except those found in git.

@@ -92,7 +92,7 @@ impl Subject {
     }
 
     /// Whether the check predicts the outcome of a deployment, because it uses a live registry or `--as`.
-    pub(super) fn is_deployment(&self) -> bool {
+    pub(crate) fn is_deployment(&self) -> bool {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 

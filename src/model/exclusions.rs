@@ -142,6 +142,11 @@ impl Exclusions {
         })
     }
 
+    /// Whether these come from [`Self::including_directory`], so that the directory is excluded already.
+    pub fn includes_named_directory(&self) -> bool {
+        !self.only_relative.is_empty()
+    }
+
     /// Returns the indices of the patterns that apply to a path in the repository.
     fn patterns_matching(&self, path: &Path) -> Vec<usize> {
         let mut patterns: Vec<_> = self.paths.matching(&with_slashes(path)).collect();

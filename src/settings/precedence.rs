@@ -48,7 +48,6 @@ impl SubjectLayers<'_> {
         let inputs = Inputs {
             proposed: self.proposed(revision),
             against: self.against.to_vec(),
-            covers_branch: Source::are_bare_revisions(&self.command_line.proposed),
             has_subjects: !self.top_level.subject.is_empty(),
             exclude: self.exclude(),
             proto_paths: proto_paths.unwrap_or_default(),

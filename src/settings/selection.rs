@@ -12,7 +12,7 @@ use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
 use crate::lang::is_schema;
-use crate::source::{Source, place_of};
+use crate::source::{Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
 
@@ -98,11 +98,19 @@ impl Selection {
         for ChosenSubject { settings, parts } in chosen {
             let against = &self.command_line.against;
             let mut subject = self.build_subject(settings, arguments.revision, against)?;
+            let invocation = &mut subject.inputs.invocation;
+            invocation.covers_branch = Source::are_bare_revisions(&self.command_line.proposed);
             if let Some(parts) = parts {
                 subject.inputs.proposed = parts;
             } else if subject.name.is_some() {
                 let mut paths = settings.proposed.iter();
-                subject.inputs.is_proposed_by_settings = !paths.all(|path| self.names_path(path));
+                invocation.is_proposed_by_settings = !paths.all(|path| self.names_path(path));
+            }
+            if self.names_saved_history(&subject) {
+                let inputs = &mut subject.inputs;
+                inputs.proposed.clone_from(&self.command_line.proposed);
+                inputs.against.clear();
+                inputs.invocation.names_saved_history = true;
             }
             subjects.push(subject);
         }
@@ -140,6 +148,35 @@ impl Selection {
     /// Whether every subject in the file is checked, and nothing else.
     pub fn selects_all_subjects(&self) -> bool {
         self.command_line.proposed.is_empty()
+    }
+
+    /// Returns the arguments that are not names of subjects, or none if there is an `--against`.
+    pub fn paths_without_baseline(&self) -> Vec<&Source> {
+        if !self.command_line.against.is_empty() {
+            return Vec::new();
+        }
+        let is_path = |argument: &&Source| self.top_level.subject_named(argument).is_none();
+        self.command_line.proposed.iter().filter(is_path).collect()
+    }
+
+    /// Whether the only argument is a [saved history](is_saved_history) in `subject`, so that the configured
+    /// baseline would empty the check.
+    ///
+    /// One of several arguments does not count, because `check */` also names an excluded `third_party/`.
+    fn names_saved_history(&self, subject: &Subject) -> bool {
+        let inputs = &subject.inputs;
+        if self.command_line.proposed.len() == 1
+            && !inputs.against.is_empty()
+            && !subject.is_deployment()
+            && let [argument] = self.paths_without_baseline()[..]
+            && let Some(path) = place_of(argument)
+        {
+            let mut proposed = inputs.proposed.iter().filter_map(place_of);
+            // Planning reports an unreadable argument.
+            return proposed.all(|outer| is_within(&path, &outer))
+                && is_saved_history(inputs, argument) == Ok(true);
+        }
+        false
     }
 
     /// Whether an argument is the path of `source`. The name of a subject does not count as a path.

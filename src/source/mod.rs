@@ -25,9 +25,10 @@ pub use formats::accept_file::text as accept_file_text;
 pub use formats::is_upload_file;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
-    BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories, in_version_order,
+    BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
+    in_version_order, is_saved_history,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
-    proto_files_in, settings_place,
+    schema_files_in, settings_place,
 };

@@ -336,7 +336,9 @@ impl<'a> Describer<'a> {
         group
             .violations()
             .filter_map(|leveled| leveled.violation.node.fixable())
-            .find_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
+            .filter_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
+            // Naming an excluded file, as `check proto/*` can, allows reading it, but not editing it.
+            .find(|fix| !self.context.excludes_file(&fix.location.file))
     }
 }
 

@@ -5,12 +5,14 @@ use crate::cli::progress::Progress;
 use crate::model::CheckReport;
 use crate::output::Verbosity;
 use crate::parallel;
+use crate::settings::Selection;
 use crate::source::BranchChanges;
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
-/// Plans and checks `subjects`.
+/// Plans and checks the `subjects` of a `selection`.
 pub(super) fn check_all(
+    selection: &Selection,
     subjects: &[Subject],
     branch: BranchChanges,
     verbosity: Verbosity,
@@ -22,6 +24,14 @@ pub(super) fn check_all(
         |index, subject| check::execute(&plan, index, subject),
         progress,
     );
+    for argument in selection.paths_without_baseline() {
+        // An input error, such as a missing baseline, already says that something was not compared.
+        if report.all_errors().next().is_none()
+            && let Some(note) = plan.note_on_skipped_version(argument)
+        {
+            report.diagnostics.note(note);
+        }
+    }
     if verbosity == Verbosity::Verbose {
         report
             .inputs

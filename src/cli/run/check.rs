@@ -192,12 +192,8 @@ impl ProjectChecker<'_> {
         branch
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
-        let mut report = check_all(
-            &subjects,
-            branch,
-            self.args.output.verbosity(),
-            self.progress,
-        );
+        let verbosity = self.args.output.verbosity();
+        let mut report = check_all(selection, &subjects, branch, verbosity, self.progress);
         if settings_file.is_none()
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)

@@ -50,7 +50,8 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             let verbosity = args.output.verbosity();
             Ok(Progress::during("comparing", verbosity, |progress| {
-                check_all(&subjects, BranchChanges::default(), verbosity, progress)
+                let branch = BranchChanges::default();
+                check_all(selection, &subjects, branch, verbosity, progress)
             }))
         },
     )

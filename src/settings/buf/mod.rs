@@ -20,8 +20,10 @@ use policy::Policy;
 pub use rules::BufRule;
 use workspace::{BufModule, BufWorkspace};
 
-use crate::model::Result;
+use crate::lang::Language;
+use crate::model::{Result, with_slashes};
 use crate::vfs::{disk, path_below};
+use crate::wording;
 
 const TITLE: &str = "Settings for `protoward`, translated from the buf configuration.";
 
@@ -48,7 +50,17 @@ impl Translation {
             return Ok(None);
         }
         workspace.drop_empty_directories()?;
-        let schemas = workspace.schemas_in(Path::new("."))?;
+
+        let avro_files = workspace.schemas_in(Path::new("."), Language::Avro)?;
+        let unchecked = coverage::paths_outside(&workspace.modules, &avro_files);
+        if !unchecked.is_empty() {
+            let paths = wording::list(unchecked.iter().map(|path| with_slashes(path)));
+            workspace.notes.add(&format!(
+                "Avro files outside buf's modules are not checked: add a `[[subject]]` for {paths}"
+            ));
+        }
+
+        let schemas = workspace.schemas_in(Path::new("."), Language::Protobuf)?;
         Ok(Some(Self::new(workspace, &schemas)))
     }
 

@@ -11,8 +11,9 @@ use serde::de::IgnoredAny;
 
 use super::notes::TranslationNotes;
 use super::rules::BufVersion;
+use crate::lang::Language;
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::{Inputs, SettingsFile, proto_files_in};
+use crate::source::{Inputs, SettingsFile, schema_files_in};
 
 const MODULE_FILE: &str = "buf.yaml";
 const WORKSPACE_FILE: &str = "buf.work.yaml";
@@ -136,7 +137,7 @@ impl BufWorkspace {
                     self.import_paths.insert(module.path.clone());
                     empty.insert(path.clone());
                 } else if !is_working_directory
-                    && (!path.is_dir() || self.schemas_in(path)?.is_empty())
+                    && (!path.is_dir() || self.schemas_in(path, Language::Protobuf)?.is_empty())
                 {
                     self.notes.add(&format!(
                         "skipped `{}`: it contains no schemas",
@@ -167,9 +168,9 @@ impl BufWorkspace {
         Ok(())
     }
 
-    /// Returns the `.proto` files below a directory, relative to it.
-    pub fn schemas_in(&self, directory: &Path) -> Result<Vec<PathBuf>> {
-        proto_files_in(directory, &self.inputs)
+    /// Returns the files of one `language` below a directory, relative to it.
+    pub fn schemas_in(&self, directory: &Path, language: Language) -> Result<Vec<PathBuf>> {
+        schema_files_in(directory, language, &self.inputs)
     }
 
     /// Whether git ignores a subdirectory. Its contents differ between machines, so they must not affect the settings.

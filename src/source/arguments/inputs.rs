@@ -23,7 +23,6 @@ pub const FILE_TYPES: FileTypes = FileTypes {
 /// The schemas to check and how to read them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
-#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Inputs {
     /// The schemas to check. If empty, all schemas in the repository are checked.
     pub proposed: Vec<Source>,
@@ -32,12 +31,10 @@ pub struct Inputs {
     pub against: Vec<Source>,
     /// Whether to read paths from the git index instead of the working tree.
     pub staged: bool,
-    /// Whether the command line names no path or subject to check, so that the run covers the whole branch.
-    pub(crate) covers_branch: bool,
+    /// How the command line selected these inputs.
+    pub(crate) invocation: Invocation,
     /// Whether the settings have a `[[subject]]`, so that a check without a path only covers the subjects.
     pub(crate) has_subjects: bool,
-    /// Whether `proposed` comes from a `[[subject]]`, and the command line does not name the same paths.
-    pub(crate) is_proposed_by_settings: bool,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions
@@ -63,6 +60,17 @@ pub struct Inputs {
     /// Connection settings for live registries.
     #[cfg(feature = "registries")]
     pub registries: Registries,
+}
+
+/// Facts about the command line that are lost once it is merged with the settings.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Invocation {
+    /// Whether it names no path or subject to check, so that the run covers the whole branch.
+    pub covers_branch: bool,
+    /// Whether `proposed` comes from a `[[subject]]`, and the command line does not name the same paths.
+    pub is_proposed_by_settings: bool,
+    /// Whether its only argument is a saved history, which takes the place of the configured baseline.
+    pub names_saved_history: bool,
 }
 
 impl Inputs {

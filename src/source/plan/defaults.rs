@@ -45,7 +45,7 @@ impl Operands {
             .iter()
             .any(|source| source.path().is_some());
         // A user who names paths, or checks only commits, expects no verdict on the working directory.
-        if inputs.proposed.is_empty() || (inputs.covers_branch && reads_checkout) {
+        if inputs.proposed.is_empty() || (inputs.invocation.covers_branch && reads_checkout) {
             ensure_working_directory_is_not_ignored(context)?;
         }
         if inputs.staged {

@@ -11,13 +11,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::directories::entries::other_entries;
-use super::directories::layout::{DeclaredTypes, Intent, Series, VersionEntry};
-use super::job::{PlannedVersion, VersionRole, VersionSource};
-use super::named_versions::{SchemaPaths, exclusions_within};
-use crate::lang::{Language, is_schema};
+use super::job::{PlannedVersion, VersionSource};
+use super::named_versions::SchemaPaths;
+use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};
-use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::vfs::{FileTree, TreePath};
 
@@ -28,8 +25,7 @@ struct VersionBelow {
     name: PathBuf,
 }
 
-/// Sets [`PlannedVersion::inner_files`] for the `versions` of a job. Fails as [`files_to_omit`] does, except
-/// for a history that is compared with its own versions.
+/// Sets [`PlannedVersion::inner_files`] for the `versions` of a job. Fails as [`files_to_omit`] does.
 pub(super) fn omit(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -> Result<()> {
     let by_directory = group_by_ancestor(versions);
     for outer in versions {
@@ -41,14 +37,10 @@ pub(super) fn omit(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -
             continue;
         };
         let context = &context.for_version(outer.exclusions.as_ref());
-        let is_proposed = outer.role == VersionRole::Proposed;
         let locations = directory.locations();
         for below in locations.iter().filter_map(|path| by_directory.get(path)) {
-            match files_to_omit(context, directory, below) {
-                Ok(mut files) => outer.inner_files.append(&mut files),
-                Err(_) if is_proposed && is_history_of(context, directory, below)? => {}
-                Err(error) => return Err(error),
-            }
+            let files = files_to_omit(context, directory, below)?;
+            outer.inner_files.extend(files);
         }
     }
     Ok(())
@@ -89,33 +81,29 @@ fn files_to_omit(
     let Some(SchemaPaths { directory, files }) = SchemaPaths::list(context, outer) else {
         return Ok(BTreeSet::new());
     };
-    let patterns_for = |name| context.exclusions().patterns_for_entry(&directory, name);
+    let patterns_for = |name: &Path| context.exclusions().patterns_for_entry(&directory, name);
     let names = files.iter().flat_map(|file| file.strip_prefix(&directory));
-    let listed: BTreeMap<&Path, _> = names.map(|name| (name, patterns_for(name))).collect();
+    let listed: BTreeSet<&Path> = names.collect();
 
-    let mut omitted = Vec::new();
+    let mut omitted = BTreeSet::new();
     let mut whole_patterns = BTreeSet::new();
     for VersionBelow { tree, name } in versions {
-        let following = listed.range(name.as_path()..);
-        let inside = following.take_while(|(file, _)| file.starts_with(name));
-        let (names, patterns): (Vec<&Path>, Vec<_>) = inside.unzip();
-        if patterns.iter().all(|of_file| !of_file.is_empty()) {
-            // `--staged` lists no file of an untracked `history/v3`, but `history/` still covers it.
-            let mut common = patterns_for(names.first().unwrap_or(&name.as_path()));
-            common.retain(|pattern| patterns.iter().all(|of_file| of_file.contains(pattern)));
-            whole_patterns.extend(common);
-            omitted.extend(names);
+        let following = listed.range(name.as_path()..).copied();
+        let inside = Vec::from_iter(following.take_while(|file| file.starts_with(name)));
+        if let Some(patterns) = covering_patterns(name, &inside, patterns_for) {
+            whole_patterns.extend(patterns);
+            omitted.extend(inside.into_iter().map(Path::to_owned));
         } else if *tree == outer.tree {
             return Err(overlap_error(context, outer, name));
         }
     }
-    for (file, patterns) in listed {
-        if patterns.iter().any(|index| whole_patterns.contains(index)) {
-            omitted.push(file);
+    for file in listed {
+        let is_whole = |pattern| whole_patterns.contains(&pattern);
+        if !omitted.contains(file) && patterns_for(file).into_iter().any(is_whole) {
+            omitted.insert(file.to_owned());
         }
     }
 
-    let omitted: BTreeSet<_> = omitted.into_iter().map(Path::to_owned).collect();
     if omitted.len() == files.len() {
         let (origin, message) = (outer.origin(), "contains only excluded schema files");
         return Err(InputError::new(ErrorKind::NoSchema, &origin, message));
@@ -123,37 +111,23 @@ fn files_to_omit(
     Ok(omitted)
 }
 
-/// Whether the proposed `directory` is the history that `versions` belong to, as in
-/// `check history --against history/v1`. It is not if it also holds the sources, as `api/{current,v1,v2}` does.
-fn is_history_of(
-    context: &LoadContext<'_>,
-    directory: &TreePath,
-    versions: &[VersionBelow],
-) -> Result<bool> {
-    // `v1.proto` would be compared with itself, and a break in `v2.proto` would only warn.
-    let is_proto_file = |inner: &VersionBelow| Language::Protobuf.owns(&inner.name);
-    if versions.iter().any(is_proto_file) || context.inputs.proposed.iter().any(Source::is_tree) {
-        return Ok(false);
-    }
-
-    let mut histories = Series::in_directory(context, directory, Intent::Named, |_| true)?;
-    histories.retain(Series::is_history);
-    let entries = histories.iter().flat_map(|history| &history.entries);
-    let forms: Vec<_> = entries.flat_map(VersionEntry::forms).collect();
-    let is_entry = |name: &Path| forms.iter().any(|form| name.starts_with(&form.label));
-    if !versions.iter().all(|inner| is_entry(&inner.name)) {
-        return Ok(false);
-    }
-
-    for other in other_entries(directory, forms.iter().map(|form| &form.place))? {
-        let other = directory.tree.at(other.path);
-        let types = DeclaredTypes::scan(context, &other)?;
-        let is_included = exclusions_within(context, &other).is_none();
-        if is_included && histories.iter().any(|history| history.overlaps(&types)) {
-            return Ok(false);
+/// Returns the indices of the patterns that each exclude all `files` of a `version`, or `None` if a file is
+/// not excluded. The list is empty if it takes several patterns to exclude them all.
+fn covering_patterns(
+    version: &Path,
+    files: &[&Path],
+    patterns_for: impl Fn(&Path) -> Vec<usize>,
+) -> Option<Vec<usize>> {
+    // `--staged` lists no file of an untracked `history/v3`, but `history/` still covers it.
+    let mut common = patterns_for(files.first().unwrap_or(&version));
+    for file in files {
+        let patterns = patterns_for(file);
+        if patterns.is_empty() {
+            return None;
         }
+        common.retain(|pattern| patterns.contains(pattern));
     }
-    Ok(true)
+    Some(common)
 }
 
 /// The help suggests no pattern, because the parent of a version can also contain the sources.
@@ -163,13 +137,13 @@ fn overlap_error(context: &LoadContext<'_>, outer: &TreePath, name: &Path) -> In
     let outer = tree.editable(path);
     let message = format!("`{outer}` contains `{inner}`, so those files would be in both versions");
 
-    let remedy = if context.inputs.is_proposed_by_settings {
-        "set `proposed` and `against` to separate directories"
-    } else if is_schema(name) {
-        "name one file on each side"
-    } else {
-        "name only the directory of the sources"
-    };
-    let help = format!("{remedy}, or `exclude` all saved versions by a path with a `/`");
+    let mut help = "name one version on each side".to_owned();
+    if context.inputs.invocation.is_proposed_by_settings {
+        help += " in `proposed` and `against`";
+    }
+    if !context.exclusions().includes_named_directory() {
+        help += "; to check the sources, name only their directory, or `exclude` all saved versions \
+                 by a path with a `/`";
+    }
     InputError::new(ErrorKind::InvalidInput, &outer, message).help(help)
 }

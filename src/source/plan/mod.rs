@@ -18,6 +18,7 @@
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
+//! | `skipped_versions` | names the latest version in a directory if no job compares it |
 
 mod job;
 mod defaults;
@@ -31,7 +32,9 @@ mod version_roots;
 mod saved_copies;
 mod planner;
 mod status;
+mod skipped_versions;
 
+pub use directories::entries::is_saved_history;
 pub use directories::layout::{are_versions_of_one_schema, holds_histories, in_version_order};
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;

@@ -13,9 +13,10 @@ use std::sync::Arc;
 use super::job::PlannedVersion;
 use crate::lang::{highest_importable_directory, is_schema};
 use crate::model::Exclusions;
-use crate::source::arguments::Source;
+use crate::source::arguments::{LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::vfs::TreePath;
+use crate::source::project::place_of;
+use crate::vfs::{TreePath, absolute_path};
 
 /// Gives each of the named `versions` its own exclusions, if those of the subject would empty it.
 pub(super) fn include(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) {
@@ -42,6 +43,40 @@ pub(super) fn is_wholly_excluded(context: &LoadContext<'_>, source: &Source) -> 
             .all(|file| exclusions.excludes_file(file, &directory));
     }
     false
+}
+
+/// Whether the proposed `source` is excluded as a whole, but must be read because the user names it as a
+/// version.
+///
+/// In a check, that takes a baseline in the same excluded directory: `history/v3 --against history/v2`.
+/// A script that compares each module with its earlier state, as in `upstream --against base/upstream` or
+/// `upstream --against git:main:upstream`, still expects `exclude` to apply.
+pub(super) fn is_excluded_version(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    source: &Source,
+) -> bool {
+    let Ok(Some(TreePath { tree, path })) = context.locate(source) else {
+        return false;
+    };
+    let is_excluded = |path: &Path| exclusions_within(context, &tree.at(path)).is_some();
+    if options.names_both_versions {
+        return is_excluded(&path);
+    }
+
+    let places = context.inputs.against.iter().filter_map(place_of);
+    let mut baselines = Vec::from_iter(places.filter_map(|place| absolute_path(&place)));
+    baselines.retain(|baseline| *baseline != tree.location(&path));
+    if baselines.is_empty() {
+        return false;
+    }
+
+    let top = highest_importable_directory(&tree, &path, &context.loader.options);
+    tree.absolute(&path)
+        .ancestors()
+        .take_while(|outer| outer.starts_with(&top) && is_excluded(outer))
+        .map(|outer| tree.location(outer))
+        .any(|outer| baselines.iter().any(|path| path.starts_with(&outer)))
 }
 
 /// Returns the exclusions for a named path, or `None` if no pattern excludes it as a whole.

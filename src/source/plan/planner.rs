@@ -6,8 +6,8 @@
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
 //!    For a transitive strategy, loading adds the commits before the default baseline.
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
-//!    A path that moved only in part can get one, too. An excluded history that is an argument
-//!    only gets a job for its latest version.
+//!    A path that moved only in part can get one, too. A history that is an argument, and is
+//!    excluded or is the configured baseline, only gets a job for its latest version.
 //! 4. Each directory leaves out the versions inside it, or the subject fails.
 //!
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
@@ -75,10 +75,7 @@ impl SubjectPlan {
                     planner.plan.diagnostics.push(error);
                     planner.skip(source, SkipReason::InputError);
                 }
-                if options.names_both_versions
-                    && let Ok(Some(place)) = context.locate(source)
-                    && named_versions::exclusions_within(context, &place).is_some()
-                {
+                if named_versions::is_excluded_version(context, options, source) {
                     for job in &mut planner.plan.jobs[first..] {
                         named_versions::include(context, &mut job.versions);
                     }
@@ -150,7 +147,7 @@ struct Planner<'a> {
 impl Planner<'_> {
     /// Plans the comparison of `source` with each of its baselines.
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
-        if let Some(histories) = self.plan_excluded_histories(source)? {
+        if let Some(histories) = self.plan_saved_histories(source)? {
             self.add_only_histories(source, histories);
             return Ok(());
         }
@@ -167,17 +164,18 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Plans the histories in a wholly excluded argument, as in `check history` with `exclude = ["history/"]`.
-    /// Returns `None` for any other source, and if the user named a baseline.
+    /// Plans the histories in a wholly excluded argument, as in `check history` with `exclude = ["history/"]`,
+    /// or in one that is the configured baseline. Returns `None` for any other source, and if a baseline applies.
     ///
     /// The directory is not compared with git, so its other files stay excluded.
-    fn plan_excluded_histories(&self, source: &Source) -> Result<Option<HistoryJobs>> {
+    fn plan_saved_histories(&self, source: &Source) -> Result<Option<HistoryJobs>> {
         let inputs = self.context.inputs;
-        let is_argument = !inputs.proposed.is_empty() && !inputs.is_proposed_by_settings;
-        if is_argument
+        let is_argument = !inputs.proposed.is_empty() && !inputs.invocation.is_proposed_by_settings;
+        let is_saved = inputs.invocation.names_saved_history;
+        if (is_saved || is_argument)
             && inputs.against.is_empty()
             && let Ok(Some(directory)) = self.context.locate_version_directory(source)
-            && named_versions::is_wholly_excluded(self.context, source)
+            && (is_saved || named_versions::is_wholly_excluded(self.context, source))
         {
             let within = named_versions::context_within(self.context, &directory);
             let mut histories = HistoryPlanner::new(&within, self.options, source)?.plan_all()?;

@@ -1,15 +1,15 @@
 //! Operations on a whole project rather than a single schema.
 //!
 //! `settings_file` finds and reads the settings, and `branch` reports how the current branch edits them.
-//! `next_commit` decides whether a hook needs to check a commit. `proto_files` lists the sources from which
+//! `next_commit` decides whether a hook needs to check a commit. `schema_files` lists the sources from which
 //! settings are generated.
 
 mod settings_file;
-mod proto_files;
+mod schema_files;
 mod branch;
 mod next_commit;
 
 pub use branch::{Branch, BranchSearch, SettingsScope, head_commit};
 pub use next_commit::NextCommit;
-pub use proto_files::proto_files_in;
+pub use schema_files::schema_files_in;
 pub use settings_file::{SettingsFile, place_of, settings_place};

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::layout::{DeclaredTypes, Series, VersionEntry, is_hidden_or_document};
+use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, is_hidden_or_document};
 use crate::lang::is_schema;
 use crate::model::{Result, is_test_or_third_party, with_slashes};
-use crate::source::arguments::is_input_name;
+use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::PlannedVersion;
+use crate::source::plan::named_versions::{context_within, is_wholly_excluded};
 use crate::vfs::{Child, TreePath};
 use crate::wording;
 
@@ -151,4 +152,26 @@ pub fn covered_histories(
         series.retain(|series| series.matches_roots(roots));
     }
     Ok(series)
+}
+
+/// Whether `source` is a directory with histories that is wholly excluded, or is itself the baseline.
+///
+/// Any other history may be among the sources. There, `against = "git:v*"` asks for the changes since a
+/// release, and not for the breaks that the release already had.
+pub fn is_saved_history(inputs: &Inputs, source: &Source) -> Result<bool> {
+    let context = LoadContext::new(inputs)?;
+    let Some(directory) = context.locate_version_directory(source)? else {
+        return Ok(false);
+    };
+    let mut baselines = inputs.against.iter().filter_map(Source::path);
+    let is_baseline = baselines.any(|path| directory.tree.location(path) == directory.location());
+    if !is_baseline && !is_wholly_excluded(&context, source) {
+        return Ok(false);
+    }
+
+    let within = context_within(&context, &directory);
+    let series = Series::below(&within, &directory, Intent::Named)?;
+    // Planning reports a history without a clear order.
+    let histories = covered_histories(&within, &directory, series, &[]);
+    Ok(!histories.is_ok_and(|histories| histories.is_empty()))
 }

@@ -151,7 +151,7 @@ impl<'a> HistoryPlanner<'a> {
             // of all subjects. Such a check therefore skips the latest versions, unless the directory
             // cannot be compared with git as one schema.
             let is_one_schema = self.loads_as_one_schema(&directory)?;
-            if !self.context.inputs.covers_branch || !is_one_schema {
+            if !self.context.inputs.invocation.covers_branch || !is_one_schema {
                 let series = Series::in_directory(self.context, &directory, self.intent, |_| true)?;
                 let histories =
                     covered_histories(self.context, &directory, series, self.options.roots)?;

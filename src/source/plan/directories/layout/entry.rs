@@ -28,7 +28,7 @@ pub struct VersionEntry {
 
 impl VersionEntry {
     /// Lists the entries of a directory, oldest first.
-    pub(super) fn list(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec<Self>> {
+    pub fn list(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec<Self>> {
         let mut entries = Vec::new();
         for child in directory.tree.list(&directory.path)? {
             let may_be_schema =
@@ -53,7 +53,7 @@ impl VersionEntry {
 
     /// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
     /// `1/`, which cannot be package names. Hidden entries, documents and other symlinks are ignored.
-    pub(super) fn with_minor_versions(self) -> Result<Vec<Self>> {
+    pub fn with_minor_versions(self) -> Result<Vec<Self>> {
         let TreePath { tree, path } = &self.place;
         if !self.is_dir || tree.is_symlink(path)? {
             return Ok(vec![self]);
@@ -144,7 +144,7 @@ impl VersionEntry {
     }
 
     /// Returns the extension of an input file, and an empty string for other entries.
-    pub(super) fn extension(&self) -> &str {
+    pub fn extension(&self) -> &str {
         match self.label.rsplit_once('.') {
             Some((_, extension)) if is_input_name(Path::new(&self.label)) => extension,
             _ => "",

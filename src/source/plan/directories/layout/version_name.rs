@@ -23,7 +23,7 @@ pub struct VersionName {
 
 impl VersionName {
     pub fn parse(stem: &str) -> Option<Self> {
-        let (before, rest) = stem.split_at(version_start(stem)?);
+        let (before, rest) = stem.split_at(version_start(without_build(stem))?);
         let version = components(stem)?;
         let is_separator = |c: char| !c.is_alphanumeric();
         let words = before.trim_end_matches(is_separator);
@@ -82,6 +82,7 @@ fn version_start(stem: &str) -> Option<usize> {
 
 /// Returns the version components in a file stem.
 fn components(stem: &str) -> Option<Vec<u64>> {
+    let stem = without_build(stem);
     let start = version_start(stem)?;
 
     let mut parts = Vec::new();
@@ -119,6 +120,15 @@ fn after_numbers(text: &str) -> &str {
     text.trim_start_matches(|c| is_digit(c) || SEPARATORS.contains(&c))
 }
 
+/// Strips [build metadata](https://semver.org/#spec-item-10): returns `2.3.2` for `2.3.2+40`. A `+` before
+/// the version, as in `c++-v2`, is part of the name.
+fn without_build(stem: &str) -> &str {
+    match stem.split_once('+') {
+        Some((release, _)) if version_start(release).is_some() => release,
+        _ => stem,
+    }
+}
+
 /// Strips a release stage: returns `1.2` for `1.2rc1`. Any other text is returned unchanged.
 fn without_stage(text: &str) -> &str {
     let suffix = after_numbers(text);
@@ -154,6 +164,7 @@ pub fn have_clear_order(stems: &[&str]) -> bool {
 }
 
 fn notation(stem: &str) -> VersionNotation {
+    let stem = without_build(stem);
     let parts = stem.split(|letter| !is_digit(letter));
     let numbers: Vec<&str> = parts.filter(|digits| !digits.is_empty()).collect();
     if let [only] = numbers[..] {
@@ -288,6 +299,9 @@ mod tests {
             ("order-2024-11-01-v2", &[2024, 11, 1]),
             ("v1.2rc1", &[1, 2]),
             ("order-1.2-RC3", &[1, 2]),
+            ("2.3.2+40", &[2, 3, 2]),
+            ("order-1.2rc1+20240301", &[1, 2]),
+            ("c++-v2", &[2]),
             ("3-2fa", &[3]),
             ("order (1)", &[]),
             ("rev2", &[2]),
