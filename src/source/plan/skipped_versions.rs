@@ -55,23 +55,27 @@ fn groups_by_size(
     context: &LoadContext<'_>,
     directory: &TreePath,
 ) -> Option<Vec<Vec<VersionEntry>>> {
+    let within = context_within(context, directory);
+    let exclusions = within.exclusions();
     let mut entries = VersionEntry::list(context, directory).ok()?;
-    entries.retain(|entry| !(entry.is_dir && entry.name.is_ordinal));
+    entries.retain(|entry| !entry.is_chapter() && !entry.is_excluded(exclusions));
     if entries.is_empty() {
         return None;
     }
 
-    let within = context_within(context, directory);
+    // One listing serves all entries. Listing each would walk every numbered directory that git ignores.
     let SchemaPaths { directory, files } = SchemaPaths::list(context, directory)?;
-    let included = files
-        .iter()
-        .filter(|file| !within.exclusions().excludes_file(file, &directory));
-    let depth = directory.iter().count();
-    let labels: HashSet<_> = included.filter_map(|file| file.iter().nth(depth)).collect();
+    let mut with_sources = HashSet::default();
+    for file in &files {
+        let label = file.strip_prefix(&directory).ok()?.iter().next()?;
+        if !with_sources.contains(label) && !exclusions.excludes_file(file, &directory) {
+            with_sources.insert(label);
+        }
+    }
 
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for entry in entries {
-        if labels.contains(OsStr::new(&entry.label)) {
+        if with_sources.contains(OsStr::new(&entry.label)) {
             let key = (entry.name.prefix.clone(), entry.extension().to_owned());
             groups.entry(key).or_default().push(entry);
         }
@@ -104,7 +108,8 @@ fn note(inputs: &Inputs, pair: OldNew<VersionEntry>, other_count: usize) -> Stri
         let TreePath { tree, path } = &entry.place;
         // Without `tree:`, the numbered contents of a version would be read as a history.
         let prefix = if entry.is_dir { "tree:" } else { "" };
-        prefix.to_owned() + &tree.origin(&tree.relative(path)).argument()
+        let origin = tree.origin(path.strip_prefix(".").unwrap_or(path));
+        format!("{prefix}{}", origin.argument())
     };
     let OldNew { old, new } = pair;
     let command = inputs.suggest(&["check", &argument(&new), "--against", &argument(&old)]);

@@ -95,6 +95,11 @@ impl VersionEntry {
         self.name.version.iter().copied().exactly_one().ok()
     }
 
+    /// Whether this is a directory such as `ch07/`, which is more likely a chapter than a version.
+    pub fn is_chapter(&self) -> bool {
+        self.is_dir && self.name.is_ordinal
+    }
+
     /// Whether this is a directory that is named after a part of its package, like `v1/` for `shop.v1`.
     /// Only one schema file is read.
     pub fn is_package_dir(&self, context: &LoadContext<'_>) -> bool {

@@ -70,8 +70,7 @@ impl Series {
     ) -> Result<Vec<Self>> {
         let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for entry in VersionEntry::list(context, directory)? {
-            // Directories such as `ch07/` and `ch08/` are more likely chapters than versions.
-            if intent == Intent::Versions || !(entry.is_dir && entry.name.is_ordinal) {
+            if intent == Intent::Versions || !entry.is_chapter() {
                 by_prefix
                     .entry(entry.name.prefix.clone())
                     .or_default()
