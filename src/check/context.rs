@@ -1,6 +1,5 @@
 //! The context that all stages share for one history and root.
 
-use std::slice;
 use std::sync::Arc;
 
 use super::subject::Subject;
@@ -141,18 +140,15 @@ impl<'a> CheckContext<'a> {
 
     /// Whether a path pattern matches `file`, relative to the repository or a checked directory. Outside git,
     /// the project or an `-I` directory takes the place of the repository.
-    pub fn excludes_file(&self, file: &Origin) -> bool {
+    pub fn has_excluded_path(&self, file: &Origin) -> bool {
         let (inputs, exclusions) = (&self.subject.inputs, &self.history.exclusions);
         if !exclusions.has_paths() {
             return false;
         }
+        let project = inputs.project_directory.clone();
         let tops = match repository_top(file.path().as_ref()) {
             Some(top) => vec![top],
-            None => [
-                &inputs.proto_paths,
-                slice::from_ref(&inputs.project_directory),
-            ]
-            .concat(),
+            None => [vec![project], inputs.proto_paths.clone()].concat(),
         };
         let checked = inputs.proposed.iter().filter_map(Source::path);
         checked

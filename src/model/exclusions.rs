@@ -118,15 +118,13 @@ impl Exclusions {
     /// `released/`, `released/**` and `released/*.proto` can exclude `released` as a whole. `released/drafts/`
     /// does not, even if there are only drafts.
     pub fn including_directory(&self, directory: &Path, files: &[PathBuf]) -> Option<Self> {
-        if !files.iter().all(|file| self.excludes_path(file)) {
-            return None;
-        }
         let mut whole = Vec::new();
         for extension in files.iter().filter_map(|file| file.extension()).unique() {
             let any_file = directory.join("*").with_extension(extension);
             whole.extend(self.patterns_matching(&any_file));
         }
-        (!whole.is_empty()).then(|| Self {
+        let is_excluded = !whole.is_empty() && files.iter().all(|file| self.excludes_path(file));
+        is_excluded.then(|| Self {
             only_relative: whole,
             ..self.clone()
         })

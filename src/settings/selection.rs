@@ -110,7 +110,7 @@ impl Selection {
                 let inputs = &mut subject.inputs;
                 inputs.proposed.clone_from(&self.command_line.proposed);
                 inputs.against.clear();
-                inputs.invocation.names_saved_history = true;
+                inputs.invocation.replaces_baseline = true;
             }
             subjects.push(subject);
         }
@@ -150,25 +150,17 @@ impl Selection {
         self.command_line.proposed.is_empty()
     }
 
-    /// Returns the arguments that are not names of subjects, or none if there is an `--against`.
-    pub fn paths_without_baseline(&self) -> Vec<&Source> {
-        if !self.command_line.against.is_empty() {
-            return Vec::new();
-        }
-        let is_path = |argument: &&Source| self.top_level.subject_named(argument).is_none();
-        self.command_line.proposed.iter().filter(is_path).collect()
-    }
-
     /// Whether the only argument is a [saved history](is_saved_history) in `subject`, so that the configured
     /// baseline would empty the check.
     ///
-    /// One of several arguments does not count, because `check */` also names an excluded `third_party/`.
+    /// One of several arguments does not count, because `check */` also names an excluded `upstream/`.
     fn names_saved_history(&self, subject: &Subject) -> bool {
         let inputs = &subject.inputs;
-        if self.command_line.proposed.len() == 1
+        if let [argument] = &self.command_line.proposed[..]
+            && self.top_level.subject_named(argument).is_none()
+            && self.command_line.against.is_empty()
             && !inputs.against.is_empty()
             && !subject.is_deployment()
-            && let [argument] = self.paths_without_baseline()[..]
             && let Some(path) = place_of(argument)
         {
             let mut proposed = inputs.proposed.iter().filter_map(place_of);

@@ -312,8 +312,9 @@ impl<'a> Describer<'a> {
     /// Returns the first available fix, even from a hidden violation: a removed field should be
     /// reserved no matter which rule reports it.
     fn fix(&self, group: &ViolationGroup<'_>, status: &Status) -> Option<Fix> {
-        // The versions in an audit are not meant to be edited.
-        if self.context.options.mode == Mode::Audit {
+        // The versions in an audit or a saved history are not meant to be edited.
+        let is_saved = self.context.subject.inputs.invocation.replaces_baseline;
+        if self.context.options.mode == Mode::Audit || is_saved {
             return None;
         }
 
@@ -338,7 +339,7 @@ impl<'a> Describer<'a> {
             .filter_map(|leveled| leveled.violation.node.fixable())
             .filter_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
             // Naming an excluded file, as `check proto/*` can, allows reading it, but not editing it.
-            .find(|fix| !self.context.excludes_file(&fix.location.file))
+            .find(|fix| !self.context.has_excluded_path(&fix.location.file))
     }
 }
 

@@ -5,14 +5,14 @@ use crate::cli::progress::Progress;
 use crate::model::CheckReport;
 use crate::output::Verbosity;
 use crate::parallel;
-use crate::settings::Selection;
+use crate::settings::Settings;
 use crate::source::BranchChanges;
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
-/// Plans and checks the `subjects` of a `selection`.
+/// Plans and checks the `subjects` that `command_line` selects.
 pub(super) fn check_all(
-    selection: &Selection,
+    command_line: &Settings,
     subjects: &[Subject],
     branch: BranchChanges,
     verbosity: Verbosity,
@@ -24,11 +24,9 @@ pub(super) fn check_all(
         |index, subject| check::execute(&plan, index, subject),
         progress,
     );
-    for argument in selection.paths_without_baseline() {
-        // An input error, such as a missing baseline, already says that something was not compared.
-        if report.all_errors().next().is_none()
-            && let Some(note) = plan.note_on_skipped_version(argument)
-        {
+    if command_line.against.is_empty() {
+        let arguments = command_line.proposed.iter();
+        for note in arguments.filter_map(|argument| plan.note_on_skipped_version(argument)) {
             report.diagnostics.note(note);
         }
     }

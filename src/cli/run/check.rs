@@ -193,7 +193,8 @@ impl ProjectChecker<'_> {
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
         let verbosity = self.args.output.verbosity();
-        let mut report = check_all(selection, &subjects, branch, verbosity, self.progress);
+        let command_line = &selection.command_line;
+        let mut report = check_all(command_line, &subjects, branch, verbosity, self.progress);
         if settings_file.is_none()
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)

@@ -50,8 +50,9 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             let verbosity = args.output.verbosity();
             Ok(Progress::during("comparing", verbosity, |progress| {
+                let command_line = &selection.command_line;
                 let branch = BranchChanges::default();
-                check_all(selection, &subjects, branch, verbosity, progress)
+                check_all(command_line, &subjects, branch, verbosity, progress)
             }))
         },
     )

@@ -70,7 +70,7 @@ pub struct Invocation {
     /// Whether `proposed` comes from a `[[subject]]`, and the command line does not name the same paths.
     pub is_proposed_by_settings: bool,
     /// Whether its only argument is a saved history, which takes the place of the configured baseline.
-    pub names_saved_history: bool,
+    pub replaces_baseline: bool,
 }
 
 impl Inputs {

@@ -11,6 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use super::directories::layout::VersionName;
 use super::job::{PlannedVersion, VersionSource};
 use super::named_versions::SchemaPaths;
 use crate::lang::is_schema;
@@ -89,7 +90,9 @@ fn files_to_omit(
     let mut whole_patterns = BTreeSet::new();
     for VersionBelow { tree, name } in versions {
         let following = listed.range(name.as_path()..).copied();
-        let inside = Vec::from_iter(following.take_while(|file| file.starts_with(name)));
+        let inside: Vec<_> = following
+            .take_while(|file| file.starts_with(name))
+            .collect();
         if let Some(patterns) = covering_patterns(name, &inside, patterns_for) {
             whole_patterns.extend(patterns);
             omitted.extend(inside.into_iter().map(Path::to_owned));
@@ -137,13 +140,18 @@ fn overlap_error(context: &LoadContext<'_>, outer: &TreePath, name: &Path) -> In
     let outer = tree.editable(path);
     let message = format!("`{outer}` contains `{inner}`, so those files would be in both versions");
 
-    let mut help = "name one version on each side".to_owned();
-    if context.inputs.invocation.is_proposed_by_settings {
-        help += " in `proposed` and `against`";
-    }
-    if !context.exclusions().includes_named_directory() {
-        help += "; to check the sources, name only their directory, or `exclude` all saved versions \
-                 by a path with a `/`";
-    }
+    let entry = Path::new(name.iter().next().unwrap_or_default());
+    let remedy = if context.inputs.invocation.is_proposed_by_settings {
+        "name one version on each side in `proposed` and `against`"
+    } else if is_schema(name) || VersionName::of_path(entry).is_some() {
+        "name one version on each side"
+    } else {
+        "name only the directory of the sources"
+    };
+    let help = if context.exclusions().includes_named_directory() {
+        "name one version on each side".to_owned()
+    } else {
+        format!("{remedy}, or `exclude` all saved versions by a path with a `/`")
+    };
     InputError::new(ErrorKind::InvalidInput, &outer, message).help(help)
 }

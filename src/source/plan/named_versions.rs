@@ -65,7 +65,7 @@ pub(super) fn is_excluded_version(
     }
 
     let places = context.inputs.against.iter().filter_map(place_of);
-    let mut baselines = Vec::from_iter(places.filter_map(|place| absolute_path(&place)));
+    let mut baselines: Vec<_> = places.filter_map(|place| absolute_path(&place)).collect();
     baselines.retain(|baseline| *baseline != tree.location(&path));
     if baselines.is_empty() {
         return false;

@@ -171,12 +171,11 @@ impl Planner<'_> {
     fn plan_saved_histories(&self, source: &Source) -> Result<Option<HistoryJobs>> {
         let inputs = self.context.inputs;
         let is_argument = !inputs.proposed.is_empty() && !inputs.invocation.is_proposed_by_settings;
-        let is_saved = inputs.invocation.names_saved_history;
-        if (is_saved || is_argument)
-            && inputs.against.is_empty()
-            && let Ok(Some(directory)) = self.context.locate_version_directory(source)
-            && (is_saved || named_versions::is_wholly_excluded(self.context, source))
-        {
+        let is_saved = inputs.invocation.replaces_baseline
+            || (is_argument
+                && inputs.against.is_empty()
+                && named_versions::is_wholly_excluded(self.context, source));
+        if is_saved && let Ok(Some(directory)) = self.context.locate_version_directory(source) {
             let within = named_versions::context_within(self.context, &directory);
             let mut histories = HistoryPlanner::new(&within, self.options, source)?.plan_all()?;
             for job in &mut histories.jobs {

@@ -5,7 +5,6 @@
 //! that `ipv6.proto` does not succeed `ipv4.proto`. So names alone decide, and the result is only a note.
 
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -14,20 +13,27 @@ use itertools::Itertools;
 
 use super::directories::layout::VersionEntry;
 use super::job::Job;
-use super::named_versions::{SchemaPaths, context_within};
+use super::named_versions::SchemaPaths;
+use super::planner::SubjectPlan;
 use super::status::Plan;
-use crate::lang::Language;
+use crate::lang::{Language, is_schema};
 use crate::model::OldNew;
 use crate::source::arguments::{Inputs, Source};
 use crate::source::context::LoadContext;
-use crate::vfs::TreePath;
+use crate::source::project::place_of;
+use crate::vfs::{TreePath, absolute_path};
 
 impl Plan {
     /// Returns a note if `argument` is a directory of numbered schemas, and no subject compares the highest
-    /// of a group. Returns `None` in a commit hook, and for an unreadable directory.
+    /// of a group. Returns `None` in a commit hook, and for a directory that is unreadable or has no baseline.
     pub fn note_on_skipped_version(&self, argument: &Source) -> Option<String> {
-        // A path that belongs to no configured subject comes last.
-        let subject = self.subjects.last()?;
+        let location = absolute_path(&place_of(argument)?)?;
+        // A shell glob can name thousands of files, each with its own job.
+        if is_schema(&location) {
+            return None;
+        }
+        // A path above the configured subjects follows them, and does not have their exclusions.
+        let subject = self.subjects.iter().rfind(|each| reads(each, &location))?;
         let inputs = &subject.inputs;
         if inputs.is_for_commit() || inputs.environment.is_commit_hook() {
             return None;
@@ -35,11 +41,12 @@ impl Plan {
         let context = LoadContext::with_exclusions(inputs, Arc::clone(&subject.exclusions));
         let directory = context.locate_version_directory(argument).ok()??;
 
+        let groups = groups_by_size(&context, &directory)?;
+        let compared = self.compared_versions();
         let mut skipped = Vec::new();
-        for group in groups_by_size(&context, &directory)? {
-            let mut jobs = self.subjects.iter().flat_map(|subject| &subject.jobs);
+        for group in groups {
             if let Some(pair) = last_two(group)
-                && !jobs.any(|job| compares(job, &pair.new))
+                && !compared.contains(&without_form(pair.new.place.location()))
                 && !pair.new.is_package_dir(&context)
             {
                 skipped.push(pair);
@@ -47,6 +54,26 @@ impl Plan {
         }
         Some(note(inputs, skipped.pop()?, skipped.len()))
     }
+
+    /// Returns the versions that are compared with another path, and not only with their own state in git.
+    fn compared_versions(&self) -> HashSet<(PathBuf, Option<Language>)> {
+        let jobs = self.subjects.iter().flat_map(|subject| &subject.jobs);
+        let by_job = jobs.filter_map(locations);
+        let compared = by_job.filter(|paths| !paths.iter().all_equal());
+        compared.flatten().map(without_form).collect()
+    }
+}
+
+/// Whether a job of `subject` reads files in the `directory` at this location.
+fn reads(subject: &SubjectPlan, directory: &Path) -> bool {
+    let mut paths = subject.jobs.iter().filter_map(locations).flatten();
+    paths.any(|path| path.starts_with(directory) || directory.starts_with(&path))
+}
+
+/// Returns the location of each version, or `None` if one is missing or comes from a registry.
+fn locations(job: &Job) -> Option<Vec<PathBuf>> {
+    let places = job.versions.iter().map(|version| version.source.place());
+    places.map(|place| Some(place?.location())).collect()
 }
 
 /// Groups the numbered sources in `directory` by prefix and extension, with the largest group last. Leaves out
@@ -55,27 +82,29 @@ fn groups_by_size(
     context: &LoadContext<'_>,
     directory: &TreePath,
 ) -> Option<Vec<Vec<VersionEntry>>> {
-    let within = context_within(context, directory);
-    let exclusions = within.exclusions();
     let mut entries = VersionEntry::list(context, directory).ok()?;
-    entries.retain(|entry| !entry.is_chapter() && !entry.is_excluded(exclusions));
     if entries.is_empty() {
         return None;
     }
 
     // One listing serves all entries. Listing each would walk every numbered directory that git ignores.
     let SchemaPaths { directory, files } = SchemaPaths::list(context, directory)?;
-    let mut with_sources = HashSet::default();
+    let within = context.exclusions().including_directory(&directory, &files);
+    let exclusions = within.as_ref().unwrap_or(context.exclusions());
+    entries.retain(|entry| !entry.is_chapter() && !entry.is_excluded(exclusions));
+
+    let mut without_sources: HashSet<_> = entries.iter().map(|entry| entry.label.clone()).collect();
     for file in &files {
-        let label = file.strip_prefix(&directory).ok()?.iter().next()?;
-        if !with_sources.contains(label) && !exclusions.excludes_file(file, &directory) {
-            with_sources.insert(label);
+        let name = file.strip_prefix(&directory).ok()?;
+        let label = name.iter().next()?.to_str()?;
+        if without_sources.contains(label) && !exclusions.excludes_file(file, &directory) {
+            without_sources.remove(label);
         }
     }
 
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for entry in entries {
-        if with_sources.contains(OsStr::new(&entry.label)) {
+        if !without_sources.contains(&entry.label) {
             let key = (entry.name.prefix.clone(), entry.extension().to_owned());
             groups.entry(key).or_default().push(entry);
         }
@@ -83,7 +112,8 @@ fn groups_by_size(
     Some(groups.into_values().sorted_by_key(Vec::len).collect())
 }
 
-/// Returns the highest version of a sorted `group` and its predecessor, unless their numbers are the same.
+/// Returns the highest version of a sorted `group` and its predecessor, unless neither precedes the other.
+/// Passes over a directory that cannot be listed, because no command could compare it.
 fn last_two(group: Vec<VersionEntry>) -> Option<OldNew<VersionEntry>> {
     let majors = group.into_iter().tail(2);
     let versions = majors.flat_map(VersionEntry::with_minor_versions).flatten();
@@ -91,16 +121,13 @@ fn last_two(group: Vec<VersionEntry>) -> Option<OldNew<VersionEntry>> {
     (old.name.order() != new.name.order()).then_some(OldNew { old, new })
 }
 
-/// Whether `job` compares `entry` with another path, and not only with its own state in git. Another form of
-/// the same version counts too, such as `v2.avdl` for `v2.avsc`.
-fn compares(job: &Job, entry: &VersionEntry) -> bool {
-    let location = entry.place.location();
-    let form = |path: &Path| Some((Language::of(path)?, path.with_extension("")));
-    let is_entry = |path: PathBuf| {
-        path.starts_with(&location) || (!entry.is_dir && form(&path) == form(&location))
-    };
-    let places = job.versions.iter().filter_map(|each| each.source.place());
-    !places.map(TreePath::location).map(is_entry).all_equal()
+/// Replaces the extension of a source file with its language, because a history compares only one of `v2.avdl`
+/// and `v2.avsc`.
+fn without_form(location: PathBuf) -> (PathBuf, Option<Language>) {
+    match Language::of(&location) {
+        None => (location, None),
+        language => (location.with_extension(""), language),
+    }
 }
 
 fn note(inputs: &Inputs, pair: OldNew<VersionEntry>, other_count: usize) -> String {

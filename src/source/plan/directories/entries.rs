@@ -157,7 +157,8 @@ pub fn covered_histories(
 /// Whether `source` is a directory with histories that is wholly excluded, or is itself the baseline.
 ///
 /// Any other history may be among the sources. There, `against = "git:v*"` asks for the changes since a
-/// release, and not for the breaks that the release already had.
+/// release, and not for the breaks that the release already had. An excluded `third_party/` or `testdata/`
+/// does not count either, because a script that checks each directory in turn names it too.
 pub fn is_saved_history(inputs: &Inputs, source: &Source) -> Result<bool> {
     let context = LoadContext::new(inputs)?;
     let Some(directory) = context.locate_version_directory(source)? else {
@@ -165,13 +166,14 @@ pub fn is_saved_history(inputs: &Inputs, source: &Source) -> Result<bool> {
     };
     let mut baselines = inputs.against.iter().filter_map(Source::path);
     let is_baseline = baselines.any(|path| directory.tree.location(path) == directory.location());
-    if !is_baseline && !is_wholly_excluded(&context, source) {
+    let is_foreign = is_test_or_third_party(&format!("{}/", Child::name_of(&directory.path)), "");
+    if !is_baseline && (is_foreign || !is_wholly_excluded(&context, source)) {
         return Ok(false);
     }
 
     let within = context_within(&context, &directory);
     let series = Series::below(&within, &directory, Intent::Named)?;
-    // Planning reports a history without a clear order.
     let histories = covered_histories(&within, &directory, series, &[]);
-    Ok(!histories.is_ok_and(|histories| histories.is_empty()))
+    // A history without a clear order counts, so that planning reports its error.
+    Ok(histories.map_or(true, |histories| !histories.is_empty()))
 }
