@@ -133,10 +133,12 @@ fn without_form(location: PathBuf) -> (PathBuf, Option<Language>) {
 fn note(inputs: &Inputs, pair: OldNew<VersionEntry>, other_count: usize) -> String {
     let argument = |entry: &VersionEntry| {
         let TreePath { tree, path } = &entry.place;
-        // Without `tree:`, the numbered contents of a version would be read as a history.
-        let prefix = if entry.is_dir { "tree:" } else { "" };
         let origin = tree.origin(path.strip_prefix(".").unwrap_or(path));
-        format!("{prefix}{}", origin.argument())
+        // Without `tree:`, the numbered contents of a version would be read as a history.
+        if entry.is_dir {
+            return format!("tree:{}", origin.argument());
+        }
+        origin.argument()
     };
     let OldNew { old, new } = pair;
     let command = inputs.suggest(&["check", &argument(&new), "--against", &argument(&old)]);
