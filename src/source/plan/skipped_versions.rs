@@ -130,6 +130,7 @@ fn without_form(location: PathBuf) -> (PathBuf, Option<Language>) {
     }
 }
 
+/// Formats the note for a skipped `pair`. `other_count` is the number of other groups with such a pair.
 fn note(inputs: &Inputs, pair: OldNew<VersionEntry>, other_count: usize) -> String {
     let argument = |entry: &VersionEntry| {
         let TreePath { tree, path } = &entry.place;
