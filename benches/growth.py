@@ -48,11 +48,18 @@ CURVES = {
         lambda history, proposed: ["check", proposed, "--against", history, "--no-config", *FULL],
     ),
     "audit": Curve(
-        "pairs of versions, `audit` of 250, 500 and 1,000 versions",
+        "pairs of versions, transitive `audit` of 250, 500 and 1,000 versions",
         (250, 500, 1000),
         histories.history,
         lambda history, _: ["audit", history, "--no-config", *FULL],
         pairs,
+    ),
+    "breaks": Curve(
+        "versions of 200 fields with a break in every 50th, default `audit`",
+        (250, 500, 1000),
+        histories.occasional_breaks,
+        lambda history: ["audit", history, "--no-config"],
+        exits=(INCOMPATIBLE,),
     ),
     "releases": Curve(
         "releases that add messages, rename fields and reuse numbers, `check` against all tags",

@@ -7,6 +7,7 @@ import subprocess
 import measure
 
 KINDS = [1, 3, 4, 5, 8, 9, 12, 13, 17, 18]  # FieldDescriptorProto.Type: double, int64, uint64, int32, bool, string, …
+INT32, STRING = 5, 9
 OPTIONAL = 1
 SCALARS = ["int32", "int64", "bool", "string", "bytes", "double"]
 
@@ -29,17 +30,17 @@ def text(field, value):
     return varint(field << 3 | 2) + varint(len(value)) + value
 
 
-def descriptor(at):
+def descriptor(at, kind=None):
     """A FieldDescriptorProto: name, number, label, type."""
-    body = text(1, f"field_{at}") + number(3, at) + number(4, OPTIONAL) + number(5, KINDS[at % len(KINDS)])
+    body = text(1, f"field_{at}") + number(3, at) + number(4, OPTIONAL) + number(5, kind or KINDS[at % len(KINDS)])
     return text(2, body)
 
 
-def version(at, fields):
+def version(at, fields, first_kind=None):
     """A FileDescriptorSet with one message. Each version adds a field and removes an old one."""
     lasting = fields - 10
-    numbers = [*range(1, lasting + 1), *range(lasting + at, fields + at)]
-    message = text(1, "Wide") + b"".join(descriptor(number) for number in numbers)
+    numbers = [*range(2, lasting + 1), *range(lasting + at, fields + at)]
+    message = text(1, "Wide") + descriptor(1, first_kind) + b"".join(descriptor(number) for number in numbers)
     return text(1, text(1, "wide.proto") + text(2, "history") + text(4, message) + text(12, "proto3"))
 
 
@@ -51,6 +52,15 @@ def history(versions, fields=200):
     proposed = measure.OUT / "growth" / "proposed.binpb"
     proposed.write_bytes(version(versions + 1, fields))
     return str(directory), str(proposed)
+
+
+def occasional_breaks(versions, fields=200):
+    """A directory of versions, in which every 50th changes the type of a field."""
+    directory = fresh("breaks")
+    for at in range(versions):
+        kind = STRING if at // 50 % 2 else INT32
+        (directory / f"{at + 1}.binpb").write_bytes(version(at + 1, fields, kind))
+    return (str(directory),)
 
 
 def moved_histories(count):

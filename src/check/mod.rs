@@ -18,6 +18,7 @@
 
 mod subject;
 mod allowed_paths;
+mod progress;
 mod context;
 mod compare;
 mod merge;
@@ -31,5 +32,6 @@ mod validate;
 mod summary;
 mod pipeline;
 
-pub use pipeline::{audit, check, execute, plan};
+pub use pipeline::{audit, audit_with_progress, check, execute, plan};
+pub use progress::Progress;
 pub use subject::Subject;

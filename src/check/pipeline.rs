@@ -17,6 +17,7 @@ use super::compare::compare;
 use super::context::CheckContext;
 use super::describe::Describer;
 use super::merge::{ViolationGroup, merge};
+use super::progress::Progress;
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
 use crate::lang::{ComparisonResult, Mode, Rollout};
@@ -91,6 +92,11 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 /// Each change is reported once, for the version that introduced it. Like [`check`], this never
 /// fails.
 pub fn audit(subject: &Subject) -> AuditReport {
+    audit_with_progress(subject, &Progress::default())
+}
+
+/// Like [`audit`], but counts the compared pairs of each history in `progress`.
+pub fn audit_with_progress(subject: &Subject, progress: &Progress) -> AuditReport {
     let subject_plan = SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options());
     let plan = Plan {
         subjects: vec![subject_plan],
@@ -103,7 +109,7 @@ pub fn audit(subject: &Subject) -> AuditReport {
         &loaded,
         &allowed_paths,
         Mode::Audit,
-        check_every_version,
+        |context, describer| check_every_version(context, describer, progress),
     );
     parallel::drop_later(loaded.histories);
     AuditReport {
@@ -143,7 +149,7 @@ fn run<R>(
     loaded: &Loaded,
     allowed_paths: &AllowedPaths,
     mode: Mode,
-    stages: fn(&CheckContext<'_>, &mut Describer<'_>) -> R,
+    stages: impl Fn(&CheckContext<'_>, &mut Describer<'_>) -> R,
 ) -> Vec<R> {
     let mut results = Vec::new();
     for history in &loaded.histories {
@@ -248,14 +254,18 @@ fn notes(
 }
 
 /// Checks each version of a history against its predecessors.
-fn check_every_version(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> AuditResult {
+fn check_every_version(
+    context: &CheckContext<'_>,
+    describer: &mut Describer<'_>,
+    progress: &Progress,
+) -> AuditResult {
     let has_schema = !context.history.has_no_schema();
     // Versions without files would all be compatible with each other.
     let is_excluded = validate::all_excluded(context).is_some();
     let (audit, mut verdict) = if is_excluded {
         (Audit::default(), RegistryVerdict::Unknown)
     } else {
-        (Audit::new(context), RegistryVerdict::Accepted)
+        (Audit::new(context, progress), RegistryVerdict::Accepted)
     };
     let mut diagnostics = validate::of_audit(context);
     if audit.matrix.is_none() && !is_excluded {

@@ -40,6 +40,9 @@ pub struct Subject {
     pub(crate) is_changelog: bool,
     /// See [`LoadOptions::names_both_versions`]. Has no effect on a subject from the settings.
     pub(crate) names_both_versions: bool,
+    /// The number of most recent versions that an audit's reports show in a grid. The matrix then only
+    /// has the older pairs that its conclusions need. With `None`, it has all pairs.
+    pub(crate) shown_versions: Option<usize>,
     /// The number of most recent versions for which an audit's matrix also lists the
     /// incompatibilities.
     pub(crate) explained_versions: usize,

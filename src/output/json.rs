@@ -266,8 +266,8 @@ fn matrix_keys<'a>(
             input: version.origin.argument(),
         }),
         timeline: timeline,
-        readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.verdict))),
-        impact: array(&matrix.cells, |row| array(row, |cell| cell.impact)),
+        readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.as_ref()?.verdict))),
+        impact: array(&matrix.cells, |row| array(row, |cell| cell.as_ref()?.impact)),
         strictest: strictest,
         strategies: strategies,
     }
@@ -277,9 +277,8 @@ fn matrix_keys<'a>(
 /// violates.
 fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
     let worst_pair = matrix.worst_pair(strategy);
-    let worst_cell = worst_pair.map(|pair| matrix.cells[pair.writer][pair.reader]);
-    let verdict = worst_cell.map_or(Verdict::Compatible, |cell| cell.verdict);
-    let rule = worst_cell.and_then(|cell| cell.rule);
+    let verdict = worst_pair.map_or(Verdict::Compatible, |pair| matrix.verdict(pair));
+    let rule = worst_pair.and_then(|pair| matrix.cell(pair)?.rule);
     let has_pairs = matrix.versions.len() > 1;
 
     object! {

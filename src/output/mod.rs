@@ -20,6 +20,7 @@ pub mod explain;
 #[cfg(feature = "cli")]
 pub mod inspect;
 
+pub use audit::excerpt::MAX_GRID_VERSIONS;
 use ci::{github, gitlab, junit, sarif};
 #[cfg(feature = "html")]
 pub use html::MAX_HTML_VERSIONS;

@@ -1,18 +1,32 @@
-//! Builds the compatibility matrix of all versions, independent of the strategy.
+//! Builds the compatibility matrix, which has both directions, whatever the strategy.
+//!
+//! The number of pairs is quadratic, but a report only shows the latest versions, and two conclusions:
+//! since when the history is compatible, and which strategies it satisfies. So the matrix starts with the
+//! pairs of adjacent versions. It is then filled from the newest version backward, each against all later
+//! ones, until no older pair can change the report. A history without conflicts needs all pairs.
 
-use std::cmp::Ordering;
-use std::sync::Arc;
+use std::ops::Range;
+use std::sync::{Mutex, PoisonError};
 
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::super::context::CheckContext;
+use super::row::can_share;
+use super::{MANY_RUNS, pair_count};
+use crate::check::compare::compare;
+use crate::check::context::CheckContext;
+use crate::check::progress::Progress;
 use crate::lang::ComparisonResult;
 use crate::model::{
-    Cell, CellCause, Direction, Impact, Matrix, OldNew, RuleClass, Verdict, WriterReader,
+    Cell, CellCause, Direction, Impact, Matrix, OldNew, RuleClass, Strategy, Verdict, WriterReader,
 };
+use crate::parallel::{self, lock};
+use crate::registry::CheckRequest;
 
-/// Maximum number of declarations compared for the matrix, which takes a few seconds.
+/// Maximum number of declarations in all pairs of versions, beyond which an audit has no matrix.
+///
+/// This counts all pairs, because it is not known in advance how many are needed. It is a loose bound:
+/// comparing all pairs of 409 real releases stays below it, and takes minutes.
 const MAX_WORK: usize = 200_000_000;
 /// Minimum cost of comparing two versions, in declarations.
 const MIN_WORK_PER_PAIR: usize = 100;
@@ -47,111 +61,191 @@ pub fn is_affordable(context: &CheckContext<'_>) -> bool {
     work <= MAX_WORK
 }
 
-/// The compatibility of one version with each later version.
-#[derive(Default)]
-pub struct MatrixRow {
-    /// One entry per later version, oldest first.
-    cells: Vec<BothWays>,
-    /// The incompatibilities behind each cell's verdict, keyed by writer and reader index.
-    incompatibilities: HashMap<WriterReader<usize>, Vec<CellCause>>,
+/// A matrix that several threads fill in.
+pub struct MatrixBuilder<'a> {
+    context: &'a CheckContext<'a>,
+    /// The runs of identical versions, oldest first.
+    runs: &'a [Range<usize>],
+    /// The index of the oldest run that the reports show.
+    first_shown_run: usize,
+    /// The result of [`undecided_after`] for each version.
+    undecided: Vec<Option<Cell>>,
+    matrix: Mutex<Matrix>,
+    /// For each direction that has a conflict so far, the newest version that conflicts with a later one.
+    latest_conflicts: Mutex<HashMap<Direction, usize>>,
 }
 
-/// Whether two versions can read each other.
-#[derive(Clone, Copy)]
-struct BothWays {
-    backward: Cell,
-    forward: Cell,
-}
+impl<'a> MatrixBuilder<'a> {
+    /// Starts a matrix in which no two versions have been compared.
+    pub fn new(context: &'a CheckContext<'a>, runs: &'a [Range<usize>]) -> Self {
+        let count = context.version_count();
+        let mut cells = vec![vec![None; count]; count];
+        for (index, row) in cells.iter_mut().enumerate() {
+            let is_usable = context.is_usable(index);
+            row[index] = Some(if is_usable { COMPATIBLE } else { NOT_LOADED });
+        }
 
-impl MatrixRow {
-    /// Appends the cells for the next later version. `results` must cover both directions.
-    pub fn add(
-        &mut self,
-        context: &CheckContext<'_>,
-        indices: OldNew<usize>,
-        results: &[ComparisonResult],
-    ) {
+        // The audit of a topic needs all pairs anyway, to tell which consumers the broker rejects.
+        let shown_versions = match context.subject.shown_versions {
+            Some(shown) if context.versions().topic().is_none() => shown,
+            _ => count,
+        };
+        Self {
+            context,
+            runs,
+            first_shown_run: runs.partition_point(|run| count - run.end >= shown_versions),
+            undecided: (0..count)
+                .map(|index| undecided_after(context, index))
+                .collect(),
+            matrix: Mutex::new(Matrix {
+                versions: context.options.versions.clone(),
+                cells,
+                incompatibilities: HashMap::default(),
+            }),
+            latest_conflicts: Mutex::default(),
+        }
+    }
+
+    /// Adds a pair that the strategy has compared, with these `results`.
+    ///
+    /// A strategy with one direction leaves the other one open. Adjacent versions are then compared
+    /// in both directions here, and distant ones in [`Self::finish`], if they are needed.
+    pub fn add_selected(&self, indices: OldNew<usize>, results: &[ComparisonResult]) {
+        if self.context.options.strategy.directions() == Direction::BOTH {
+            self.add(indices, results);
+        } else if indices.old + 1 == indices.new {
+            self.add(indices, &compare_both_ways(self.context, indices));
+        }
+    }
+
+    /// Returns the number of pairs that [`Self::finish`] compares at least.
+    pub fn min_remaining_pairs(&self) -> usize {
+        self.distant_pairs_since(self.first_shown_run)
+    }
+
+    /// Compares the distant versions that the reports need. The strategy's pairs must have been added.
+    pub fn finish(self, progress: &Progress) -> Matrix {
+        if self.context.options.strategy != Strategy::FullTransitive {
+            for run in (self.first_shown_run..self.runs.len()).rev() {
+                self.add_run(run, progress);
+            }
+
+            progress.extend(self.distant_pairs_since(0) - self.min_remaining_pairs());
+            for run in (0..self.first_shown_run).rev() {
+                if self.is_conclusive(self.runs[run].end) {
+                    break;
+                }
+                self.add_run(run, progress);
+            }
+        }
+        self.matrix
+            .into_inner()
+            .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether the conclusions are certain, once all pairs of the versions from index `first` on are known.
+    fn is_conclusive(&self, first: usize) -> bool {
+        let conflicts = lock(&self.latest_conflicts);
+        // One conflict in each direction rules out all transitive strategies. The other strategies only
+        // depend on adjacent versions.
+        if conflicts.len() < Direction::BOTH.len() {
+            return false;
+        }
+
+        // The history is compatible since its latest conflict. If that is older than `first`, a pair
+        // that is still unknown could have a later one.
+        let directions = self.context.options.strategy.directions();
+        let latest = directions
+            .iter()
+            .map(|direction| conflicts[direction])
+            .max();
+        latest.is_none_or(|latest| latest >= first)
+    }
+
+    /// Compares the versions of the run at `index` with all later ones that are not adjacent.
+    fn add_run(&self, index: usize, progress: &Progress) {
+        parallel::map(self.runs[index..].to_vec(), MANY_RUNS, |later| {
+            let mut shared = None;
+            let pairs = self.runs[index].clone().cartesian_product(later);
+            for (old, new) in pairs.filter(|(old, new)| old + 1 < *new) {
+                let indices = OldNew { old, new };
+                let results = shared.take();
+                let results = results.unwrap_or_else(|| compare_both_ways(self.context, indices));
+                self.add(indices, &results);
+                shared = can_share(self.context, indices, &results).then_some(results);
+                progress.advance();
+            }
+        });
+    }
+
+    /// Fills in the two cells of a pair. `results` must cover both directions.
+    fn add(&self, indices: OldNew<usize>, results: &[ComparisonResult]) {
+        let context = self.context;
+        if !context.are_usable(indices) {
+            for direction in Direction::BOTH {
+                self.set_cell(indices, direction, NOT_LOADED);
+            }
+            return;
+        }
+
         let rejections = context
             .registry
             .rejections_between(context.versions(), indices);
-        self.cells.push(BothWays {
-            backward: combined_cell(context, results, &rejections, Direction::Backward),
-            forward: combined_cell(context, results, &rejections, Direction::Forward),
-        });
-
+        // Two versions are not known to be compatible if a change between them, such as a submodule
+        // update, could not be checked.
+        let undecided = self.undecided[indices.old..indices.new]
+            .iter()
+            .flatten()
+            .next();
         let is_explained =
             context.version_count() - indices.old <= context.subject.explained_versions;
-        if !is_explained {
-            return;
-        }
+
         for direction in Direction::BOTH {
-            let versions = WriterReader::from_versions(indices, direction);
-            let all_results = results.iter().chain(&rejections);
-            self.incompatibilities
-                .insert(versions, incompatibilities(context, all_results, direction));
+            let mut cell = combined_cell(context, results, &rejections, direction);
+            if cell.verdict == Verdict::Compatible {
+                cell = undecided.copied().unwrap_or(cell);
+            }
+            self.set_cell(indices, direction, cell);
+            if is_explained {
+                let pair = WriterReader::from_versions(indices, direction);
+                let causes =
+                    incompatibilities(context, results.iter().chain(&rejections), direction);
+                lock(&self.matrix).incompatibilities.insert(pair, causes);
+            }
         }
     }
 
-    /// Appends placeholder cells for two versions that cannot be compared because one is not
-    /// [usable](CheckContext::is_usable).
-    pub fn add_not_loaded(&mut self) {
-        self.cells.push(BothWays {
-            backward: NOT_LOADED,
-            forward: NOT_LOADED,
-        });
+    fn set_cell(&self, indices: OldNew<usize>, direction: Direction, cell: Cell) {
+        let WriterReader { writer, reader } = WriterReader::from_versions(indices, direction);
+        lock(&self.matrix).cells[writer][reader] = Some(cell);
+        if cell.verdict != Verdict::Compatible {
+            let mut conflicts = lock(&self.latest_conflicts);
+            let latest = conflicts.entry(direction).or_default();
+            *latest = indices.old.max(*latest);
+        }
+    }
+
+    /// Counts the pairs that are left to [`Self::finish`], from the run at `index` on.
+    fn distant_pairs_since(&self, index: usize) -> usize {
+        if self.context.options.strategy == Strategy::FullTransitive {
+            return 0;
+        }
+        let versions: usize = self.runs[index..].iter().map(Range::len).sum();
+        pair_count(versions) - versions.saturating_sub(1)
     }
 }
 
-/// Builds the square matrix, indexed by writer and then reader, from one row per version.
-pub fn assemble(context: &CheckContext<'_>, rows: Vec<MatrixRow>) -> Matrix {
-    let indices = 0..rows.len();
-    let undecided: Vec<Option<Cell>> = indices
-        .clone()
-        .map(|index| undecided_after(context, index))
-        .collect();
-
-    let mut cells = Vec::with_capacity(rows.len());
-    for writer in indices.clone() {
-        let readers = indices.clone();
-        let row =
-            readers.map(|reader| cell(context, &rows, &undecided, WriterReader { writer, reader }));
-        cells.push(row.collect());
+/// Compares two versions for the matrix alone. Returns no results if one of them is not usable.
+fn compare_both_ways(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
+    if !context.are_usable(indices) {
+        return Vec::new();
     }
-
-    Matrix {
-        versions: indices
-            .map(|index| Arc::clone(context.version(index)))
-            .collect(),
-        cells,
-        incompatibilities: rows
-            .into_iter()
-            .flat_map(|row| row.incompatibilities)
-            .collect(),
-    }
-}
-
-/// Returns the cell for a writer and reader. `undecided` caches [`undecided_after`] for each
-/// version.
-fn cell(
-    context: &CheckContext<'_>,
-    rows: &[MatrixRow],
-    undecided: &[Option<Cell>],
-    WriterReader { writer, reader }: WriterReader<usize>,
-) -> Cell {
-    let compared = match writer.cmp(&reader) {
-        Ordering::Less => rows[writer].cells[reader - writer - 1].backward,
-        Ordering::Greater => rows[reader].cells[writer - reader - 1].forward,
-        Ordering::Equal if context.is_usable(writer) => COMPATIBLE,
-        Ordering::Equal => NOT_LOADED,
+    let request = CheckRequest {
+        strategy: Strategy::Full,
+        applies_edit_rules: false,
+        ..context.request(indices.new).only_against(indices.old)
     };
-    if compared.verdict != Verdict::Compatible {
-        return compared;
-    }
-
-    // Two versions are not known to be compatible if a change between them, such as a submodule
-    // update, could not be checked.
-    let between = &undecided[writer.min(reader)..writer.max(reader)];
-    between.iter().flatten().next().copied().unwrap_or(compared)
+    compare(context, &request).results
 }
 
 /// Returns an undecided cell if a change between version `index` and the next version cannot be

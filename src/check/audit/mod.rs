@@ -6,8 +6,9 @@
 //! The number of pairs is quadratic, but most releases change no schema. So the history is split into
 //! *runs* of identical versions, and the pairs from two runs share their comparisons.
 //!
-//! `row` compares one version with all later ones, and `matrix` turns the rows into the compatibility
-//! matrix. `rejections` deduplicates the registry's rejections, and `conclusions` derives the closing advice.
+//! `row` compares the pairs that the strategy selects, which yield the findings. `matrix` adds the pairs
+//! that only the compatibility matrix needs. `rejections` deduplicates the registry's rejections, and
+//! `conclusions` derives the closing advice.
 
 mod conclusions;
 mod matrix;
@@ -18,12 +19,13 @@ use std::cmp::Reverse;
 use std::ops::Range;
 
 pub use conclusions::{accept_command, rejected_clients};
-use matrix::MatrixRow;
+use matrix::MatrixBuilder;
 pub use rejections::ReportedRejections;
-use row::{AuditRow, SharedResults};
+use row::AuditRow;
 
 use super::compare::repeats_previous;
 use super::context::CheckContext;
+use super::progress::Progress;
 use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
@@ -44,20 +46,30 @@ pub struct Audit {
 }
 
 impl Audit {
-    /// Compares the versions of a history.
-    pub fn new(context: &CheckContext<'_>) -> Self {
+    /// Compares the versions of a history, and counts the pairs in `progress`.
+    pub fn new(context: &CheckContext<'_>, progress: &Progress) -> Self {
         let count = context.version_count();
-        let has_matrix = matrix::is_affordable(context);
-
         let runs = runs(context);
+        let matrix = matrix::is_affordable(context).then(|| MatrixBuilder::new(context, &runs));
+
         // If only adjacent versions are compared, they are in the same run or in adjacent runs.
-        let needs_all_pairs = has_matrix || context.options.strategy.is_transitive();
-        let reach = if needs_all_pairs { runs.len() } else { 2 };
+        let (reach, selected_pairs) = if context.options.strategy.is_transitive() {
+            (runs.len(), pair_count(count))
+        } else {
+            (2, count.saturating_sub(1))
+        };
+        progress.extend(
+            selected_pairs
+                + matrix
+                    .as_ref()
+                    .map_or(0, MatrixBuilder::min_remaining_pairs),
+        );
+
         let rows = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
-            let new_row = |existing| AuditRow::new(existing, has_matrix.then(MatrixRow::default));
-            let mut rows: Vec<AuditRow> = runs[index].clone().map(new_row).collect();
+            let new_row = |existing| AuditRow::new(existing, matrix.as_ref(), progress);
+            let mut rows: Vec<AuditRow<'_>> = runs[index].clone().map(new_row).collect();
             for run in runs[index..].iter().take(reach) {
-                let mut shared = SharedResults::default();
+                let mut shared = None;
                 for row in &mut rows {
                     row.compare_with_run(context, run.clone(), &mut shared);
                 }
@@ -67,13 +79,11 @@ impl Audit {
 
         let mut results_by_version: Vec<Vec<_>> = (0..count).map(|_| Vec::new()).collect();
         let mut comparisons = Vec::new();
-        let mut matrix_rows = Vec::new();
         for row in rows.into_iter().flatten() {
             for result in row.results {
                 results_by_version[result.proposed].push(result);
             }
             comparisons.extend(row.comparisons);
-            matrix_rows.extend(row.matrix_row);
         }
 
         // Put the nearest version first, since it shows a change most clearly.
@@ -81,12 +91,19 @@ impl Audit {
             results.sort_by_key(|result| Reverse(result.existing));
         }
 
+        let matrix = matrix.map(|matrix| matrix.finish(progress));
+        progress.reset();
         Self {
             results_by_version,
             comparisons,
-            matrix: has_matrix.then(|| matrix::assemble(context, matrix_rows)),
+            matrix,
         }
     }
+}
+
+/// Returns the number of pairs among `count` versions.
+fn pair_count(count: usize) -> usize {
+    count * count.saturating_sub(1) / 2
 }
 
 /// Splits the history into runs of identical versions.

@@ -1,21 +1,21 @@
-//! Compares one version with all later versions, and attributes each change to the version that
-//! introduced it.
+//! Compares one version with the later versions that the strategy selects, and attributes each change to
+//! the version that introduced it.
 
 use std::mem;
 use std::ops::Range;
 
 use foldhash::HashSet;
 
-use super::matrix::MatrixRow;
+use super::matrix::MatrixBuilder;
 use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
+use crate::check::progress::Progress;
 use crate::check::violation_key::{ViolationKey, keys_of};
 use crate::lang::ComparisonResult;
-use crate::model::{Comparison, Direction, OldNew, Strategy};
-use crate::registry::CheckRequest;
+use crate::model::{Comparison, OldNew};
 
-/// The comparisons of one existing version with all later versions.
-pub struct AuditRow {
+/// The strategy's comparisons of one existing version with later versions.
+pub struct AuditRow<'a> {
     existing: usize,
     /// The violations of the latest usable version that this row has compared so far.
     known: HashSet<ViolationKey>,
@@ -24,30 +24,30 @@ pub struct AuditRow {
     /// The verdicts of the results, which also count the violations that earlier versions introduced.
     pub comparisons: Vec<Comparison>,
     /// `None` if the audit has no matrix.
-    pub matrix_row: Option<MatrixRow>,
+    matrix: Option<&'a MatrixBuilder<'a>>,
+    progress: &'a Progress,
 }
 
 /// Results that hold for all pairs of versions from two runs.
 ///
 /// The locations of their violations are in the one pair that was really compared. For other pairs, they
 /// can therefore supply verdicts, but not findings.
-#[derive(Default)]
-pub struct SharedResults {
-    /// The results in the strategy's directions.
-    selected: Option<Vec<ComparisonResult>>,
-    /// The results in both directions, if the selected ones are not enough for the matrix.
-    for_matrix: Option<Vec<ComparisonResult>>,
-}
+pub type SharedResults = Option<Vec<ComparisonResult>>;
 
-impl AuditRow {
-    /// Starts the row of version `existing`. It fills in `matrix_row`, if given.
-    pub fn new(existing: usize, matrix_row: Option<MatrixRow>) -> Self {
+impl<'a> AuditRow<'a> {
+    /// Starts the row of version `existing`. It adds its pairs to `matrix`, if given.
+    pub fn new(
+        existing: usize,
+        matrix: Option<&'a MatrixBuilder<'a>>,
+        progress: &'a Progress,
+    ) -> Self {
         Self {
             existing,
             known: HashSet::default(),
             results: Vec::new(),
             comparisons: Vec::new(),
-            matrix_row,
+            matrix,
+            progress,
         }
     }
 
@@ -65,10 +65,13 @@ impl AuditRow {
             };
             if proposed == self.existing + 1 {
                 // More rules apply to adjacent versions, so their results do not hold for other pairs.
-                self.compare_pair(context, indices, &mut SharedResults::default());
-            } else {
+                self.compare_pair(context, indices, &mut None);
+            } else if context.options.strategy.is_transitive() {
                 self.compare_pair(context, indices, shared);
+            } else {
+                return;
             }
+            self.progress.advance();
         }
     }
 
@@ -80,12 +83,14 @@ impl AuditRow {
     ) {
         // A new violation is reported, so it needs a real comparison that locates it in this pair.
         let is_known = |results: &mut Vec<_>| keys_of(context, results).is_subset(&self.known);
-        let results = match shared.selected.take_if(is_known) {
-            Some(results) => relabel(results, indices),
-            None => selected_results(context, indices),
+        let results = if let Some(results) = shared.take_if(is_known) {
+            relabel(results, indices)
+        } else {
+            let request = context.request(indices.new).only_against(indices.old);
+            compare(context, &request).results
         };
-        if let Some(matrix_row) = &mut self.matrix_row {
-            add_to_matrix(matrix_row, context, indices, &results, shared);
+        if let Some(matrix) = self.matrix {
+            matrix.add_selected(indices, &results);
         }
         for result in &results {
             self.comparisons.extend(comparisons_of(context, result));
@@ -99,7 +104,7 @@ impl AuditRow {
             HashSet::default()
         };
         if self.known.is_subset(&made_earlier) && can_share(context, indices, &results) {
-            shared.selected = Some(results);
+            *shared = Some(results);
             return;
         }
         for result in results {
@@ -136,7 +141,7 @@ impl AuditRow {
 ///
 /// The results of adjacent versions do not, because more rules apply to them. Incomplete results are not
 /// shared either, since each pair must report its own diagnostics.
-fn can_share(
+pub fn can_share(
     context: &CheckContext<'_>,
     indices: OldNew<usize>,
     results: &[ComparisonResult],
@@ -160,48 +165,4 @@ fn relabel(mut results: Vec<ComparisonResult>, indices: OldNew<usize>) -> Vec<Co
         result.proposed = indices.new;
     }
     results
-}
-
-/// Adds two versions to the matrix, reusing the strategy's `selected` results if possible.
-fn add_to_matrix(
-    row: &mut MatrixRow,
-    context: &CheckContext<'_>,
-    indices: OldNew<usize>,
-    selected: &[ComparisonResult],
-    shared: &mut SharedResults,
-) {
-    if !context.are_usable(indices) {
-        row.add_not_loaded();
-        return;
-    }
-    if is_selected(context, indices) && context.options.strategy.directions() == Direction::BOTH {
-        row.add(context, indices, selected);
-        return;
-    }
-
-    let request = CheckRequest {
-        strategy: Strategy::Full,
-        applies_edit_rules: false,
-        ..context.request(indices.new).only_against(indices.old)
-    };
-    let results = shared.for_matrix.take();
-    let results = results.unwrap_or_else(|| compare(context, &request).results);
-    row.add(context, indices, &results);
-    if can_share(context, indices, &results) {
-        shared.for_matrix = Some(results);
-    }
-}
-
-/// Compares two versions if the strategy selects them.
-fn selected_results(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
-    if !is_selected(context, indices) {
-        return Vec::new();
-    }
-    let request = context.request(indices.new).only_against(indices.old);
-    compare(context, &request).results
-}
-
-/// Whether the strategy compares two versions.
-fn is_selected(context: &CheckContext<'_>, indices: OldNew<usize>) -> bool {
-    indices.old + 1 == indices.new || context.options.strategy.is_transitive()
 }

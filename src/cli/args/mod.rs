@@ -279,8 +279,12 @@ fn describe_as_elements(argument: Arg) -> Arg {
 
 /// Check compatibility across a schema's history.
 ///
-/// Checks each version against all earlier versions, and shows which strategies the history
-/// satisfies.
+/// Checks each version as if it were proposed after the earlier ones, and shows which strategies
+/// the history satisfies.
+///
+/// The grid covers the latest 25 versions, or 150 in HTML. Older versions are compared with their
+/// neighbors, and with others as far as the conclusions need it. JSON, --verbose and a transitive
+/// strategy compare all pairs, which can take minutes for hundreds of versions.
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::help("audit"))]
 pub struct AuditArgs {

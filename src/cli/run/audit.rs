@@ -6,10 +6,11 @@ use itertools::Itertools;
 use super::batch::run_all;
 use super::projects::Project;
 use super::setup::{RunReport, named_files, with_settings};
+use crate::check::Progress;
 use crate::cli::args::AuditArgs;
-use crate::cli::progress::Progress;
+use crate::cli::progress::show_progress;
 use crate::model::AuditReport;
-use crate::output::{self, AuditFormat, AuditLayout};
+use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
 use crate::source::Source;
@@ -49,6 +50,7 @@ pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
 /// Runs the audit with the working directory's settings and accepted breaks.
 fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<AuditReport> {
     let mut template = args.comparison.template();
+    template.shown_versions = shown_versions(args);
     // Only the HTML page shows why each pair of versions is incompatible.
     if args.writes(AuditFormat::Html) {
         template.explained_versions = output::MAX_HTML_VERSIONS;
@@ -65,10 +67,21 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
 
     let path = project.settings.as_deref();
     with_settings(path, command_line, template, |selection, _| {
-        Progress::during("auditing", args.output.verbosity(), |progress| {
+        show_progress("auditing", args.output.verbosity(), |progress| {
             audit_selection(args, selection, progress)
         })
     })
+}
+
+/// Returns the number of latest versions in the largest requested grid, or `None` if that has all.
+fn shown_versions(args: &AuditArgs) -> Option<usize> {
+    if args.writes(AuditFormat::Json) || args.output.verbosity() == Verbosity::Verbose {
+        None
+    } else if args.writes(AuditFormat::Html) {
+        Some(output::MAX_HTML_VERSIONS)
+    } else {
+        Some(output::MAX_GRID_VERSIONS)
+    }
 }
 
 fn audit_selection(
@@ -80,7 +93,7 @@ fn audit_selection(
         return audit_each(&locators, selection, progress);
     }
     let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-    Ok(check::audit(&subject))
+    Ok(check::audit_with_progress(&subject, progress))
 }
 
 /// Returns the registry topics or subjects to audit separately, if `sources` lists several or

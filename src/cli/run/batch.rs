@@ -1,7 +1,6 @@
 //! Runs subjects in parallel.
 
-use crate::check::{self, Subject};
-use crate::cli::progress::Progress;
+use crate::check::{self, Progress, Subject};
 use crate::model::CheckReport;
 use crate::output::Verbosity;
 use crate::parallel;
@@ -45,10 +44,10 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
     run: impl Fn(usize, &Subject) -> R + Sync,
     progress: &Progress,
 ) -> R {
-    progress.start_subjects(subjects.len());
+    progress.extend(subjects.len());
     let run_and_count = |(index, subject)| {
         let report = run(index, subject);
-        progress.finish_subject();
+        progress.advance();
         report
     };
 
@@ -62,5 +61,6 @@ pub(super) fn run_all<R: FromIterator<R> + Send>(
     } else {
         parallel::map(subjects, MIN_PARALLEL_SUBJECTS, run_and_count)
     };
+    progress.reset();
     reports.into_iter().collect()
 }

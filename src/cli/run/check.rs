@@ -11,9 +11,9 @@ use super::batch::check_all;
 use super::branch::branch_changes;
 use super::projects::{self, Project};
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
-use crate::check::Subject;
+use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
-use crate::cli::progress::Progress;
+use crate::cli::progress::show_progress;
 use crate::lang::Language;
 use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
@@ -48,7 +48,7 @@ pub enum Purpose {
 /// Fails if the arguments conflict with each other or with the settings. Input errors are recorded
 /// in the report instead.
 pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
-    Progress::during("checking", args.output.verbosity(), |progress| {
+    show_progress("checking", args.output.verbosity(), |progress| {
         check_projects(args, purpose, progress)
     })
 }

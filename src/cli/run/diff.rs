@@ -9,7 +9,7 @@ use super::projects::{self, Project};
 use super::setup::{RunReport, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::DiffArgs;
-use crate::cli::progress::Progress;
+use crate::cli::progress::show_progress;
 use crate::lang::is_schema;
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
@@ -49,7 +49,7 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
             )?;
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             let verbosity = args.output.verbosity();
-            Ok(Progress::during("comparing", verbosity, |progress| {
+            Ok(show_progress("comparing", verbosity, |progress| {
                 let command_line = &selection.command_line;
                 let branch = BranchChanges::default();
                 check_all(command_line, &subjects, branch, verbosity, progress)

@@ -4,6 +4,7 @@
 //! matches Java (contract, sections 3 and 6).
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::ops::Range;
 use std::str::FromStr;
 
@@ -91,6 +92,13 @@ impl PartialEq for DefaultValue {
             (Self::Bytes(left), Self::Bytes(right)) => left == right,
             _ => false,
         }
+    }
+}
+
+/// Hashes the text of a value, which is the same for all NaNs, and differs between 0.0 and −0.0.
+impl Hash for DefaultValue {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.to_string().hash(state);
     }
 }
 

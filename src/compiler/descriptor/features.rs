@@ -23,7 +23,7 @@ const EDITION_UNKNOWN: i32 = 0;
 const EDITION_UNSTABLE: i32 = 9999;
 
 /// A construct that the contract does not cover. It leaves a comparison undecided.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub enum Unsupported {
     /// An unsupported syntax or edition. `syntax` is as written and can be empty. `edition` is a
     /// `google.protobuf.Edition` value, or 0 if unset.

@@ -114,7 +114,7 @@ pub fn file_option_tag(name: &str) -> i32 {
 ///
 /// To save memory, all options share one buffer, whose first byte is the [`OptionTarget`]. Each
 /// entry consists of an [`OptionForm`] byte, a little-endian `u32` length and the content.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
 pub struct WrittenOptions(Option<Box<Vec<u8>>>);
 
@@ -322,7 +322,7 @@ impl Behavior {
 
 /// A field's behaviors. Stored as a bit set rather than text, because some APIs annotate most of
 /// their fields.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Behaviors(u8);
 
 impl Behaviors {

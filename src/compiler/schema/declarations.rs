@@ -161,7 +161,7 @@ pub enum ImportKind {
     Option,
 }
 
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "they mirror independent flags of the descriptor"
@@ -264,14 +264,14 @@ impl Message {
 }
 
 /// An extension field declared inside a message. It can extend any message.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NestedExtension {
     /// The simple name.
     pub name: Box<str>,
     pub number: i32,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "they mirror the properties of a field that the contract lists"
@@ -311,7 +311,7 @@ pub struct Field {
 }
 
 /// Rarely used field properties. These are boxed because fields dominate memory usage.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct RareFacts {
     /// The JSON name, if it differs from the default.
     pub json_name: Option<Box<str>>,
@@ -405,7 +405,7 @@ impl Field {
     }
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct Oneof {
     /// The simple name.
     pub name: EcoString,
@@ -419,7 +419,7 @@ pub struct Oneof {
     pub options: WrittenOptions,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct Enum {
     /// The full name.
     pub name: Arc<str>,
@@ -467,7 +467,7 @@ impl Enum {
     }
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct EnumValue {
     /// The simple name.
     pub name: EcoString,
@@ -493,7 +493,7 @@ pub struct Service {
     pub options: WrittenOptions,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 pub struct Method {
     /// The simple name.
     pub name: EcoString,

@@ -5,11 +5,11 @@
 use std::borrow::Cow;
 
 /// The numbers and names that a message or enum reserves.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Hash)]
 pub struct Reserved(Option<Box<Reservations>>);
 
 /// The contents of [`Reserved`], boxed because most types reserve nothing.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Hash)]
 struct Reservations {
     numbers: Box<[(i32, i32)]>,
     names: Box<[Box<str>]>,

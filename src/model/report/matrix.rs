@@ -1,8 +1,10 @@
 //! The compatibility matrix of a history, and the strategies it satisfies.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::verdict::Verdict;
 use crate::model::{Change, Choice, Impact, OldNew, Rule, Strategy, Version, WriterReader};
@@ -15,8 +17,11 @@ use crate::model::{Change, Choice, Impact, OldNew, Rule, Strategy, Version, Writ
 pub struct Matrix {
     /// All versions, oldest first.
     pub versions: Vec<Arc<Version>>,
-    /// A row for each writer, with a cell for each reader.
-    pub cells: Vec<Vec<Cell>>,
+    /// A row for each writer, with a cell for each reader, which is `None` if the two were not compared.
+    ///
+    /// [`audit`](crate::audit()) compares all pairs. The command line skips those that its reports do
+    /// not need.
+    pub cells: Vec<Vec<Option<Cell>>>,
     /// The first [`CellCause::MAX_PER_CELL`] incompatibilities between each pair of versions,
     /// keyed by writer and reader index. Only collected on request.
     pub(crate) incompatibilities: HashMap<WriterReader<usize>, Vec<CellCause>>,
@@ -29,28 +34,34 @@ impl Matrix {
         Strategy::listed().filter(|strategy| !strategy.directions().is_empty())
     }
 
+    pub(crate) fn cell(&self, pair: WriterReader<usize>) -> Option<Cell> {
+        self.cells[pair.writer][pair.reader]
+    }
+
+    /// Returns the verdict of a pair, which is undecided if its versions were not compared.
+    pub(crate) fn verdict(&self, pair: WriterReader<usize>) -> Verdict {
+        self.cell(pair)
+            .map_or(Verdict::Undecided, |cell| cell.verdict)
+    }
+
     /// Returns the indices of the pair that violates `strategy` most severely, or `None` if the
     /// history satisfies it.
     ///
+    /// If the verdicts are equal, a pair that may affect values is worse than one that is known not to.
     /// Ties go to the pair whose newer version comes first.
     pub(crate) fn worst_pair(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
-        let mut worst_pair = None;
-        let mut worst_cell = None;
+        self.conflicts(strategy).min_by_key(|&pair| {
+            let is_harmless = self.cell(pair).and_then(|cell| cell.impact) == Some(Impact::None);
+            (Reverse(self.verdict(pair)), is_harmless)
+        })
+    }
 
-        for versions in self.compared_versions(strategy) {
-            for direction in strategy.directions() {
-                let pair = WriterReader::from_versions(versions, *direction);
-                let cell = self.cells[pair.writer][pair.reader];
-                if cell.verdict == Verdict::Compatible {
-                    continue;
-                }
-                if worst_cell.is_none_or(|worst| cell.is_worse_than(worst)) {
-                    worst_pair = Some(pair);
-                    worst_cell = Some(cell);
-                }
-            }
-        }
-        worst_pair
+    /// Returns the pairs that `strategy` requires to be compatible, but that are not known to be.
+    fn conflicts(&self, strategy: Strategy) -> impl Iterator<Item = WriterReader<usize>> {
+        self.compared_versions(strategy)
+            .cartesian_product(strategy.directions())
+            .map(|(versions, &direction)| WriterReader::from_versions(versions, direction))
+            .filter(|&pair| self.verdict(pair) != Verdict::Compatible)
     }
 
     /// Returns the indices of the latest two versions, adjacent or not, that are not compatible in
@@ -62,7 +73,7 @@ impl Matrix {
             for new in old + 1..count {
                 for direction in strategy.directions() {
                     let pair = WriterReader::from_versions(OldNew { old, new }, *direction);
-                    if self.cells[pair.writer][pair.reader].verdict != Verdict::Compatible {
+                    if self.verdict(pair) != Verdict::Compatible {
                         return Some(pair);
                     }
                 }
@@ -85,7 +96,9 @@ impl Matrix {
     /// There can be two if neither implies the other, as with `BACKWARD_TRANSITIVE` and `FULL`.
     pub fn strictest(&self) -> Vec<Strategy> {
         let satisfied: Vec<Strategy> = Self::strategies()
-            .filter(|strategy| self.versions.len() > 1 && self.worst_pair(*strategy).is_none())
+            .filter(|strategy| {
+                self.versions.len() > 1 && self.conflicts(*strategy).next().is_none()
+            })
             .collect();
 
         let mut strictest = Vec::new();
@@ -134,20 +147,4 @@ pub struct Cell {
     /// Whether `rule` concerns a service or method. If so, no other rule found an unreadable
     /// message.
     pub is_about_calls: bool,
-}
-
-impl Cell {
-    /// Whether this cell has a worse verdict than `other`. If the verdicts are equal, a cell that
-    /// may affect values is worse than a cell that is known not to.
-    fn is_worse_than(self, other: Self) -> bool {
-        if self.verdict == other.verdict {
-            other.is_harmless() && !self.is_harmless()
-        } else {
-            self.verdict > other.verdict
-        }
-    }
-
-    fn is_harmless(self) -> bool {
-        self.impact == Some(Impact::None)
-    }
 }

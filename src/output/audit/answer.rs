@@ -279,7 +279,7 @@ impl LatestProblem {
 
         Some(Self {
             compatible_since: pair.writer.min(pair.reader) + 1,
-            verdict: matrix.cells[pair.writer][pair.reader].verdict,
+            verdict: matrix.verdict(pair),
         })
     }
 }

@@ -15,6 +15,10 @@ use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::view::ResultView;
 use crate::output::parts::words;
 
+/// The maximum number of versions in a text or Markdown grid without `--verbose`. A wider grid would be
+/// hard to read, and its pairs take time to compare.
+pub const MAX_GRID_VERSIONS: usize = 25;
+
 /// Per-format limits on the size of audit output.
 #[derive(Clone, Copy)]
 pub struct AuditRoom {

@@ -119,7 +119,7 @@ fn print_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayo
                 " {} ",
                 words::pad(history.label(writer), name_width)
             ));
-        for cell in &cells[first_shown..] {
+        for &cell in &cells[first_shown..] {
             let sign = GridSign::from_cell(cell);
             out.put(" ").paint(sign_color(sign), sign.symbol());
         }

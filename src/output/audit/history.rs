@@ -98,7 +98,7 @@ impl<'a> AuditedHistory<'a> {
         self.matrix.cells[first_shown..]
             .iter()
             .flat_map(|row| &row[first_shown..])
-            .map(GridSign::from_cell)
+            .map(|&cell| GridSign::from_cell(cell))
             .unique()
             .sorted()
             .collect()
@@ -180,7 +180,7 @@ impl<'a> TimelineStep<'a> {
 /// Whether the version at `index` could be read. An unreadable version is invalid even when
 /// compared with itself.
 fn was_read(matrix: &Matrix, index: usize) -> bool {
-    matrix.cells[index][index].verdict != Verdict::Invalid
+    matrix.cells[index][index].is_some_and(|cell| cell.verdict != Verdict::Invalid)
 }
 
 /// Returns the verdict for the version at `index` and a description of its effect on earlier
@@ -225,7 +225,7 @@ fn describe_effect(
     // A cell is undecided without a rule if the comparison was incomplete, as when a changed file has errors.
     let is_incomplete = |writer: usize, reader: usize| {
         let cell = matrix.cells[writer][reader];
-        cell.verdict == Verdict::Undecided && cell.rule.is_none()
+        cell.is_none_or(|cell| cell.verdict == Verdict::Undecided && cell.rule.is_none())
     };
     if is_incomplete(index - 1, index) || is_incomplete(index, index - 1) {
         let effect = format!("not fully compared with {previous}");
@@ -234,13 +234,13 @@ fn describe_effect(
     (verdict, "no new breaks".to_owned())
 }
 
-/// Names the newest earlier version that the grid shows in conflict with the version at `index`.
+/// Names the newest earlier version that the matrix has in conflict with the version at `index`.
 ///
 /// A version without failing changes can have one: the strategy does not compare the two, the break is
 /// accepted, or the version inherited it.
 fn describe_conflict(result: &AuditResult, matrix: &Matrix, index: usize) -> Option<String> {
     let fails = |writer: usize, reader: usize| {
-        let sign = GridSign::from_cell(&matrix.cells[writer][reader]);
+        let sign = GridSign::from_cell(matrix.cells[writer][reader]);
         matches!(
             sign,
             GridSign::Rejected | GridSign::Loses | GridSign::Breaks
@@ -308,14 +308,17 @@ pub enum GridSign {
     Loses,
     /// The reader cannot parse some of the writer's data.
     Breaks,
-    /// The two versions could not be fully compared.
+    /// The two versions were not fully compared.
     Undecided,
     /// One of the two versions could not be read.
     Invalid,
 }
 
 impl GridSign {
-    pub fn from_cell(cell: &Cell) -> Self {
+    pub fn from_cell(cell: Option<Cell>) -> Self {
+        let Some(cell) = cell else {
+            return Self::Undecided;
+        };
         match cell.verdict {
             Verdict::Compatible => Self::Reads,
             Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,

@@ -209,7 +209,7 @@ impl<'a> HtmlGrid<'a> {
             .iter()
             .enumerate()
             .skip(self.first_shown)
-            .map(move |(reader, cell)| HtmlCell {
+            .map(move |(reader, &cell)| HtmlCell {
                 sign: GridSign::from_cell(cell),
                 is_opening: self.opening_cell == Some(WriterReader { writer, reader }),
                 incompatibilities: self.incompatibilities_between(writer, reader),

@@ -15,12 +15,12 @@ use crate::output::parts::printer::Style;
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::words;
 
-/// The output limits for audits. A wider grid would be hard to read.
+/// The output limits for audits.
 const ROOM: AuditRoom = AuditRoom {
     results: 5,
     versions: 50,
     changes: 200,
-    grid_versions: 25,
+    grid_versions: excerpt::MAX_GRID_VERSIONS,
     packages: 25,
     package_versions: 6,
 };
@@ -154,13 +154,17 @@ fn describe_signs(history: &AuditedHistory<'_>, first_shown: usize) -> String {
 }
 
 /// Returns the row of a writer in the grid: `| **2** v2.proto | ✅ | ✅ | ❌ |`.
-fn grid_row(history: &AuditedHistory<'_>, writer: &TimelineStep<'_>, cells: &[Cell]) -> String {
+fn grid_row(
+    history: &AuditedHistory<'_>,
+    writer: &TimelineStep<'_>,
+    cells: &[Option<Cell>],
+) -> String {
     let mut row = vec![format!(
         "**{}** {}",
         writer.number,
         prose(history.label(writer))
     )];
-    for cell in cells {
+    for &cell in cells {
         row.push(sign_icon(GridSign::from_cell(cell)).to_owned());
     }
     table_row(row)

@@ -271,8 +271,7 @@ fn is_known_to_pass(step: &PlannedStep, request: &CheckRequest, matrix: &Matrix)
         new: request.proposed,
     };
     strategy.directions().iter().all(|&direction| {
-        let WriterReader { writer, reader } = WriterReader::from_versions(versions, direction);
-        matrix.cells[writer][reader].verdict == Verdict::Compatible
+        matrix.verdict(WriterReader::from_versions(versions, direction)) == Verdict::Compatible
     })
 }
 

@@ -1,16 +1,17 @@
-//! `audit` agrees with `check`.
+//! `audit` agrees with `check`, and its conclusions do not depend on the pairs that it skips.
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use strum::VariantArray as _;
 
 use super::edits::edited;
 use super::file::{ROOT, random_file, schema_of};
 use super::{Random, is_small_sample, repeat, sample};
-use crate::model::Matrix;
+use crate::model::{Matrix, WriterReader};
 use crate::tests::encode::encode_set;
 use crate::{
-    AuditReport, Broker, CheckReport, Finding, Level, Operation, Profile, Source, Strategy,
+    AuditReport, Broker, CheckReport, Finding, Format, Level, Operation, Profile, Source, Strategy,
     Subject, Verdict, audit, check,
 };
 
@@ -186,8 +187,113 @@ fn each_cell_of_an_audit_is_the_check_of_two_versions() {
                     ..step(&history, old..old + 1, new)
                 })
                 .verdict();
-                assert_eq!(cell.verdict, verdict, "v{new} against v{old}, {strategy}");
+                assert_eq!(
+                    cell.map(|cell| cell.verdict),
+                    Some(verdict),
+                    "v{new} against v{old}, {strategy}"
+                );
             }
         }
     });
+}
+
+/// Up to 16 versions, of which some repeat an earlier one or cannot be read, with random settings.
+fn long_history(random: &mut Random) -> Subject {
+    let mut file = random_file(random);
+    let mut versions = vec![encode_set([&file])];
+    // With rare edits, the latest conflict can be far back.
+    let choices = 6 + random.below(30);
+    for _ in 0..random.below(16) {
+        let version = match random.below(choices) {
+            0 => b"\x0a\x7f".to_vec(),
+            1 => random.pick(&versions).clone(),
+            2..6 => {
+                let next = edited(&file, 1, random);
+                if schema_of(&next).is_some() {
+                    file = next;
+                }
+                encode_set([&file])
+            }
+            _ => encode_set([&file]),
+        };
+        versions.push(version);
+    }
+
+    let mut subject = random_history(random);
+    subject.strategy = Some(*random.pick(Strategy::VARIANTS));
+    let source = |(index, bytes)| Source::text(format!("v{index}"), bytes);
+    subject.inputs.against = versions.into_iter().enumerate().map(source).collect();
+    subject
+}
+
+/// Returns the strictest strategies that a history satisfies, and its latest conflict, after which it
+/// is compatible.
+fn conclusions(
+    matrix: &Matrix,
+    strategy: Strategy,
+) -> (Vec<Strategy>, Option<WriterReader<usize>>) {
+    (matrix.strictest(), matrix.latest_conflict(strategy))
+}
+
+#[test]
+fn skipping_pairs_changes_no_finding_conclusion_or_cell() {
+    let mut partial_matrices = 0;
+    repeat(sample(3_000), |random| {
+        let history = long_history(random);
+        let shown = 1 + random.below(4);
+        let complete = audit(&history);
+        let partial = audit(&Subject {
+            shown_versions: Some(shown),
+            ..history
+        });
+        assert_eq!(partial.verdict(), complete.verdict());
+        assert_eq!(
+            partial.render(Format::Short),
+            complete.render(Format::Short)
+        );
+        let compatible_since = |report: &AuditReport| {
+            let text = report.render(Format::Markdown);
+            text.split("####").next().map(str::to_owned)
+        };
+        assert_eq!(compatible_since(&partial), compatible_since(&complete));
+
+        let strategy = complete.histories[0].subject.strategy;
+        let [partial, complete] = [&partial, &complete]
+            .map(|report| report.histories[0].matrix.as_ref().expect("a matrix"));
+        assert_eq!(
+            conclusions(partial, strategy),
+            conclusions(complete, strategy)
+        );
+
+        let count = complete.versions.len();
+        for (writer, reader) in (0..count).cartesian_product(0..count) {
+            let [cell, expected] = [partial, complete].map(|matrix| matrix.cells[writer][reader]);
+            let is_needed = writer.abs_diff(reader) <= 1 || writer.min(reader) + shown >= count;
+            assert!(expected.is_some());
+            if cell.is_some() || is_needed {
+                assert_eq!(cell, expected, "v{writer} to v{reader}");
+            }
+        }
+        partial_matrices += usize::from(partial.cells != complete.cells);
+    });
+    assert!(partial_matrices > sample(300), "{partial_matrices}");
+}
+
+#[test]
+fn a_pair_that_was_not_compared_is_not_compatible() {
+    let source = |name| Source::text(name, "syntax = 'proto3'; message Loom {}");
+    let versions = ["v1.proto", "v2.proto", "v3.proto"].map(source);
+    let mut report = audit(&Subject::new(source("unused.proto"), versions));
+    let matrix = report.histories[0].matrix.as_mut().expect("a matrix");
+    assert_eq!(matrix.strictest(), [Strategy::FullTransitive]);
+
+    matrix.cells[0][2] = None;
+    matrix.cells[2][0] = None;
+    assert_eq!(matrix.strictest(), [Strategy::Full]);
+    assert!(report.render(Format::Text).contains("1 v1.proto  . . ?"));
+    let json: serde_json::Value = serde_json::from_str(&report.render(Format::Json)).expect("JSON");
+    assert_eq!(
+        json["subjects"][0]["readable"][0],
+        serde_json::json!([true, true, null])
+    );
 }

@@ -13,8 +13,10 @@ use crate::compiler::schema::{
     ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method, Pool,
     Schema, Target, WrittenOptions,
 };
+use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::annotations::options;
-use crate::model::OldNew;
+use crate::model::{OldNew, file_name};
+use crate::vfs::memoized;
 
 impl Schema {
     /// Whether both schemas have the same root and the same declarations, including imports.
@@ -45,11 +47,17 @@ impl Schema {
 /// The number of used types that a digest covers.
 const MAX_DIGESTED_TYPES: usize = 32;
 
-/// Hashes a type, service or isolated extension and the nearest types that it uses, or the base name
-/// and options of a file. Only meaningful within the current process, so that no input can be made to collide.
-pub fn digest(pool: &Pool, id: ElementId) -> u64 {
-    static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+/// Has a random key, so that no input can be made to collide.
+static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
+/// Hashes a type, service or isolated extension and the nearest types that it uses, or the base name
+/// and options of a file. Only meaningful within the current process.
+pub fn digest(files: &FileSet, id: ElementId) -> u64 {
+    memoized(&files.digests, id, || hash_with_used_types(files, id))
+}
+
+fn hash_with_used_types(files: &FileSet, id: ElementId) -> u64 {
+    let pool = files.pool();
     let starts = match id {
         ElementId::Message(message) | ElementId::Field(message, ..) => vec![message],
         ElementId::Service(service) => pool[service]
@@ -65,12 +73,12 @@ pub fn digest(pool: &Pool, id: ElementId) -> u64 {
         .take(MAX_DIGESTED_TYPES)
         .filter_map(ElementId::from_target)
         .filter(|used| *used != id);
-    let texts: Vec<_> = used.chain([id]).map(|id| without_ids(pool, id)).collect();
-    HASHER.hash_one(texts)
+    let hash = |id| memoized(&files.hashes, id, || hash_declaration(pool, id));
+    HASHER.hash_one(used.chain([id]).map(hash).collect::<Vec<_>>())
 }
 
-/// Spells out a declaration independently of its pool. `Debug` cannot forget a new attribute.
-fn without_ids(pool: &Pool, id: ElementId) -> String {
+/// Hashes a declaration independently of its pool. A derived `Hash` cannot forget a new attribute.
+fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
     match id {
         ElementId::Message(id) | ElementId::Field(id, ..) => {
             let message = &pool[pool.with_extensions(id)];
@@ -79,16 +87,13 @@ fn without_ids(pool: &Pool, id: ElementId) -> String {
                 .chain(message.oneofs.iter().map(|oneof| &oneof.options))
                 .chain([&message.options])
                 .collect();
-            format!("{:?}{options:?}", MessageWithoutIds::new(pool, id))
+            HASHER.hash_one((MessageWithoutIds::new(pool, id), options))
         }
-        ElementId::Enum(id) => format!(
-            "{:?}",
-            Enum {
-                file: FileId::default(),
-                parent: None,
-                ..pool[id].clone()
-            }
-        ),
+        ElementId::Enum(id) => HASHER.hash_one(Enum {
+            file: FileId::default(),
+            parent: None,
+            ..pool[id].clone()
+        }),
         ElementId::Service(id) => {
             let methods = pool[id].methods.iter().map(|method| {
                 let types = [method.request, method.response].map(|message| &pool[message].name);
@@ -101,11 +106,11 @@ fn without_ids(pool: &Pool, id: ElementId) -> String {
                     },
                 )
             });
-            format!("{:?}{:?}", methods.collect::<Vec<_>>(), pool[id].options)
+            HASHER.hash_one((methods.collect::<Vec<_>>(), &pool[id].options))
         }
         _ => {
             let file = &pool[pool.file(id)];
-            format!("{:?}{:?}", file.name.rsplit('/').next(), file.options)
+            HASHER.hash_one((file_name(&file.name), &file.options))
         }
     }
 }
@@ -211,7 +216,7 @@ impl PoolComparison<'_> {
 }
 
 /// A copy of a message and its extension fields that can be compared across pools with `==`.
-#[derive(Debug, PartialEq)]
+#[derive(PartialEq, Hash)]
 struct MessageWithoutIds<'p> {
     /// The full name of the message or enum that each field uses.
     target_names: Vec<Option<&'p str>>,

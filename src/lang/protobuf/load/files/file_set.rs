@@ -26,7 +26,7 @@ use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
     is_test_or_third_party, with_lf,
 };
-use crate::vfs::without_dots;
+use crate::vfs::{Cache, without_dots};
 use crate::wording;
 
 /// The maximum number of errors reported per input.
@@ -40,6 +40,8 @@ pub struct FileSet {
     own_files: Vec<FileId>,
     /// Whether each file is in `own_files`, indexed by file ID.
     is_own: Vec<bool>,
+    /// Whether each file is a test, third-party or excluded file, indexed by file ID.
+    is_auxiliary: Vec<bool>,
     /// Source text, keyed by pool file name. Excludes bundled files.
     pub texts: HashMap<Arc<str>, SourceText>,
     /// Source locations. Only set for descriptor sets.
@@ -61,6 +63,10 @@ pub struct FileSet {
     /// Set if only the files affected by a change were read.
     pub selection: Option<FileSelection>,
     pub shared_types: SharedTypes,
+    /// Caches the digest of each declaration, which every comparison with this set may need.
+    pub digests: Cache<ElementId, u64>,
+    /// Caches the hash of each declaration alone, which is part of the digests of all its users.
+    pub hashes: Cache<ElementId, u64>,
 }
 
 /// File counts from scanning a directory before parsing.
@@ -101,6 +107,11 @@ impl FileSet {
             .collect();
 
         Self {
+            is_auxiliary: pool
+                .files
+                .iter()
+                .map(File::is_test_or_third_party)
+                .collect(),
             pool,
             own_files,
             is_own,
@@ -125,6 +136,11 @@ impl FileSet {
     /// Whether a file belongs to the input, rather than being imported from elsewhere.
     pub fn is_own(&self, file: FileId) -> bool {
         self.is_own[file.index()]
+    }
+
+    /// Whether a file is excluded, or in a directory for tests or third-party code.
+    pub fn is_auxiliary(&self, file: FileId) -> bool {
+        self.is_auxiliary[file.index()]
     }
 
     /// Returns the input's own files, sorted by name.
@@ -347,6 +363,7 @@ impl FileSet {
                 continue;
             }
             self.excluded.insert(id);
+            self.is_auxiliary[id.index()] = true;
             if self.is_own[id.index()] {
                 self.is_own[id.index()] = false;
                 self.excluded_own_count += usize::from(matches_pattern);

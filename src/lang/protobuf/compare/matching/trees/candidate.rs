@@ -137,7 +137,7 @@ impl<'p> Definition for Candidate<'p> {
     }
 
     fn role(self) -> FileRole {
-        if self.file.is_test_or_third_party() || self.files.is_excluded(self.file_id) {
+        if self.files.is_auxiliary(self.file_id) {
             FileRole::Auxiliary
         } else {
             FileRole::Production
@@ -153,11 +153,11 @@ impl<'p> Definition for Candidate<'p> {
     }
 
     fn digest(self) -> u64 {
-        equality::digest(self.files.pool(), self.id)
+        equality::digest(self.files, self.id)
     }
 
     fn file_digest(self) -> u64 {
-        equality::digest(self.files.pool(), ElementId::File(self.file_id))
+        equality::digest(self.files, ElementId::File(self.file_id))
     }
 }
 

@@ -464,6 +464,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     /// Records changes of full names. Each applies to all copies, unless it stays within a file.
     fn add_renamed(&mut self, pairs: Vec<OldNew<ElementId>>, places: &Places<'p>) {
+        if pairs.is_empty() {
+            return;
+        }
         let candidates: OldNew<HashMap<_, _>> = self
             .unmatched()
             .map(|side| side.into_iter().map(|copy| (copy.id, copy)).collect());

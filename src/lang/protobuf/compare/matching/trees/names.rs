@@ -11,7 +11,8 @@ use crate::model::OldNew;
 pub(super) type ByName<'p> = BTreeMap<(&'static str, &'p str), OldNew<Vec<Candidate<'p>>>>;
 
 pub(super) fn group_by_name(candidates: OldNew<Vec<Candidate<'_>>>) -> ByName<'_> {
-    let mut by_name = ByName::new();
+    // Full names share long prefixes, so hashing them first is faster than comparing each copy.
+    let mut by_name: HashMap<_, OldNew<Vec<_>>> = HashMap::default();
     for old in candidates.old {
         by_name
             .entry((old.id.noun(), old.name))
@@ -26,7 +27,7 @@ pub(super) fn group_by_name(candidates: OldNew<Vec<Candidate<'_>>>) -> ByName<'_
             .new
             .push(new);
     }
-    by_name
+    by_name.into_iter().collect()
 }
 
 /// Pairs declarations by position within their file and returns the rest. This handles most

@@ -65,6 +65,14 @@ pub(super) fn find<'p>(
     used: Used,
     budget: &mut SearchBudget,
 ) -> RenameChoice<OldNew<ElementId>> {
+    // Describing a message takes a pass over its whole version, and most removals are no renames.
+    if !may_share_enough_fields(unmatched) {
+        return RenameChoice {
+            settled: Vec::new(),
+            uncertain: Vec::new(),
+        };
+    }
+
     let mut old = describe(&unmatched.old, files.old, files.new);
     let mut new = describe(&unmatched.new, files.new, files.old);
     old.retain(|message| used.allows(message.users));
@@ -81,6 +89,15 @@ pub(super) fn find<'p>(
     }
     RenameChoice::among(rated, PossibleRename::names, |rename| rename.evidence)
         .flat_map(|rename| [rename.messages.map(|message| message.id)])
+}
+
+/// Whether an old message has enough fields whose names occur in the new messages.
+fn may_share_enough_fields(unmatched: &OldNew<Vec<Candidate<'_>>>) -> bool {
+    let new_names: HashSet<&str> = unmatched.new.iter().flat_map(field_names).collect();
+    unmatched.old.iter().any(|old| {
+        let shared = field_names(old).filter(|name| new_names.contains(name));
+        shared.count() >= MIN_SHARED_FIELDS
+    })
 }
 
 struct PossibleRename<'p> {
@@ -155,8 +172,7 @@ fn describe<'p>(
     unmatched.retain(|message| !copies.contains(&(message.name, message.role())));
 
     let names: HashSet<&str> = unmatched.iter().map(|message| message.name).collect();
-    let packages: HashSet<&str> = unmatched.iter().map(Candidate::package).collect();
-    let rarities = rate_fields(files, &packages, &names);
+    let rarities = rate_fields(files, &unmatched, &names);
     let users = users_by_type(files.pool(), &names);
 
     let mut described = Vec::new();
@@ -173,25 +189,26 @@ fn describe<'p>(
     described
 }
 
-/// Returns the rarity of each field name in each of the `packages`, given the names of the `unmatched`
-/// messages.
+/// Returns the rarity of the fields of the `unmatched` messages, which have these `names`. The keys are a
+/// package and a field name.
 fn rate_fields<'p>(
     files: &'p FileSet,
-    packages: &HashSet<&str>,
-    unmatched: &HashSet<&str>,
+    unmatched: &[Candidate<'p>],
+    names: &HashSet<&str>,
 ) -> HashMap<(&'p str, &'p str), Rarity> {
+    let packages: HashSet<&str> = unmatched.iter().map(Candidate::package).collect();
+    let fields: HashSet<&str> = unmatched.iter().flat_map(field_names).collect();
     let mut messages = Candidate::messages(files);
     messages.retain(|message| packages.contains(message.package()));
     // A saved or excluded copy of the old message would make all of its fields look common.
-    messages
-        .retain(|message| !files.is_excluded(message.file_id) || unmatched.contains(message.name));
+    messages.retain(|message| !files.is_excluded(message.file_id) || names.contains(message.name));
 
     let mut rarities = HashMap::default();
     let mut first_owners = HashMap::default();
     for message in &messages {
-        for field in field_names(message) {
+        for field in field_names(message).filter(|field| fields.contains(field)) {
             let key = (message.package(), field);
-            let rarity = if !unmatched.contains(message.name) {
+            let rarity = if !names.contains(message.name) {
                 Rarity::Common
             } else if *first_owners.entry(key).or_insert(message.name) == message.name {
                 Rarity::Unique
