@@ -11,8 +11,7 @@ use std::sync::{Mutex, PoisonError};
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::row::can_share;
-use super::{MANY_RUNS, pair_count};
+use super::runs::{MANY_RUNS, can_share, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;

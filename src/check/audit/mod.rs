@@ -3,35 +3,29 @@
 //! Each version is checked as if it were proposed after its predecessors. A change remains visible
 //! in all later versions, but is only reported for the version that introduced it.
 //!
-//! The number of pairs is quadratic, but most releases change no schema. So the history is split into
-//! *runs* of identical versions, and the pairs from two runs share their comparisons.
-//!
 //! `row` compares the pairs that the strategy selects, which yield the findings. `matrix` adds the pairs
-//! that only the compatibility matrix needs. `rejections` deduplicates the registry's rejections, and
-//! `conclusions` derives the closing advice.
+//! that only the compatibility matrix needs. Both save work on the `runs` of identical versions.
+//! `rejections` deduplicates the registry's rejections, and `conclusions` derives the closing advice.
 
 mod conclusions;
+mod runs;
 mod matrix;
 mod row;
 mod rejections;
 
 use std::cmp::Reverse;
-use std::ops::Range;
 
 pub use conclusions::{accept_command, rejected_clients};
 use matrix::MatrixBuilder;
 pub use rejections::ReportedRejections;
 use row::AuditRow;
+use runs::{MANY_RUNS, pair_count, split_into_runs};
 
-use super::compare::repeats_previous;
 use super::context::CheckContext;
 use super::progress::Progress;
 use crate::lang::ComparisonResult;
 use crate::model::{Comparison, Matrix};
 use crate::parallel;
-
-/// Minimum number of runs to compare in parallel.
-const MANY_RUNS: usize = 3;
 
 /// The comparisons of all versions.
 #[derive(Default)]
@@ -49,7 +43,7 @@ impl Audit {
     /// Compares the versions of a history, and counts the pairs in `progress`.
     pub fn new(context: &CheckContext<'_>, progress: &Progress) -> Self {
         let count = context.version_count();
-        let runs = runs(context);
+        let runs = split_into_runs(context);
         let matrix = matrix::is_affordable(context).then(|| MatrixBuilder::new(context, &runs));
 
         // If only adjacent versions are compared, they are in the same run or in adjacent runs.
@@ -99,21 +93,4 @@ impl Audit {
             matrix,
         }
     }
-}
-
-/// Returns the number of pairs among `count` versions.
-fn pair_count(count: usize) -> usize {
-    count * count.saturating_sub(1) / 2
-}
-
-/// Splits the history into runs of identical versions.
-fn runs(context: &CheckContext<'_>) -> Vec<Range<usize>> {
-    let mut runs: Vec<Range<usize>> = Vec::new();
-    for index in 0..context.version_count() {
-        match runs.last_mut() {
-            Some(run) if repeats_previous(context, index) => run.end += 1,
-            _ => runs.push(index..index + 1),
-        }
-    }
-    runs
 }

@@ -7,6 +7,7 @@ use std::ops::Range;
 use foldhash::HashSet;
 
 use super::matrix::MatrixBuilder;
+use super::runs::can_share;
 use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -135,27 +136,6 @@ impl<'a> AuditRow<'a> {
             });
         }
     }
-}
-
-/// Whether the results of one pair also hold for other pairs with the same schemas.
-///
-/// The results of adjacent versions do not, because more rules apply to them. Incomplete results are not
-/// shared either, since each pair must report its own diagnostics.
-pub fn can_share(
-    context: &CheckContext<'_>,
-    indices: OldNew<usize>,
-    results: &[ComparisonResult],
-) -> bool {
-    // A violation about a whole version has the version's name as its element, which would be wrong for
-    // any other pair.
-    let names = [indices.old, indices.new].map(|index| context.version(index).origin.to_string());
-    let mut violations = results.iter().flat_map(|result| &result.violations);
-
-    context.are_usable(indices)
-        && !results
-            .iter()
-            .any(|result| result.is_incomplete || result.is_latest())
-        && !violations.any(|violation| names.contains(&violation.element))
 }
 
 /// Attributes shared results to another pair of versions.
