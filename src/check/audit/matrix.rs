@@ -124,11 +124,12 @@ impl<'a> MatrixBuilder<'a> {
 
     /// Compares the distant versions that the reports need. The strategy's pairs must have been added.
     pub fn finish(self, progress: &Progress) -> Matrix {
-        if self.context.options.strategy != Strategy::FullTransitive {
+        if !self.is_filled_by_strategy() {
             for run in (self.first_shown_run..self.runs.len()).rev() {
                 self.add_run(run, progress);
             }
 
+            // This is an upper bound, because the next conflict may settle the conclusions.
             progress.extend(self.distant_pairs_since(0) - self.min_remaining_pairs());
             for run in (0..self.first_shown_run).rev() {
                 if self.is_conclusive(self.runs[run].end) {
@@ -140,6 +141,11 @@ impl<'a> MatrixBuilder<'a> {
         self.matrix
             .into_inner()
             .unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Whether the strategy itself compares all pairs in both directions.
+    fn is_filled_by_strategy(&self) -> bool {
+        self.context.options.strategy == Strategy::FullTransitive
     }
 
     /// Whether the conclusions are certain, once all pairs of the versions from index `first` on are known.
@@ -226,7 +232,7 @@ impl<'a> MatrixBuilder<'a> {
 
     /// Counts the pairs that are left to [`Self::finish`], from the run at `index` on.
     fn distant_pairs_since(&self, index: usize) -> usize {
-        if self.context.options.strategy == Strategy::FullTransitive {
+        if self.is_filled_by_strategy() {
             return 0;
         }
         let versions: usize = self.runs[index..].iter().map(Range::len).sum();

@@ -73,7 +73,8 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
     })
 }
 
-/// Returns the number of latest versions in the largest requested grid, or `None` if that has all.
+/// Returns the number of latest versions in the largest requested grid, or `None` if a report needs
+/// all pairs.
 fn shown_versions(args: &AuditArgs) -> Option<usize> {
     if args.writes(AuditFormat::Json) || args.output.verbosity() == Verbosity::Verbose {
         None

@@ -95,10 +95,14 @@ impl PartialEq for DefaultValue {
     }
 }
 
-/// Hashes the text of a value, which is the same for all NaNs, and differs between 0.0 and −0.0.
+/// Agrees with `==`: the text of a float is the same for all NaNs, and differs between 0.0 and −0.0.
 impl Hash for DefaultValue {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.to_string().hash(state);
+        match self {
+            // Their text only shows the length.
+            Self::Bytes(bytes) => bytes.hash(state),
+            _ => self.to_string().hash(state),
+        }
     }
 }
 

@@ -37,6 +37,9 @@ pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: Audit
         let note = format!("{older} did not fit; `--format html` shows more");
         text::print_aside(out, "note", &note);
     }
+    if let Some(note) = history.describe_skipped_pairs() {
+        text::print_aside(out, "note", note);
+    }
     out.end_line();
 }
 

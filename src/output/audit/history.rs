@@ -93,6 +93,14 @@ impl<'a> AuditedHistory<'a> {
         self.steps.len() > 2
     }
 
+    /// Returns a remark for the legend if some pairs were not compared. The timeline cannot name their
+    /// conflicts.
+    pub fn describe_skipped_pairs(&self) -> Option<&'static str> {
+        let has_gaps = self.matrix.cells.iter().flatten().any(Option::is_none);
+        has_gaps
+            .then_some("not all older versions were compared with later ones; `-v` compares all")
+    }
+
     /// Returns the signs used in the grid from version `first_shown` onward, in legend order.
     pub fn legend(&self, first_shown: usize) -> Vec<GridSign> {
         self.matrix.cells[first_shown..]

@@ -150,6 +150,7 @@ fn describe_signs(history: &AuditedHistory<'_>, first_shown: usize) -> String {
     if first_shown > 0 {
         items.push(words::count(first_shown, "older version") + " not shown");
     }
+    items.extend(history.describe_skipped_pairs().map(prose));
     items.join(" · ")
 }
 

@@ -73,7 +73,7 @@ fn hash_with_used_types(files: &FileSet, id: ElementId) -> u64 {
         .take(MAX_DIGESTED_TYPES)
         .filter_map(ElementId::from_target)
         .filter(|used| *used != id);
-    let hash = |id| memoized(&files.hashes, id, || hash_declaration(pool, id));
+    let hash = |id| memoized(&files.declaration_hashes, id, || hash_declaration(pool, id));
     HASHER.hash_one(used.chain([id]).map(hash).collect::<Vec<_>>())
 }
 

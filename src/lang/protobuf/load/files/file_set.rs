@@ -66,7 +66,7 @@ pub struct FileSet {
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,
     /// Caches the hash of each declaration alone, which is part of the digests of all its users.
-    pub hashes: Cache<ElementId, u64>,
+    pub declaration_hashes: Cache<ElementId, u64>,
 }
 
 /// File counts from scanning a directory before parsing.
