@@ -140,7 +140,11 @@ impl<'a> CheckContext<'a> {
 
     /// Whether a path pattern matches `file`, relative to the repository or a checked directory. Outside git,
     /// the project or an `-I` directory takes the place of the repository.
-    pub fn has_excluded_path(&self, file: &Origin) -> bool {
+    ///
+    /// This differs from [`excludes_entry`](crate::model::Exclusions::excludes_entry) on purpose. Naming an
+    /// excluded directory lifts its pattern for reading, but not for editing. So the path in the repository
+    /// is matched like a relative one, to which that pattern still applies.
+    pub fn is_protected_from_fixes(&self, file: &Origin) -> bool {
         let (inputs, exclusions) = (&self.subject.inputs, &self.history.exclusions);
         if !exclusions.has_paths() {
             return false;

@@ -178,7 +178,7 @@ impl Exclusions {
     }
 
     /// Whether a pattern matches a path that is relative to the repository.
-    pub fn excludes_path(&self, path: &Path) -> bool {
+    fn excludes_path(&self, path: &Path) -> bool {
         self.has_paths() && !self.patterns_matching(path).is_empty()
     }
 
@@ -189,13 +189,20 @@ impl Exclusions {
             .any(|index| !self.ignored.contains(&index))
     }
 
+    /// Whether a pattern matches an entry of the checked directory: either its `name` in there, or its path
+    /// in the repository. That path can be slow to find, so `from_top` is only called if it matters.
+    pub fn excludes_entry(&self, name: &str, from_top: impl FnOnce() -> PathBuf) -> bool {
+        self.has_paths() && (self.excludes_relative_path(name) || self.excludes_path(&from_top()))
+    }
+
     /// Whether `file` is a saved copy, or matches a pattern either as it is or relative to the `checked`
     /// directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
-        let is_excluded = |name| self.excludes_relative_path(&with_slashes(name));
         self.is_saved_copy(file)
-            || self.excludes_path(file)
-            || (self.has_paths() && file.strip_prefix(checked).is_ok_and(is_excluded))
+            || match file.strip_prefix(checked) {
+                Ok(name) => self.excludes_entry(&with_slashes(name), || file.to_owned()),
+                Err(_) => self.excludes_path(file),
+            }
     }
 
     pub fn excludes_namespace(&self, namespace: &str) -> bool {

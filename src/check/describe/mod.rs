@@ -339,7 +339,7 @@ impl<'a> Describer<'a> {
             .filter_map(|leveled| leveled.violation.node.fixable())
             .filter_map(|fixable| fixable.fix(effect_of_fix(group, fixable)))
             // Naming an excluded file, as `check proto/*` can, allows reading it, but not editing it.
-            .find(|fix| !self.context.has_excluded_path(&fix.location.file))
+            .find(|fix| !self.context.is_protected_from_fixes(&fix.location.file))
     }
 }
 

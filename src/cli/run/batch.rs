@@ -1,11 +1,11 @@
 //! Runs subjects in parallel.
 
 use crate::check::{self, Progress, Subject};
-use crate::model::CheckReport;
+use crate::model::{CheckReport, Summary};
 use crate::output::Verbosity;
 use crate::parallel;
 use crate::settings::Settings;
-use crate::source::BranchChanges;
+use crate::source::{BranchChanges, Plan, Source};
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
@@ -24,10 +24,7 @@ pub(super) fn check_all(
         progress,
     );
     if command_line.against.is_empty() {
-        let arguments = command_line.proposed.iter();
-        for note in arguments.filter_map(|argument| plan.note_on_skipped_version(argument)) {
-            report.diagnostics.note(note);
-        }
+        add_notes_on_versions(&mut report, &plan, &command_line.proposed);
     }
     if verbosity == Verbosity::Verbose {
         report
@@ -36,6 +33,34 @@ pub(super) fn check_all(
             .extend(plan.files().iter().map(ToString::to_string));
     }
     report
+}
+
+/// Points to the versions in the directories among `arguments` that `plan` does not compare.
+fn add_notes_on_versions(report: &mut CheckReport, plan: &Plan, arguments: &[Source]) {
+    for note in arguments
+        .iter()
+        .filter_map(|argument| plan.note_on_skipped_version(argument))
+    {
+        report.diagnostics.note(note);
+    }
+    if is_dead_end(report) {
+        for note in arguments
+            .iter()
+            .filter_map(|argument| plan.note_on_skipped_histories(argument))
+        {
+            report.diagnostics.note(note);
+        }
+    }
+}
+
+/// Whether a report only says that nothing changed, and none of its notes has a command to run next.
+fn is_dead_end(report: &CheckReport) -> bool {
+    let results = || report.subjects.iter().map(|result| &result.subject);
+    let subject_notes = results().flat_map(|result| result.diagnostics.notes());
+    let mut notes = report.diagnostics.notes().chain(subject_notes);
+    report.findings.is_empty()
+        && results().all(|result| result.summary == Some(Summary::Unchanged))
+        && !notes.any(|note| note.contains("`protoward "))
 }
 
 /// Checks or audits subjects in parallel and merges their reports.

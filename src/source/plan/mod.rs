@@ -18,7 +18,7 @@
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
-//! | `skipped_versions` | names the latest version in a directory if no job compares it |
+//! | `skipped_versions` | points to the versions in a directory that no job compares |
 
 mod job;
 mod defaults;

@@ -1,8 +1,11 @@
-//! Names the latest version in a directory if `check DIR` does not compare it.
+//! Points to the versions in a directory if `check DIR` does not compare them.
 //!
 //! Numbered entries are not always planned as a history: they may be at the top of a repository, or have
 //! their number in a package or type name. Only the user knows that `CDM20.avdl` succeeds `CDM19.avdl`, but
 //! that `ipv6.proto` does not succeed `ipv4.proto`. So names alone decide, and the result is only a note.
+//!
+//! Histories in subdirectories, such as `schemas/orders/v2.avsc`, are only compared if the branch changes
+//! them. If it changes nothing, another note suggests an audit.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -11,7 +14,8 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::directories::layout::VersionEntry;
+use super::directories::entries::{covered_histories, is_exempt};
+use super::directories::layout::{Intent, Series, VersionEntry};
 use super::job::Job;
 use super::named_versions::SchemaPaths;
 use super::planner::SubjectPlan;
@@ -25,8 +29,53 @@ use crate::vfs::{TreePath, absolute_path};
 
 impl Plan {
     /// Returns a note if `argument` is a directory of numbered schemas, and no subject compares the highest
-    /// of a group. Returns `None` in a commit hook, and for a directory that is unreadable or has no baseline.
+    /// of a group.
     pub fn note_on_skipped_version(&self, argument: &Source) -> Option<String> {
+        let (context, directory) = self.checked_directory(argument)?;
+        let groups = groups_by_size(&context, &directory)?;
+        let compared = self.compared_versions();
+        let mut skipped = Vec::new();
+        for group in groups {
+            if let Some(pair) = last_two(group)
+                && !compared.contains(&without_form(pair.new.place.location()))
+                && !pair.new.is_package_dir(&context)
+            {
+                skipped.push(pair);
+            }
+        }
+        Some(note(context.inputs, skipped.pop()?, skipped.len()))
+    }
+
+    /// Returns a note if an audit of the directory `argument` would find a history that no subject
+    /// compares. This scans the directory, which takes almost half as long as a check without changes.
+    pub fn note_on_skipped_histories(&self, argument: &Source) -> Option<String> {
+        let (context, directory) = self.checked_directory(argument)?;
+        let series = Series::below(&context, &directory, Intent::Versions).ok()?;
+        let histories = covered_histories(&context, &directory, series, &[]).ok()?;
+
+        // An audit takes the user's word that chapters are versions, and that a directory matters although it
+        // is excluded or vendored. A check does not.
+        let repository = directory.tree.root_around(&directory.path)?;
+        let top = directory.tree.at(repository);
+        let compared = self.compared_versions();
+        let is_skipped = |latest: &VersionEntry| {
+            !latest.is_chapter()
+                && !is_exempt(&context, latest, &top)
+                && !compared.contains(&without_form(latest.place.location()))
+        };
+        if !histories.iter().map(Series::latest).any(is_skipped) {
+            return None;
+        }
+
+        let command = context.inputs.suggest(&["audit", &argument.to_string()]);
+        Some(format!(
+            "the versions in `{argument}` were not compared with each other: run `{command}`"
+        ))
+    }
+
+    /// Locates the directory `argument`, with the context of the subject that reads it. Returns `None` in a
+    /// commit hook, and for a directory that is unreadable or has no baseline.
+    fn checked_directory(&self, argument: &Source) -> Option<(LoadContext<'_>, TreePath)> {
         let location = absolute_path(&place_of(argument)?)?;
         // A shell glob can name thousands of files, each with its own job.
         if is_schema(&location) {
@@ -40,19 +89,7 @@ impl Plan {
         }
         let context = LoadContext::with_exclusions(inputs, Arc::clone(&subject.exclusions));
         let directory = context.locate_version_directory(argument).ok()??;
-
-        let groups = groups_by_size(&context, &directory)?;
-        let compared = self.compared_versions();
-        let mut skipped = Vec::new();
-        for group in groups {
-            if let Some(pair) = last_two(group)
-                && !compared.contains(&without_form(pair.new.place.location()))
-                && !pair.new.is_package_dir(&context)
-            {
-                skipped.push(pair);
-            }
-        }
-        Some(note(inputs, skipped.pop()?, skipped.len()))
+        Some((context, directory))
     }
 
     /// Returns the versions that are compared with another path, and not only with their own state in git.
@@ -77,7 +114,7 @@ fn locations(job: &Job) -> Option<Vec<PathBuf>> {
 }
 
 /// Groups the numbered sources in `directory` by prefix and extension, with the largest group last. Leaves out
-/// excluded entries, and chapters such as `ch08/`.
+/// excluded entries, and chapters such as `ch08/`. An `order.avsc` beside `order_v2.avsc` starts its group.
 fn groups_by_size(
     context: &LoadContext<'_>,
     directory: &TreePath,
@@ -86,6 +123,10 @@ fn groups_by_size(
     if entries.is_empty() {
         return None;
     }
+    let unnumbered = entries
+        .iter()
+        .filter_map(VersionEntry::unnumbered_predecessor);
+    entries.splice(..0, unnumbered.collect_vec());
 
     // One listing serves all entries. Listing each would walk every numbered directory that git ignores.
     let SchemaPaths { directory, files } = SchemaPaths::list(context, directory)?;

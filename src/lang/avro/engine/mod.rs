@@ -6,6 +6,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `plan` | pairs the types of two versions, and parses those that differ |
+//! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
 //! | `compare` | compares one pair of schemas |
 //! | `history_search` | finds new fields that reuse the name of a removed field |
 //! | `node` | locates, describes and fixes a violation once it is reported |
@@ -41,6 +42,7 @@ use crate::wording;
 
 pub mod compare;
 mod node;
+mod broken_defaults;
 mod plan;
 
 mod history_search;

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::broken_defaults;
 use super::node::{SchemaPair, TopLevelSchema};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
@@ -300,6 +301,9 @@ impl AvroPlanner<'_> {
         for pair in changes.changed {
             self.add_changed(pair);
         }
+        for pair in changes.with_affected_defaults {
+            self.add_if_default_broke(pair);
+        }
         for ambiguity in changes.ambiguities {
             let parsed =
                 ambiguity.filter_map(self.versions, |version, copy| self.parse(*version, copy));
@@ -392,6 +396,24 @@ impl AvroPlanner<'_> {
             let old = old.map(|old| old.unresolved_like(Some(&new)));
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
+        }
+    }
+
+    /// Plans the comparison of an untouched type, if a change to another type invalidates one of its
+    /// defaults. A type that was already invalid is not reported.
+    fn add_if_default_broke(&mut self, types: VersionedTypePair<'_>) {
+        let schemas = self.versions.zip(types).map(|(version, avro_type)| {
+            let file = avro_type.definition?.file;
+            let document = version.set?.files()?.parse(file, avro_type.name).ok()?;
+            TopLevelSchema::new(&document, Some(avro_type.to_source_file()))
+        });
+        if schemas.old.is_some() && schemas.new.is_none() {
+            // In IDL, an invalid default is a parse error, which this reports.
+            self.add_changed(types);
+        } else if let Some(OldNew { old, new }) =
+            schemas.both().and_then(broken_defaults::to_compare)
+        {
+            self.add_pair(Some(old), new);
         }
     }
 

@@ -1,7 +1,8 @@
 //! Detects changed types using only file outlines.
 //!
 //! A type also counts as changed when one of its dependencies changes. Dependencies that are
-//! compared separately are exempt, so that a change is not repeated for every user.
+//! compared separately are exempt, so that a change is not repeated for every user. Such a change can still
+//! invalidate a default of a user, so those users are listed separately.
 
 use std::path::{Path, PathBuf};
 use std::ptr;
@@ -38,6 +39,10 @@ pub struct AvroChanges<'a> {
     irrelevant_to_users: HashSet<DefinitionIds>,
     /// Pairs that need no separate comparison, because a changed type contains them.
     compared_within_others: HashSet<DefinitionIds>,
+    /// Pairs that are identical, as are all types that they use, even those that are compared separately.
+    wholly_unchanged: HashSet<DefinitionIds>,
+    /// The unchanged types with a default that depends on a changed type.
+    pub with_affected_defaults: Vec<VersionedTypePair<'a>>,
     pub redirected: Vec<RedirectedUse<'a>>,
     known_redirects: HashSet<RedirectKey<'a>>,
     steps: usize,
@@ -73,6 +78,8 @@ impl<'a> AvroChanges<'a> {
             origin,
             irrelevant_to_users: independent.filter_map(definitions).map(ids).collect(),
             compared_within_others: HashSet::default(),
+            wholly_unchanged: HashSet::default(),
+            with_affected_defaults: Vec::new(),
             redirected: Vec::new(),
             known_redirects: HashSet::default(),
             steps: 0,
@@ -80,22 +87,47 @@ impl<'a> AvroChanges<'a> {
     }
 
     /// Whether a type has a change that no other comparison will report.
-    pub fn needs_comparison(&mut self, pair: VersionedTypePair<'a>) -> Result<bool> {
-        let user = pair.new;
-        let Some(pair) = definitions(pair) else {
+    pub fn needs_comparison(&mut self, types: VersionedTypePair<'a>) -> Result<bool> {
+        let Some(pair) = definitions(types) else {
             return Ok(true);
         };
         if self.compared_within_others.contains(&ids(pair)) {
             return Ok(false);
         }
 
-        let OutlineComparison { differs, reached } = self.compare_outlines(pair, user)?;
+        let OutlineComparison { differs, reached } = self.compare_outlines(pair, types.new)?;
         if differs {
             self.compared_within_others.extend(reached);
         } else {
             self.irrelevant_to_users.extend(reached);
+            if self.has_affected_default(pair)? {
+                self.with_affected_defaults.push(types);
+            }
         }
         Ok(differs)
+    }
+
+    /// Whether a default of the unchanged record `owner` depends on a type that changed, directly or
+    /// through other types.
+    fn has_affected_default(&mut self, owner: OldNew<AvroDefinition<'a>>) -> Result<bool> {
+        let mut reached = HashSet::default();
+        let mut pending = vec![(owner, &*owner.new.shape.used_by_defaults)];
+        while let Some((user, names)) = pending.pop() {
+            self.spend(names.len())?;
+            for name in names {
+                let Some(used) = self.resolve_both(name, user)?.both() else {
+                    continue;
+                };
+                if used.old.shape.digest != used.new.shape.digest {
+                    return Ok(true);
+                }
+                if !self.wholly_unchanged.contains(&ids(used)) && reached.insert(ids(used)) {
+                    pending.push((used, &used.new.shape.uses));
+                }
+            }
+        }
+        self.wholly_unchanged.extend(reached);
+        Ok(false)
     }
 
     /// Records a redirected use, unless it is already known for another user with the same role.
@@ -128,10 +160,7 @@ impl<'a> AvroChanges<'a> {
                 if !old_uses.contains(name) {
                     continue;
                 }
-                let resolved = OldNew {
-                    old: self.resolve(name, pair.old)?,
-                    new: self.resolve(name, pair.new)?,
-                };
+                let resolved = self.resolve_both(name, pair)?;
                 let Some(target) = resolved.both() else {
                     // A type that neither version defines comes from an `-I` directory, which is the
                     // same for both.
@@ -156,6 +185,17 @@ impl<'a> AvroChanges<'a> {
             }
         }
         Ok(OutlineComparison { differs, reached })
+    }
+
+    fn resolve_both(
+        &mut self,
+        name: &str,
+        user: OldNew<AvroDefinition<'a>>,
+    ) -> Result<OldNew<Option<AvroDefinition<'a>>>> {
+        Ok(OldNew {
+            old: self.resolve(name, user.old)?,
+            new: self.resolve(name, user.new)?,
+        })
     }
 
     /// Resolves a name used by `user`, searching its own file and then its imports. A plain schema

@@ -41,6 +41,8 @@ pub struct TypeChanges<'a> {
     pub paired: Vec<VersionedTypePair<'a>>,
     /// The pairs to parse and compare. A changed type is left out if the comparison of another includes it.
     pub changed: Vec<VersionedTypePair<'a>>,
+    /// The unchanged pairs with a default that depends on a changed type.
+    pub with_affected_defaults: Vec<VersionedTypePair<'a>>,
     /// The copies and renames that can be paired in more than one way.
     pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
     pub redirected: Vec<RedirectedUse<'a>>,
@@ -121,6 +123,7 @@ fn changed_pairs<'a>(
     Ok(TypeChanges {
         paired: pairs,
         changed,
+        with_affected_defaults: outlines.with_affected_defaults,
         redirected: outlines.redirected,
         ..TypeChanges::default()
     })

@@ -16,7 +16,7 @@ use super::header::{AvroHeader, AvroProtocol};
 use super::link::UnlinkedSchema;
 use super::names::AvroNames;
 use super::parser;
-use crate::lang::avro::compiler::json::JsonMember;
+use crate::lang::avro::compiler::json::{JsonMember, JsonValue};
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
 };
@@ -51,6 +51,8 @@ pub struct AvroShape {
     pub digest: u64,
     /// The full names of the types that this type contains or refers to.
     pub uses: Vec<String>,
+    /// Those of `uses` that the default of a field can contain a value of.
+    pub used_by_defaults: Box<[String]>,
     /// The type's aliases, as full names.
     pub aliases: Box<[Box<str>]>,
     /// The fields of a record, sorted. Empty for other types.
@@ -79,6 +81,7 @@ impl AvroShape {
         shape.fields = fields.map(|field| FieldKey::new(&field.name)).collect();
         shape.fields.sort_unstable();
         shape.members_digest = members_digest(schema, &schema.types[id].kind);
+        shape.used_by_defaults = used_by_defaults(schema, &schema.types[id].kind);
         if let Some(declared) = &schema.types[id].name {
             shape.aliases.clone_from(&declared.aliases);
         }
@@ -162,6 +165,7 @@ impl AvroOutline {
             whole: AvroShape {
                 digest,
                 uses: Vec::new(),
+                used_by_defaults: Box::default(),
                 aliases: Box::default(),
                 fields: Box::default(),
                 members_digest: 0,
@@ -230,6 +234,20 @@ fn scan_type(schema: &AvroSchema, id: TypeId) -> Arc<ScannedType> {
     })
 }
 
+/// Computes [`AvroShape::used_by_defaults`].
+fn used_by_defaults(schema: &AvroSchema, kind: &AvroKind) -> Box<[String]> {
+    let mut builder = ShapeBuilder::new(schema);
+    for field in kind.fields() {
+        // The value of a record is an object, and that of an enum or a `fixed` is a string.
+        match field.default.as_ref().map(|default| &default.value) {
+            Some(JsonValue::Object(_) | JsonValue::String(_)) => builder.add_use(field.type_id),
+            Some(JsonValue::Array(items)) if !items.is_empty() => builder.add_use(field.type_id),
+            _ => {}
+        }
+    }
+    builder.finish().uses.into()
+}
+
 fn members_digest(schema: &AvroSchema, kind: &AvroKind) -> u64 {
     let mut hasher = DIGEST_KEY.build_hasher();
     kind.symbols().hash(&mut hasher);
@@ -294,6 +312,7 @@ impl<'a> ShapeBuilder<'a> {
         AvroShape {
             digest: self.hasher.finish(),
             uses: self.uses.into_iter().unique().map(str::to_owned).collect(),
+            used_by_defaults: Box::default(),
             aliases: Box::default(),
             fields: Box::default(),
             members_digest: 0,

@@ -4,7 +4,6 @@
 //! scanned once, and is only read twice if no diff confirms that it is unchanged.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -195,9 +194,7 @@ fn is_symlink(name: &str, places: &OldNew<Option<TreePlace>>, directory: &TreePl
 }
 
 fn has_excluded_path(name: &str, directory: &TreePlace, exclusions: &Exclusions) -> bool {
-    exclusions.has_paths()
-        && (exclusions.excludes_relative_path(name)
-            || exclusions.excludes_path(Path::new(&*directory.join(name).path)))
+    exclusions.excludes_entry(name, || (*directory.join(name).path).into())
 }
 
 /// What is known about the changed files without reading them.

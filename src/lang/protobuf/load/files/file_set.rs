@@ -348,9 +348,7 @@ impl FileSet {
         let is_saved_copy = |name: &str| exclusions.is_saved_copy(&Path::new(prefix).join(name));
         let has_excluded_path = |name: &str| {
             let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
-            exclusions.has_paths()
-                && (exclusions.excludes_relative_path(name)
-                    || exclusions.excludes_path(&from_top()))
+            exclusions.excludes_entry(name, from_top)
         };
         self.broken
             .retain(|file| !has_excluded_path(&file.name) && !is_saved_copy(&file.name));

@@ -86,6 +86,27 @@ impl VersionEntry {
         })
     }
 
+    /// For a version 2, returns the entry that has the same name without the number: `order.avsc` for
+    /// `order_v2.avsc`. That entry may not exist.
+    pub fn unnumbered_predecessor(&self) -> Option<Self> {
+        if self.number() != Some(2) {
+            return None;
+        }
+        let (start, rest) = self.label.split_at_checked(self.name.prefix.len())?;
+        let label = start.to_owned() + rest.split_once('2')?.1;
+        Some(Self {
+            place: self.place.tree.at(self.place.path.with_file_name(&label)),
+            label,
+            name: VersionName {
+                version: vec![0],
+                ..self.name.clone()
+            },
+            is_dir: self.is_dir,
+            other_forms: Vec::new(),
+            types: DeclaredTypes::default(),
+        })
+    }
+
     pub fn forms(&self) -> impl Iterator<Item = &Self> {
         std::iter::once(self).chain(&self.other_forms)
     }
@@ -125,9 +146,7 @@ impl VersionEntry {
     pub fn is_excluded(&self, exclusions: &Exclusions) -> bool {
         let TreePath { tree, path } = &self.place;
         let from_top = || tree.path_below(&tree.root_around(path)?, path);
-        exclusions.has_paths()
-            && (exclusions.excludes_relative_path(&self.label)
-                || exclusions.excludes_path(&from_top().unwrap_or_else(|| path.clone())))
+        exclusions.excludes_entry(&self.label, || from_top().unwrap_or_else(|| path.clone()))
     }
 
     /// Guesses whether one of this entry's versioned `packages` replaces a package of `previous`.

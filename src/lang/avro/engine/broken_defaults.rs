@@ -1,0 +1,63 @@
+//! Decides whether a change to a shared type invalidates a default of an untouched schema.
+//!
+//! Suppose that `Parcel` has the default `{"weight": 0}` for a field of type `Size`, and that a branch
+//! renames `weight`. The file of `Parcel` is the same, but Avro for Java can no longer parse it.
+
+use std::sync::Arc;
+
+use foldhash::HashSet;
+
+use super::node::TopLevelSchema;
+use crate::lang::avro::compiler::{AvroKind, AvroSchema, DefaultChecker, DefaultCriterion};
+use crate::model::OldNew;
+
+/// Returns the versions of an untouched schema to compare, or `None` if no default became invalid. A
+/// comparison would then only repeat the findings of the types that changed.
+///
+/// The defaults that are invalid in both versions are left out. A registry rejects those too, but the
+/// change is not to blame for them.
+pub(super) fn to_compare(versions: OldNew<TopLevelSchema>) -> Option<OldNew<TopLevelSchema>> {
+    // Only the portable criterion checks enum symbols. But it rejects all values of a union's later
+    // members, so only the strict one shows that such a value no longer fits.
+    let [strict, portable] =
+        [DefaultCriterion::Strict, DefaultCriterion::Portable].map(|criterion| {
+            versions
+                .as_ref()
+                .map(|side| invalid_defaults(&side.schema, criterion))
+        });
+    if strict.new.is_subset(&strict.old) && portable.new.is_subset(&portable.old) {
+        return None;
+    }
+
+    let inherited = &strict.old & &strict.new;
+    Some(versions.map(|side| without_defaults(side, &inherited)))
+}
+
+/// Returns the full names of the fields whose defaults do not meet `criterion`.
+fn invalid_defaults(schema: &AvroSchema, criterion: DefaultCriterion) -> HashSet<String> {
+    let mut checker = DefaultChecker::new(schema, criterion);
+    let mut names = HashSet::default();
+    for record in &schema.types {
+        for field in record.kind.fields() {
+            if checker.has_invalid_default(field) {
+                names.insert(format!("{}.{}", record.label(), field.name));
+            }
+        }
+    }
+    names
+}
+
+/// Removes the defaults of the fields with these full `names`.
+fn without_defaults(mut version: TopLevelSchema, names: &HashSet<String>) -> TopLevelSchema {
+    for record in &mut Arc::make_mut(&mut version.schema).types {
+        let label = record.label().to_owned();
+        if let AvroKind::Record(fields) = &mut record.kind {
+            for field in fields {
+                field
+                    .default
+                    .take_if(|_| names.contains(&format!("{label}.{}", field.name)));
+            }
+        }
+    }
+    version
+}
