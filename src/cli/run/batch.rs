@@ -1,11 +1,11 @@
 //! Runs subjects in parallel.
 
 use crate::check::{self, Progress, Subject};
-use crate::model::{CheckReport, Summary};
+use crate::model::{CheckReport, Diagnostic, Summary};
 use crate::output::Verbosity;
 use crate::parallel;
 use crate::settings::Settings;
-use crate::source::{BranchChanges, Plan, Source};
+use crate::source::{BranchChanges, Plan};
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
@@ -24,7 +24,7 @@ pub(super) fn check_all(
         progress,
     );
     if command_line.against.is_empty() {
-        add_notes_on_versions(&mut report, &plan, &command_line.proposed);
+        add_notes_on_versions(&mut report, &plan, command_line);
     }
     if verbosity == Verbosity::Verbose {
         report
@@ -35,25 +35,21 @@ pub(super) fn check_all(
     report
 }
 
-/// Points to the versions in the directories among `arguments` that `plan` does not compare.
-fn add_notes_on_versions(report: &mut CheckReport, plan: &Plan, arguments: &[Source]) {
-    for note in arguments
-        .iter()
-        .filter_map(|argument| plan.note_on_skipped_version(argument))
-    {
-        report.diagnostics.note(note);
-    }
-    if is_dead_end(report) {
-        for note in arguments
-            .iter()
-            .filter_map(|argument| plan.note_on_skipped_histories(argument))
-        {
-            report.diagnostics.note(note);
-        }
+/// Points to the versions that `plan` does not compare, in the directories on the `command_line`.
+fn add_notes_on_versions(report: &mut CheckReport, plan: &Plan, command_line: &Settings) {
+    let arguments = || command_line.proposed.iter();
+    let notes = arguments().filter_map(|path| plan.note_on_skipped_version(path));
+    report.diagnostics.extend(notes.map(Diagnostic::Note));
+
+    // An audit would get the same `--root`, and fail for the histories that lack it.
+    if command_line.root.is_empty() && is_dead_end(report) {
+        let notes = arguments().filter_map(|path| plan.note_on_skipped_histories(path));
+        report.diagnostics.extend(notes.map(Diagnostic::Note));
     }
 }
 
 /// Whether a report only says that nothing changed, and none of its notes has a command to run next.
+/// Notes are plain text, in which every command has the form `` `protoward …` ``.
 fn is_dead_end(report: &CheckReport) -> bool {
     let results = || report.subjects.iter().map(|result| &result.subject);
     let subject_notes = results().flat_map(|result| result.diagnostics.notes());

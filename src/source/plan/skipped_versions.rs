@@ -114,7 +114,7 @@ fn locations(job: &Job) -> Option<Vec<PathBuf>> {
 }
 
 /// Groups the numbered sources in `directory` by prefix and extension, with the largest group last. Leaves out
-/// excluded entries, and chapters such as `ch08/`. An `order.avsc` beside `order_v2.avsc` starts its group.
+/// excluded entries, and chapters such as `ch08/`. A lone `order_v2.avsc` is grouped with `order.avsc`.
 fn groups_by_size(
     context: &LoadContext<'_>,
     directory: &TreePath,
@@ -123,10 +123,12 @@ fn groups_by_size(
     if entries.is_empty() {
         return None;
     }
-    let unnumbered = entries
-        .iter()
-        .filter_map(VersionEntry::unnumbered_predecessor);
-    entries.splice(..0, unnumbered.collect_vec());
+    let sizes = entries.iter().counts_by(group_key);
+    let alone = entries.iter().filter(|entry| sizes[&group_key(entry)] == 1);
+    let unnumbered = alone
+        .filter_map(VersionEntry::unnumbered_predecessor)
+        .collect_vec();
+    entries.splice(..0, unnumbered);
 
     // One listing serves all entries. Listing each would walk every numbered directory that git ignores.
     let SchemaPaths { directory, files } = SchemaPaths::list(context, directory)?;
@@ -146,11 +148,14 @@ fn groups_by_size(
     let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for entry in entries {
         if !without_sources.contains(&entry.label) {
-            let key = (entry.name.prefix.clone(), entry.extension().to_owned());
-            groups.entry(key).or_default().push(entry);
+            groups.entry(group_key(&entry)).or_default().push(entry);
         }
     }
     Some(groups.into_values().sorted_by_key(Vec::len).collect())
+}
+
+fn group_key(entry: &VersionEntry) -> (String, String) {
+    (entry.name.prefix.clone(), entry.extension().to_owned())
 }
 
 /// Returns the highest version of a sorted `group` and its predecessor, unless neither precedes the other.

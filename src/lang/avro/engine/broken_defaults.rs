@@ -14,11 +14,12 @@ use crate::model::OldNew;
 /// Returns the versions of an untouched schema to compare, or `None` if no default became invalid. A
 /// comparison would then only repeat the findings of the types that changed.
 ///
-/// The defaults that are invalid in both versions are left out. A registry rejects those too, but the
-/// change is not to blame for them.
-pub(super) fn to_compare(versions: OldNew<TopLevelSchema>) -> Option<OldNew<TopLevelSchema>> {
+/// The defaults that Avro for Java rejects in both versions are removed. A registry would report those too,
+/// but the change is not to blame for them.
+pub(super) fn if_newly_invalid(versions: OldNew<TopLevelSchema>) -> Option<OldNew<TopLevelSchema>> {
     // Only the portable criterion checks enum symbols. But it rejects all values of a union's later
-    // members, so only the strict one shows that such a value no longer fits.
+    // members, so only the strict one shows that such a value no longer fits. Neither notices if a later
+    // member loses a symbol.
     let [strict, portable] =
         [DefaultCriterion::Strict, DefaultCriterion::Portable].map(|criterion| {
             versions
@@ -53,9 +54,9 @@ fn without_defaults(mut version: TopLevelSchema, names: &HashSet<String>) -> Top
         let label = record.label().to_owned();
         if let AvroKind::Record(fields) = &mut record.kind {
             for field in fields {
-                field
-                    .default
-                    .take_if(|_| names.contains(&format!("{label}.{}", field.name)));
+                if names.contains(&format!("{label}.{}", field.name)) {
+                    field.default = None;
+                }
             }
         }
     }

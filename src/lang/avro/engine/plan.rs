@@ -403,15 +403,15 @@ impl AvroPlanner<'_> {
     /// defaults. A type that was already invalid is not reported.
     fn add_if_default_broke(&mut self, types: VersionedTypePair<'_>) {
         let schemas = self.versions.zip(types).map(|(version, avro_type)| {
-            let file = avro_type.definition?.file;
-            let document = version.set?.files()?.parse(file, avro_type.name).ok()?;
+            let (files, file) = (version.set?.files()?, avro_type.definition?.file);
+            let document = self.parse_file(version, files, file, avro_type.name).ok()?;
             TopLevelSchema::new(&document, Some(avro_type.to_source_file()))
         });
         if schemas.old.is_some() && schemas.new.is_none() {
-            // In IDL, an invalid default is a parse error, which this reports.
+            // This reports the error. In IDL, it can be the default that became invalid.
             self.add_changed(types);
         } else if let Some(OldNew { old, new }) =
-            schemas.both().and_then(broken_defaults::to_compare)
+            schemas.both().and_then(broken_defaults::if_newly_invalid)
         {
             self.add_pair(Some(old), new);
         }

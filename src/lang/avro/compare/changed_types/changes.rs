@@ -115,6 +115,7 @@ impl<'a> AvroChanges<'a> {
         while let Some((user, names)) = pending.pop() {
             self.spend(names.len())?;
             for name in names {
+                // If only one version resolves the name, that is already a change of `user`.
                 let Some(used) = self.resolve_both(name, user)?.both() else {
                     continue;
                 };
