@@ -14,6 +14,7 @@ mod row;
 mod rejections;
 
 use std::cmp::Reverse;
+use std::ops::Range;
 
 pub use conclusions::{accept_command, rejected_clients};
 use matrix::MatrixBuilder;
@@ -42,38 +43,17 @@ pub struct Audit {
 impl Audit {
     /// Compares the versions of a history, and counts the pairs in `progress`.
     pub fn new(context: &CheckContext<'_>, progress: &Progress) -> Self {
-        let count = context.version_count();
         let runs = split_into_runs(context);
         let matrix = matrix::is_affordable(context).then(|| MatrixBuilder::new(context, &runs));
+        if let Some(matrix) = &matrix {
+            progress.extend(matrix.min_remaining_pairs());
+        }
+        let rows = compare_selected_pairs(context, &runs, matrix.as_ref(), progress);
 
-        // If only adjacent versions are compared, they are in the same run or in adjacent runs.
-        let (reach, selected_pairs) = if context.options.strategy.is_transitive() {
-            (runs.len(), pair_count(count))
-        } else {
-            (2, count.saturating_sub(1))
-        };
-        progress.extend(
-            selected_pairs
-                + matrix
-                    .as_ref()
-                    .map_or(0, MatrixBuilder::min_remaining_pairs),
-        );
-
-        let rows = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
-            let new_row = |existing| AuditRow::new(existing, matrix.as_ref(), progress);
-            let mut rows: Vec<AuditRow<'_>> = runs[index].clone().map(new_row).collect();
-            for run in runs[index..].iter().take(reach) {
-                let mut shared = None;
-                for row in &mut rows {
-                    row.compare_with_run(context, run.clone(), &mut shared);
-                }
-            }
-            rows
-        });
-
+        let count = context.version_count();
         let mut results_by_version: Vec<Vec<_>> = (0..count).map(|_| Vec::new()).collect();
         let mut comparisons = Vec::new();
-        for row in rows.into_iter().flatten() {
+        for row in rows {
             for result in row.results {
                 results_by_version[result.proposed].push(result);
             }
@@ -93,4 +73,35 @@ impl Audit {
             matrix,
         }
     }
+}
+
+/// Compares the pairs that the strategy selects, and adds them to `matrix`. Returns a row for each version,
+/// oldest first.
+fn compare_selected_pairs<'a>(
+    context: &CheckContext<'_>,
+    runs: &[Range<usize>],
+    matrix: Option<&'a MatrixBuilder<'a>>,
+    progress: &'a Progress,
+) -> Vec<AuditRow<'a>> {
+    let count = context.version_count();
+    // If only adjacent versions are compared, they are in the same run or in adjacent runs.
+    let (reach, pairs) = if context.options.strategy.is_transitive() {
+        (runs.len(), pair_count(count))
+    } else {
+        (2, count.saturating_sub(1))
+    };
+    progress.extend(pairs);
+
+    let rows_by_run = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
+        let new_row = |existing| AuditRow::new(existing, matrix, progress);
+        let mut rows: Vec<AuditRow<'_>> = runs[index].clone().map(new_row).collect();
+        for run in runs[index..].iter().take(reach) {
+            let mut shared = None;
+            for row in &mut rows {
+                row.compare_with_run(context, run.clone(), &mut shared);
+            }
+        }
+        rows
+    });
+    rows_by_run.into_iter().flatten().collect()
 }

@@ -86,7 +86,8 @@ impl<'a> AvroChanges<'a> {
         }
     }
 
-    /// Whether a type has a change that no other comparison will report.
+    /// Whether a type has a change that no other comparison will report. An unchanged type is added to
+    /// [`Self::with_affected_defaults`] if one of its defaults depends on a changed type.
     pub fn needs_comparison(&mut self, types: VersionedTypePair<'a>) -> Result<bool> {
         let Some(pair) = definitions(types) else {
             return Ok(true);

@@ -51,7 +51,8 @@ pub struct AvroShape {
     pub digest: u64,
     /// The full names of the types that this type contains or refers to.
     pub uses: Vec<String>,
-    /// Those of `uses` that the default of a field can contain a value of.
+    /// The `uses` that a field's default depends on: `Size` for `Size size = {"weight": 0}`, but nothing for
+    /// a default of `null` or `[]`.
     pub used_by_defaults: Box<[String]>,
     /// The type's aliases, as full names.
     pub aliases: Box<[Box<str>]>,

@@ -87,7 +87,7 @@ impl VersionEntry {
     }
 
     /// For a version 2, returns the entry that has the same name without the number: `order.avsc` for
-    /// `order_v2.avsc`. That entry may not exist.
+    /// `order_v2.avsc`. That entry may not exist. It gets the version 0, so that it sorts first.
     pub fn unnumbered_predecessor(&self) -> Option<Self> {
         if self.number() != Some(2) {
             return None;
