@@ -268,11 +268,16 @@ impl<'a> ViolationGroup<'a> {
 
     /// Returns the deduplicated changes against the main violation's existing version, starting
     /// with the main violation's own.
+    ///
+    /// A renumbered field is also compared with the field whose number it took. Those differences are left
+    /// out, because the field never had the other's type.
     pub fn changes(&self) -> Vec<Change> {
         let main = self.main();
+        let other_field = main.violation.node.other_field_name();
         let others = self
             .violations()
             .filter(|leveled| leveled.result.existing == main.result.existing)
+            .filter(|leveled| leveled.violation.node.other_field_name() == other_field)
             .flat_map(|leveled| &leveled.violation.changes);
         main.violation
             .changes

@@ -97,6 +97,16 @@ fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<Upgrade
         return None;
     }
 
+    // The readers of a oneof can be clients, whereas new endpoints and BACKWARD need servers first.
+    if rollout.extends_oneof {
+        return match context.options.strategy.directions() {
+            [Direction::Forward] => None,
+            [Direction::Backward] if rollout.extends_oneof_in_response => None,
+            _ if rollout.adds_endpoints => None,
+            _ => Some(UpgradeOrder::ReadersFirst),
+        };
+    }
+
     let has_services = context
         .size(context.last())
         .is_some_and(|size| size.services > 0);

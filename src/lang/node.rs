@@ -79,6 +79,12 @@ pub trait Node: Any + Send + Sync {
     /// stop at the first production file, and is empty if the users are unknown.
     fn affected_files(&self) -> Vec<SourceFile>;
 
+    /// If the element is a Protobuf field that was compared with a field of another name, returns that name.
+    /// The field was renamed, or took the other's number.
+    fn other_field_name(&self) -> Option<String> {
+        None
+    }
+
     /// Whether the element is a service or a method.
     fn is_about_calls(&self) -> bool {
         false

@@ -32,6 +32,11 @@ pub struct Rollout {
     pub adds_json_names: bool,
     /// Whether old readers can receive a new enum value and replace it with a default.
     pub adds_defaulted_values: bool,
+    /// Whether a oneof has a new member. Old readers find the oneof empty, and writers cannot set an old
+    /// member as well.
+    pub extends_oneof: bool,
+    /// Whether such a oneof is in a response, where the readers are clients.
+    pub extends_oneof_in_response: bool,
 }
 
 /// The declarations that were removed, from least to most restrictive.
@@ -77,6 +82,9 @@ impl Rollout {
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
             adds_json_names: self.adds_json_names || other.adds_json_names,
             adds_defaulted_values: self.adds_defaulted_values || other.adds_defaulted_values,
+            extends_oneof: self.extends_oneof || other.extends_oneof,
+            extends_oneof_in_response: self.extends_oneof_in_response
+                || other.extends_oneof_in_response,
         }
     }
 }

@@ -25,6 +25,7 @@ fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Violation<Avr
     let request = AvroOptions {
         directions: &[Direction::Backward],
         encoding: AvroEncoding::Binary,
+        is_in_both_versions: &|_| false,
         is_enforced: &|_| false,
     };
 
@@ -359,6 +360,7 @@ fn limit_that_only_readers_of_json_reach() {
             &AvroOptions {
                 directions,
                 encoding,
+                is_in_both_versions: &|_| false,
                 is_enforced: &|_| false,
             },
         );

@@ -113,6 +113,7 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
             let request = avro::AvroOptions {
                 directions: &Direction::BOTH,
                 encoding,
+                is_in_both_versions: &|_| false,
                 is_enforced: &|_| true,
             };
             avro::compare(OldNew { old, new }, &request);

@@ -113,7 +113,14 @@ impl AcceptedChange {
 
     /// Whether `change` sets this property to the accepted value.
     pub fn covers(&self, change: &Change) -> bool {
-        self.to == change.values.new && self.property == change.property.to_string()
+        // If a field switches to a new type, and a later commit deletes the old one, the last release sees a
+        // rename. That is still the accepted break.
+        let as_rename = |property: &str| match property.strip_suffix("used_type") {
+            Some(element) => format!("{element}name"),
+            None => property.to_owned(),
+        };
+        self.to == change.values.new
+            && as_rename(&self.property) == as_rename(&change.property.to_string())
     }
 }
 

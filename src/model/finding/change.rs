@@ -3,12 +3,11 @@
 //! A diff lists every change, whether or not a rule handles it, so changes carry no level,
 //! direction or description.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use itertools::Itertools;
 
-use crate::model::OldNew;
+use crate::model::{Direction, OldNew};
 use crate::wording;
 
 /// The placeholder for a missing value in tables.
@@ -27,8 +26,10 @@ pub enum ChangeKind {
 
 /// A change to one property of a declaration.
 ///
-/// Adding or removing a declaration is a single change, in which one value is absent. Its property
-/// is `number` for Protobuf fields and enum values, and `name` for everything else.
+/// A change is a fact about the two versions. What it does to readers is in the finding's message.
+///
+/// Adding or removing a declaration is a change in which one value is absent. Its property is `number`
+/// for Protobuf fields and enum values, and `name` for everything else. An Avro field can also have `type`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Change {
@@ -36,6 +37,9 @@ pub struct Change {
     pub property: Property,
     /// The values in source notation, such as `int32`. `None` where the property is absent.
     pub values: OldNew<Option<String>>,
+    /// For a large Avro union, the members that differ, as in "lost `A` and gained `B`". The `values` cannot
+    /// tell, because they may be truncated.
+    pub(crate) union_summary: Option<String>,
 }
 
 impl Change {
@@ -49,6 +53,7 @@ impl Change {
         Self {
             property,
             values: values.map(|value| value.map(|value| value.to_string())),
+            union_summary: None,
         }
     }
 
@@ -62,13 +67,21 @@ impl Change {
         Self::optional(property, OldNew::only_old(value))
     }
 
+    /// Creates a change for a value that exists only in the version that writes in `direction`.
+    pub(crate) fn only_in_writer(property: Property, value: &str, direction: Direction) -> Self {
+        match direction {
+            Direction::Backward => Self::removed(property, value),
+            Direction::Forward => Self::added(property, value),
+        }
+    }
+
     /// Qualifies this change's property with `element`, so that the change can be reported on a
     /// field or method whose type contains `element`.
     pub(crate) fn inside(&self, element: String) -> Self {
         let property = self.property.clone();
         Self {
             property: Property::Inside(Box::new(InnerProperty { element, property })),
-            values: self.values.clone(),
+            ..self.clone()
         }
     }
 
@@ -104,19 +117,6 @@ impl Change {
             .as_ref()
             .map(|value| value.as_deref().unwrap_or(ABSENT))
     }
-
-    /// Names the members that a union lost and gained, if at least two others stay.
-    pub(crate) fn describe_union(&self) -> Option<String> {
-        let OldNew { old, new } = self.texts().map(union_members);
-        let kept = old.intersection(&new).count();
-        let changed = [("lost", &old - &new), ("gained", &new - &old)]
-            .into_iter()
-            .filter(|(_, members)| !members.is_empty());
-        let parts: Vec<_> = changed
-            .map(|(verb, members)| format!("{verb} {}", wording::list(&members)))
-            .collect();
-        (kept > 1 && !parts.is_empty()).then(|| parts.join(" and "))
-    }
 }
 
 /// Formats the change on one line: `type: int32 to int64`.
@@ -148,6 +148,11 @@ pub enum Property {
     Package,
     /// The type of a field, or of a whole Avro schema.
     Type,
+    /// The full name of a type that is used instead of another one, which it is not a rename of. The
+    /// finding's other changes then compare these two types.
+    UsedType,
+    /// The full name of a record that joined or left an Avro union.
+    UnionMember,
     /// `optional`, `required` or `repeated`.
     Label,
     /// The value that readers use for a missing field. For a Protobuf enum, this is its first
@@ -202,7 +207,7 @@ impl Property {
     pub(crate) fn is_identity(&self) -> bool {
         matches!(
             self,
-            Self::Name | Self::Number | Self::JsonName | Self::File | Self::Parent
+            Self::Name | Self::UsedType | Self::Number | Self::JsonName | Self::File | Self::Parent
         )
     }
 }
@@ -225,14 +230,4 @@ pub struct InnerProperty {
     pub element: String,
     /// The property that differs.
     pub property: Property,
-}
-
-/// Splits `null | array<int | long>` at its outer bars.
-fn union_members(text: &str) -> BTreeSet<&str> {
-    let mut depth = 0;
-    let members = text.split(|c| {
-        depth += i32::from(c == '<') - i32::from(c == '>');
-        c == '|' && depth == 0
-    });
-    members.map(str::trim).collect()
 }

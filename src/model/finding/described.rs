@@ -6,7 +6,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::acceptance::{Acceptance, SuppressionKey};
-use super::change::{Change, ChangeKind};
+use super::change::{Change, ChangeKind, Property};
 use super::fix::Fix;
 use super::impact::Impact;
 use crate::model::{
@@ -75,6 +75,14 @@ impl Finding {
 
     /// Classifies the finding by its most important change, regardless of rule and level.
     pub(crate) fn kind(&self) -> ChangeKind {
+        // A member that only one of two different types has was neither added nor removed.
+        if self
+            .changes
+            .iter()
+            .any(|change| change.property == Property::UsedType)
+        {
+            return ChangeKind::Other;
+        }
         self.changes.first().map_or(ChangeKind::Other, Change::kind)
     }
 
@@ -119,6 +127,8 @@ pub struct Signature {
     pub noun: &'static str,
     /// The type of a field in the new version, such as `repeated string`.
     pub field_type: Option<String>,
+    /// Whether the declaration was compared with one that has another name.
+    pub had_other_name: bool,
     /// For a method or service, the full names of the requests and responses that are named as such.
     pub payloads: Vec<String>,
 }
@@ -153,6 +163,8 @@ pub struct Description {
     pub help: String,
     /// Alternative actions. Each is printed on its own line, after `or`.
     pub alternatives: Vec<String>,
+    /// Whether the message names what may take the place of a removed declaration.
+    pub(crate) names_successor: bool,
 }
 
 impl Description {
@@ -167,6 +179,9 @@ impl Description {
 
     /// Creates a generic description of a property change, including both values.
     pub(crate) fn of_change(element: &str, change: &Change, help: impl Into<String>) -> Self {
+        if let Some(summary) = &change.union_summary {
+            return Self::new(format!("the union `{element}` {summary}"), help);
+        }
         let property = &change.property;
         let message = match change.values.as_ref().map(Option::as_deref) {
             OldNew {
@@ -191,6 +206,12 @@ impl Description {
     /// Adds an alternative action that resolves the finding.
     pub(crate) fn or(mut self, alternative: impl Into<String>) -> Self {
         self.alternatives.push(alternative.into());
+        self
+    }
+
+    /// Marks the message as naming a successor, so that a changelog does not shorten it to "removed".
+    pub(crate) fn naming_successor(mut self) -> Self {
+        self.names_successor = true;
         self
     }
 

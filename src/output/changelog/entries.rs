@@ -139,7 +139,6 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
             items.push(Item { finding, declared });
         }
     }
-    items.retain(|item| !item.is_change_of_use());
     items.sort_by_key(|item| {
         (
             Reverse(item.finding.level),
@@ -217,6 +216,7 @@ fn group_key<'a>(item: Item<'a>, edited_packages: &HashSet<&str>) -> LineKey<'a>
         Change {
             property: Property::Option(name),
             values,
+            ..
         },
     ] = &finding.changes[..]
     else {

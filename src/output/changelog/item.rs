@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 
+use crate::lang::protobuf::rules::map_changed;
 use crate::model::rules::file_skipped;
 use crate::model::{
     Change, ChangeKind, DeclaredNames, Finding, Level, OldNew, Property, RuleClass, Status,
@@ -47,17 +48,6 @@ impl<'a> Item<'a> {
         Some(&self.finding.accepted()?.reason)
     }
 
-    /// Whether the finding only means that a schema started or stopped using a type that both
-    /// versions declare. The field that refers to the type has its own finding.
-    pub fn is_change_of_use(self) -> bool {
-        let OldNew { old, new } = self.declared;
-        let element = &self.finding.element;
-        self.kind() != ChangeKind::Other
-            && self.finding.rule.class == RuleClass::Info
-            && old.types.contains(element)
-            && new.types.contains(element)
-    }
-
     /// Returns the package, if it was added or removed together with the element.
     pub fn whole_package(self) -> Option<&'a str> {
         let package = self
@@ -100,6 +90,7 @@ impl<'a> Item<'a> {
     pub fn describe(self) -> String {
         let finding = self.finding;
         match self.section() {
+            _ if finding.description.names_successor => self.message(),
             Section::Deprecated => String::new(),
             Section::Removed => self.declaration(),
             Section::Added if finding.level == Level::Info => self.declaration(),
@@ -111,45 +102,68 @@ impl<'a> Item<'a> {
             Section::Breaking if self.kind() == ChangeKind::Removal => {
                 format!("{} removed", self.declaration())
             }
-            Section::Breaking | Section::Other if self.kind() == ChangeKind::Other => {
-                self.describe_edit()
-            }
-            _ => finding.description.message.clone(),
+            Section::Breaking | Section::Other if self.is_plain_edit() => self.list_changes(),
+            _ => self.message(),
         }
     }
 
-    /// Describes the old and new values, falling back to the rule's message when the values alone
-    /// do not explain the problem.
-    fn describe_edit(self) -> String {
+    /// Whether the declaration has the same name in both versions, and the changed values speak for themselves.
+    fn is_plain_edit(self) -> bool {
+        let Finding {
+            changes,
+            level,
+            signature,
+            ..
+        } = self.finding;
+        let had_other_name = signature.iter().any(|signature| signature.had_other_name);
+        if self.kind() != ChangeKind::Other || had_other_name || changes.iter().any(changes_name) {
+            return false;
+        }
+        changes.first().is_some_and(|first| match first.property {
+            Property::Content | Property::Inside(_) | Property::UnionMember => false,
+            Property::Option(_) | Property::Oneof | Property::Reserved => *level == Level::Info,
+            _ => first.values.old != first.values.new,
+        })
+    }
+
+    /// Lists the changed properties of the declaration itself.
+    fn list_changes(self) -> String {
+        let changes = self.finding.changes.iter();
+        let own = changes.filter(|change| match change.property {
+            Property::Inside(_) => false,
+            // A map is only `repeated` in its descriptor.
+            Property::Label => *self.finding.rule != map_changed::RULE,
+            _ => true,
+        });
+        own.map(describe_change).join("; ")
+    }
+
+    /// Returns the finding's message, with what the report of a check shows beside it.
+    fn message(self) -> String {
         let Finding {
             changes,
             description,
+            element,
             rule,
             ..
         } = self.finding;
-        let change = match &changes[..] {
-            [] => return description.message.clone(),
-            [json, name]
-                if json.property == Property::JsonName && name.property == Property::Name =>
-            {
-                name
-            }
-            [first, ..] => first,
-        };
+        let message = &description.message;
+        if let Some(Property::Option(_)) = changes.first().map(|first| &first.property)
+            && let Some(consequence) = &description.consequence
+            && rule.class.is_about_reading()
+        {
+            return format!("{message}: {consequence}");
+        }
 
-        match (&change.property, &description.consequence) {
-            (Property::Option(_), Some(consequence)) if rule.class.is_about_reading() => {
-                format!("{}: {consequence}", description.message)
-            }
-            (Property::Content | Property::Inside(_), _) => description.message.clone(),
-            _ if self.finding.level == Level::Info => {
-                changes.iter().map(describe_change).join("; ")
-            }
-            (Property::Option(_) | Property::Oneof | Property::Reserved, _) => {
-                description.message.clone()
-            }
-            _ if change.values.old == change.values.new => description.message.clone(),
-            _ => describe_change(change),
+        // If several types or packages became one, the message only names the first.
+        let merged = changes
+            .iter()
+            .filter(|other| changes_name(other) && other.texts().new == element)
+            .filter_map(|other| Some(format!("`{}`", other.values.old.as_ref()?)))
+            .filter(|old| !message.contains(old));
+        match merged.unique().join(", ") {
+            names if names.is_empty() => message.clone(),
+            names => format!("{message}; also in place of {names}"),
         }
     }
 
@@ -159,6 +173,7 @@ impl<'a> Item<'a> {
         if let Some(Change {
             property: Property::Number,
             values,
+            ..
         }) = self.finding.changes.first()
             && let Some(number) = values.new.as_ref().or(values.old.as_ref())
         {
@@ -171,6 +186,11 @@ impl<'a> Item<'a> {
         }
         text
     }
+}
+
+fn changes_name(change: &Change) -> bool {
+    use Property::{Name, Package, Parent, UsedType};
+    matches!(change.property, Name | Package | Parent | UsedType)
 }
 
 fn is_deprecation(change: &Change) -> bool {
@@ -198,10 +218,8 @@ fn describe_change(change: &Change) -> String {
         .chain(new)
         .all(|value| value.len() <= MAX_VALUE_LENGTH && !value.contains('`'));
 
-    if change.property == Property::Type
-        && let Some(members) = change.describe_union()
-    {
-        return format!("union {members}");
+    if let Some(summary) = &change.union_summary {
+        return format!("union {summary}");
     }
     match (old, new) {
         (Some(old), Some(new)) if is_short || !matches!(change.property, Property::Option(_)) => {

@@ -2,7 +2,7 @@
 
 use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
-use crate::wording::{shorten, shorten_value};
+use crate::wording::shorten;
 
 /// A reason why a reader is incompatible with a writer.
 #[derive(Debug)]
@@ -101,33 +101,23 @@ impl IncompatiblePlace {
     pub(super) fn change(self, schemas: OldNew<&AvroSchema>, direction: Direction) -> Change {
         let ids = self.types.versions(direction);
         let types = schemas.types(ids);
-        let names = schemas
-            .zip(ids)
-            .map(|(schema, id)| Some(schema.describe(id)));
-
-        let (property, values) = match self.part {
-            IncompatiblePart::Root => (Property::Type, names),
-            IncompatiblePart::Name => (Property::Name, names),
+        match self.part {
+            IncompatiblePart::Root => schemas.type_change(ids.map(Some)),
+            // The registry sees one schema, so it cannot tell whether the type was renamed.
+            IncompatiblePart::Name => Change::new(Property::UsedType, types.map(AvroType::label)),
             IncompatiblePart::Size => {
-                let sizes = types.map(|fixed| Some(fixed.kind.describe_size()));
-                (Property::option("size"), sizes)
+                let sizes = types.map(|fixed| fixed.kind.describe_size());
+                Change::new(Property::option("size"), sizes)
             }
-            // The element name already includes the symbol, so only record its presence.
-            IncompatiblePart::Symbol(_) => {
-                let presence = WriterReader {
-                    writer: Some("present".to_owned()),
-                    reader: None,
-                };
-                (Property::Name, presence.versions(direction))
+            IncompatiblePart::Symbol(index) => {
+                let writer = WriterReader::from_versions(types, direction).writer;
+                Change::only_in_writer(Property::Name, &writer.kind.symbols()[index], direction)
             }
             IncompatiblePart::Field(indices) => {
-                let sides = schemas.zip(fields_at(types, indices.versions(direction)));
-                let field_types =
-                    sides.map(|(schema, field)| Some(schema.describe(field?.type_id)));
-                (Property::Type, field_types)
+                let fields = fields_at(types, indices.versions(direction));
+                schemas.type_change(fields.map(|field| Some(field?.type_id)))
             }
-        };
-        Change::optional(property, values.map(|value| value.map(shorten_value)))
+        }
     }
 
     /// Returns the byte offset of the declaration in each version that contains it.

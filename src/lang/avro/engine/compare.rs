@@ -19,6 +19,8 @@ pub struct AvroOptions<'a> {
     pub encoding: AvroEncoding,
     /// Whether a rule is an error. Names and types are only checked for generated code if that rule is.
     pub is_enforced: &'a (dyn Fn(&Rule) -> bool + Sync),
+    /// See [`AvroMatching::is_in_both_versions`].
+    pub is_in_both_versions: &'a (dyn Fn(&str) -> bool + Sync),
 }
 
 /// Returns violations for every difference between two versions, in this order:
@@ -43,7 +45,8 @@ fn find_violations(
     options: &AvroOptions<'_>,
 ) -> Vec<Violation<AvroNode>> {
     let mut budget = AvroBudget::default();
-    let matching = AvroMatching::new(schemas, &mut budget);
+    let mut matching = AvroMatching::new(schemas, &mut budget);
+    matching.is_in_both_versions = options.is_in_both_versions;
     let diff = AvroDiff::new(&matching, &mut budget);
 
     let new_collector = || AvroCollector::new(&matching, &diff, options.is_enforced);
@@ -65,7 +68,7 @@ fn find_violations(
     }
 
     let mut violations = readings.problems;
-    violations.extend(collector.handle_rest(&matching));
+    violations.extend(collector.handle_rest());
     violations.extend(readings.exceeded_limits);
     if budget.is_exhausted() {
         violations.push(violation::limit_exceeded(schemas.new, None));

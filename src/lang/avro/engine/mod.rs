@@ -12,7 +12,7 @@
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
 use std::ops::Range;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, LazyLock, Mutex};
 
 use foldhash::HashMap;
 use node::SchemaPair;
@@ -146,6 +146,7 @@ impl AvroEngine {
         let skips_versions =
             request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
         let comparer = Comparer {
+            plan: &plan,
             request,
             checker,
             latest: skips_versions.then(|| self.plan(Some(proposed - 1), proposed)),
@@ -321,6 +322,7 @@ impl Engine for AvroEngine {
 }
 
 struct Comparer<'a> {
+    plan: &'a AvroPlan,
     request: &'a ComparisonRequest<'a>,
     checker: RejectionChecker,
     /// The plan from the latest existing version to the proposed one. Only set when comparing with an
@@ -330,7 +332,7 @@ struct Comparer<'a> {
 
 impl Comparer<'_> {
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
-        let violations = compare_schemas(self.request, schemas);
+        let violations = self.find_violations(schemas);
         let mut nodes = violations.iter().map(|violation| &violation.node);
         let rollout = Rollout {
             loses_field_values: self.request.is_latest()
@@ -345,6 +347,25 @@ impl Comparer<'_> {
         result.rollout = rollout;
         result.skips_changes |= schemas.describes_other_format();
         result
+    }
+
+    fn find_violations(&self, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
+        let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
+            return Vec::new();
+        };
+        let levels = self.request.levels;
+        let exclusive_names = &self.plan.exclusive_names;
+        let shared_imports = LazyLock::new(|| pair.shared_imports());
+        let options = AvroOptions {
+            directions: self.request.directions(),
+            encoding: old.encoding,
+            is_enforced: &|rule| levels.enforces(rule),
+            is_in_both_versions: &|name| match exclusive_names {
+                Some(exclusive) => !exclusive.contains(name),
+                None => shared_imports.contains(name),
+            },
+        };
+        compare(schemas, &options)
     }
 
     /// Attaches violations to their schemas, and marks those that a broker rejects. Violations about
@@ -457,18 +478,6 @@ fn classify_removals(violations: &[Violation<AvroNode>]) -> Removals {
     } else {
         Removals::Other
     }
-}
-
-fn compare_schemas(request: &ComparisonRequest<'_>, pair: &SchemaPair) -> Vec<Violation<AvroNode>> {
-    let (Some(old), Some(schemas)) = (&pair.old, pair.schemas()) else {
-        return Vec::new();
-    };
-    let options = AvroOptions {
-        directions: request.directions(),
-        encoding: old.encoding,
-        is_enforced: &|rule| request.levels.enforces(rule),
-    };
-    compare(schemas, &options)
 }
 
 /// Returns a note if a new schema has a default that does not match its type.

@@ -54,6 +54,8 @@ pub struct AvroPlan {
     /// Whether a file that holds a union, such as `[Created, Deleted]`, gained or lost a type. The file
     /// is compared as a list of separate types, but it may be the schema of a topic.
     pub(super) changes_union: bool,
+    /// The names that only one version declares. `None` if a version is a single schema, or a found version.
+    pub(super) exclusive_names: Option<HashSet<String>>,
     /// Maps the types of the baseline to those of the proposed version, for the plans of found
     /// versions. Only set in the plan for the baseline, and only if there are found versions.
     pub(super) successors: Option<AvroSuccessors>,
@@ -157,6 +159,11 @@ impl AvroPlanner<'_> {
         let unions = self.union_files(&files);
         let types = list_types(sets, &files, unions, &options.exclusions);
         self.excluded = excluded_names(&types.new);
+        let exclusive = exclusive_names(&types);
+        if file_sets.both().is_some() {
+            let names = exclusive.old.union(&exclusive.new);
+            self.plan.exclusive_names = Some(names.map(ToString::to_string).collect());
+        }
         if let Some(pair) = pair_single_schemas(sets, &files, &types) {
             if pair.old.is_selected() || pair.new.is_selected() {
                 self.add_changed(pair);
@@ -169,7 +176,7 @@ impl AvroPlanner<'_> {
         let changes = TypeChanges::new(&types, origin)?;
         self.keep_successors(&types.old, &changes.paired);
         self.plan.changes_union = changes_unshared_union(&files, &changes.paired);
-        self.add_types(changes, &types);
+        self.add_types(changes, &types.old, &exclusive);
         if !self.proposes_one_schema() {
             let collections = pair_collections(&files, &options.exclusions);
             for pair in &collections.pairs {
@@ -296,7 +303,12 @@ impl AvroPlanner<'_> {
         matches!(self.versions.new.set, Some(AvroSet::Schema(_)))
     }
 
-    fn add_types(&mut self, changes: TypeChanges<'_>, types: &OldNew<Vec<VersionedType<'_>>>) {
+    fn add_types(
+        &mut self,
+        changes: TypeChanges<'_>,
+        old_types: &[VersionedType<'_>],
+        exclusive: &OldNew<HashSet<&str>>,
+    ) {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
         for pair in changes.changed {
             self.add_changed(pair);
@@ -316,7 +328,7 @@ impl AvroPlanner<'_> {
             return;
         }
 
-        let renamed = self.renamed_within_users(types);
+        let renamed = self.renamed_within_users(exclusive);
         for added in changes.added {
             let Some(new) = self.parse(self.versions.new, added) else {
                 continue;
@@ -326,8 +338,8 @@ impl AvroPlanner<'_> {
                 self.report(&added::RULE, added, added::describe, Change::added);
             }
         }
-        let deleted = exclusive_names(types).old;
-        let named = types.old.iter().filter_map(|old| Some((old.name?, old)));
+        let deleted = &exclusive.old;
+        let named = old_types.iter().filter_map(|old| Some((old.name?, old)));
         let definitions: HashMap<_, _> = named.filter(|(name, _)| deleted.contains(name)).collect();
         for removed in changes.removed {
             if !self.proposes_one_schema() && !renamed.contains(&removed.element()) {
@@ -346,8 +358,7 @@ impl AvroPlanner<'_> {
     /// Returns the old and new names of each renamed type that is compared as part of a production
     /// schema. If `Address` becomes `Location` in a field of `Order`, comparing `Order` covers the
     /// rename, so the type is not also reported as removed and added.
-    fn renamed_within_users(&self, types: &OldNew<Vec<VersionedType<'_>>>) -> HashSet<String> {
-        let exclusive = exclusive_names(types);
+    fn renamed_within_users(&self, exclusive: &OldNew<HashSet<&str>>) -> HashSet<String> {
         let mut renamed = HashSet::default();
         for pair in &self.plan.pairs {
             let is_test = pair

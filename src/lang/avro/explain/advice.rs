@@ -10,7 +10,7 @@ use itertools::Itertools;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::readability::{AvroEncoding, Problem, ProblemKind};
-use crate::model::{Description, Direction, OldNew, WriterReader};
+use crate::model::{Description, Direction, OldNew, Property, WriterReader};
 use crate::wording::{list, simple_name};
 
 /// A read problem, with all that decides how to repair it.
@@ -48,7 +48,9 @@ impl<'a> AvroAdvice<'a> {
             ProblemKind::RenamedRecord if self.changes_several_names() => {
                 Some("restore the union as it was".to_owned())
             }
-            ProblemKind::RenamedRecord if self.renamed_type().is_none() => {
+            ProblemKind::RenamedRecord
+                if self.is_substitution() || self.renamed_type().is_none() =>
+            {
                 let OldNew { old, new } = self.problem.change.texts();
                 let add_field = format!(", and add a new field of type `{new}` with a default");
                 let rest = if is_top_level { "" } else { &add_field };
@@ -102,6 +104,10 @@ impl<'a> AvroAdvice<'a> {
             }
             _ => false,
         }
+    }
+
+    fn is_substitution(&self) -> bool {
+        self.problem.change.property == Property::UsedType
     }
 
     /// Whether the latest version has the record, but not the field.
@@ -180,6 +186,9 @@ impl<'a> AvroAdvice<'a> {
         }
         let Some(rename) = self.rename else {
             let edit = add_type_alias(self.renamed_type()?)?;
+            if self.is_substitution() {
+                return Some(format!("if both mean the same, {edit}"));
+            }
             return Some(format!("if the type was only renamed, {edit}"));
         };
         if rename.old_type.is_some() {

@@ -119,6 +119,7 @@ impl AvroImporter {
                     .insert(name.clone(), Arc::clone(error));
             }
         }
+        needed.imports.index = Some(self.index.clone());
         Ok(needed.imports)
     }
 }

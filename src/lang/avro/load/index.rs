@@ -11,7 +11,7 @@ use std::sync::{Arc, OnceLock};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::document::{AvroDocument, AvroFile, AvroImports};
+use super::document::{AvroDocument, AvroFile, AvroImports, TypeIndex};
 use crate::lang::avro::compiler::{AvroForm, AvroImport, AvroOutline};
 use crate::model::{
     Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests, with_lf,
@@ -134,6 +134,12 @@ impl ScannedText {
             }
             versions.map(|text| text.map(Self::outline));
         });
+    }
+}
+
+impl TypeIndex for AvroIndex {
+    fn defines(&self, full_name: &str) -> bool {
+        !self.defining(full_name).is_empty()
     }
 }
 

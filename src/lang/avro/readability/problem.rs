@@ -1,7 +1,7 @@
 //! Read problems found during resolution. Each becomes a violation, described by one of the
 //! [`crate::lang::avro::rules`].
 
-use super::trigger::Trigger;
+use super::trigger::{Trigger, TypeIds};
 use crate::lang::avro::compiler::{AvroDeclaration, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 
@@ -14,6 +14,10 @@ pub(in crate::lang::avro) struct Problem {
     pub element: String,
     /// The old and new values, such as `int`, `null | string` or a name.
     pub change: Change,
+    /// The two named types that are or contain the element, if it is compared as part of them.
+    pub owners: Option<TypeIds>,
+    /// The symbol or record that the reader takes in place of one that it lacks.
+    pub read_as: Option<String>,
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
     pub direction: Direction,
@@ -36,6 +40,8 @@ impl Problem {
             kind,
             element,
             change,
+            owners: None,
+            read_as: None,
             offsets: offsets.map(Some).versions(direction),
             direction,
             causes: Vec::new(),
@@ -71,9 +77,9 @@ impl ChangeKey {
         }
     }
 
-    /// Returns the keys for the name and the namespace of a type.
-    pub(super) fn names_of(id: TypeId) -> [Self; 2] {
-        [Property::Name, Property::Package]
+    /// Returns the keys for the changes to the full name of a type.
+    pub(super) fn names_of(id: TypeId) -> [Self; 3] {
+        [Property::Name, Property::Package, Property::UsedType]
             .map(|property| Self::new(AvroDeclaration::Type(id), property))
     }
 }

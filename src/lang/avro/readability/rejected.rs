@@ -11,7 +11,7 @@ use super::resolution::{Fault, Resolution};
 use super::trigger::{Trigger, TriggerValue};
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
-use crate::wording::{shorten, shorten_value};
+use crate::wording::shorten;
 
 /// Returns a problem for each declaration that fails Avro's own check, in the new version's source
 /// order.
@@ -69,6 +69,8 @@ pub(super) fn alias_problem(
         kind: ProblemKind::Unresolvable(rejected.reason),
         element,
         change: Change::new(Property::Type, values),
+        owners: None,
+        read_as: None,
         offsets: offsets.versions(direction),
         direction,
         causes: Vec::new(),
@@ -120,17 +122,15 @@ impl<'a> FaultDescriber<'a> {
 
     fn problem(&self, fault: &Fault) -> Problem {
         let declaration = self.declaration(fault);
-        let values = self.values(fault).versions(self.direction);
-
-        let property = match fault.resized {
-            Some(_) => Property::option("size"),
-            None => Property::Type,
-        };
-
+        let owners = fault
+            .resized
+            .or((!fault.node.is_top_level()).then(|| self.owner_ids(fault)));
         Problem {
             kind: Self::kind(fault),
             element: shorten(declaration.name),
-            change: Change::optional(property, values.map(|value| value.map(shorten_value))),
+            change: self.change(fault),
+            owners,
+            read_as: None,
             offsets: declaration.offsets.versions(self.direction),
             direction: self.direction,
             causes: self.causes(fault),
@@ -215,34 +215,17 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Describes the type on each side of a fault, such as `fixed(16)` or `null | int`. A side
-    /// without the field is `None`.
-    fn values(&self, fault: &Fault) -> WriterReader<Option<String>> {
+    /// Returns the change to the size of a fixed type, or else to the type of the root or the field.
+    fn change(&self, fault: &Fault) -> Change {
         if let Some(fixed_types) = fault.resized {
-            let types = self.schemas.types(fixed_types);
-            return types.map(|fixed_type| Some(fixed_type.kind.describe_size()));
+            let sizes = self
+                .schemas
+                .types(fixed_types)
+                .map(|fixed| fixed.kind.describe_size());
+            return Change::new(Property::option("size"), sizes.versions(self.direction));
         }
-        if fault.node.is_top_level() {
-            return self.describe_roots().map(Some);
-        }
-
-        let fields = self.fields(fault);
-        WriterReader {
-            writer: describe_field_type(self.schemas.writer, fields.writer),
-            reader: describe_field_type(self.schemas.reader, fields.reader),
-        }
-    }
-
-    /// Names the root types. If their names are equal, adds their kinds: `fixed Id` and `record Id`.
-    fn describe_roots(&self) -> WriterReader<String> {
-        let names = self.schemas.map(|schema| schema.describe(schema.root));
-        if names.writer != names.reader {
-            return names;
-        }
-        self.schemas.map(|schema| {
-            let keyword = schema.types[schema.root].kind.keyword();
-            format!("{keyword} {}", names.reader)
-        })
+        self.resolution
+            .type_change(fault.node, self.schemas, self.direction)
     }
 
     /// Returns the records enclosing a fault, or the root types if there are none.
@@ -266,8 +249,4 @@ impl<'a> FaultDescriber<'a> {
         let schema = self.schemas.in_new_version(self.direction);
         schema.describe(ids.in_new_version(self.direction))
     }
-}
-
-fn describe_field_type(schema: &AvroSchema, field: Option<&AvroField>) -> Option<String> {
-    Some(schema.describe(field?.type_id))
 }

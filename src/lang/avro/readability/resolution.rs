@@ -6,7 +6,7 @@ use super::endless;
 use super::problem::ProblemKind;
 use super::trigger::{FieldPair, Trigger, TriggerValue};
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
-use crate::model::{Direction, WriterReader};
+use crate::model::{Change, Direction, WriterReader};
 
 /// An index into [`Resolution::pairs`].
 pub(super) type RecordPairId = usize;
@@ -77,6 +77,24 @@ impl<'a> Resolution<'a> {
             record: self.pairs[node.owner].ids.in_new_version(direction),
             index: node.field_indices.in_new_version(direction)?,
         })
+    }
+
+    /// Returns the change to the whole type of a field or the root. The `declared` schemas have no aliases applied.
+    pub(super) fn type_change(
+        &self,
+        node: UseSite,
+        declared: WriterReader<&AvroSchema>,
+        direction: Direction,
+    ) -> Change {
+        let ids = if node.is_top_level() {
+            declared.map(|schema| Some(schema.root))
+        } else {
+            let fields = node.fields_in(declared.types(self.pairs[node.owner].ids));
+            fields.map(|field| Some(field?.type_id))
+        };
+        declared
+            .versions(direction)
+            .type_change(ids.versions(direction))
     }
 
     pub(super) fn trigger(&self, node: UseSite, value: TriggerValue) -> Trigger {

@@ -17,7 +17,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
 
-    let message = match problem.change.describe_union() {
+    let message = match &problem.change.union_summary {
         Some(members) if problem.is_top_level() => format!("the schema's union {members}"),
         None if problem.is_top_level() => format!("the schema changed from {old} to {new}"),
         Some(members) => format!("the union `{element}` {members}"),

@@ -19,6 +19,7 @@ pub static RULE: Rule = rule!(
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
+    let read_as = problem.read_as.as_deref().unwrap_or_default();
     match (problem.kind, problem.direction) {
         (ProblemKind::UnknownSymbol, Direction::Backward) => Description::new(
             format!("symbol `{element}` was removed, so new readers fail on old data"),
@@ -29,11 +30,11 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             "do not add the symbol until all readers have a neutral `default` for the enum, such as `UNKNOWN`",
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
-            format!("`{old}` was removed from a union, so it is read as `{new}`"),
+            format!("`{old}` was removed from a union, so it is read as `{read_as}`"),
             format!("restore `{old}`, and keep it in the union as long as old data contains it"),
         ),
         (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
-            format!("`{new}` was added to a union, and old readers read it as `{old}`"),
+            format!("`{new}` was added to a union, and old readers read it as `{read_as}`"),
             "keep the union and add a new field with a default",
         ),
         (ProblemKind::AliasedField, _) => Description::new(

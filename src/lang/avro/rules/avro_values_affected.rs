@@ -15,11 +15,13 @@ pub static RULE: Rule = rule!(
 pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
+    let read_as = problem.read_as.as_deref().unwrap_or_default();
     match problem.kind {
         ProblemKind::ReplacedSymbol => Description::new(
-            format!("symbol `{element}` was removed, so it is read as `{new}`"),
+            format!("symbol `{element}` was removed, so it is read as `{read_as}`"),
             "keep the symbol if readers need to distinguish the two",
-        ),
+        )
+        .naming_successor(),
         ProblemKind::RenamedField => Description::new(
             format!(
                 "field `{old}` was replaced by `{element}`: if it was renamed, its values are lost"

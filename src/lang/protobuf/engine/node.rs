@@ -208,10 +208,18 @@ impl Node for EngineNode {
             .field_replacement(self.indices, self.node.location)
     }
 
+    fn other_field_name(&self) -> Option<String> {
+        let pools = self.engine.pools(self.indices)?;
+        let ids = self.node.location.declarations.both()?;
+        let OldNew { old, new } = pools.as_ref().map(Arc::as_ref).fields(ids)?;
+        (old.name != new.name).then(|| old.name.to_string())
+    }
+
     fn signature(&self) -> Option<Signature> {
         Some(Signature {
             noun: self.node.location.noun(),
             field_type: self.field_type(),
+            had_other_name: self.other_field_name().is_some(),
             payloads: self.payloads().unwrap_or_default(),
         })
     }

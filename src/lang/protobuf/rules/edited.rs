@@ -38,6 +38,8 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, violations: &Collector<'
         // handled them.
         Property::Number
         | Property::Type
+        | Property::UsedType
+        | Property::UnionMember
         | Property::Request
         | Property::Response
         | Property::Streaming

@@ -33,4 +33,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         format!("enum `{name}` was removed or renamed to `{new_name}`"),
         "keep the old name while other programs use it",
     )
+    .naming_successor()
 }

@@ -148,4 +148,5 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         format!("message `{name}` was removed or renamed to `{new_name}`"),
         "keep the old name if it is stored, for example in a `google.protobuf.Any`",
     )
+    .naming_successor()
 }

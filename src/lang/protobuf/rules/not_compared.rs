@@ -90,7 +90,7 @@ pub fn messages_violation(
 ) -> ProtobufViolation {
     let ids = reading.versions(ids);
     let names = reading.matching.pools.get(ids).map(|message| &message.name);
-    let changes = vec![Change::new(Property::Name, names)];
+    let changes = vec![Change::new(Property::UsedType, names)];
     reading.violation(
         &RULE,
         NodePair::of(ids.map(ElementId::Message)),

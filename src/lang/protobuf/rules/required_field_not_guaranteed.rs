@@ -64,11 +64,11 @@ fn only_in_reader_violation(
         Change::optional(property, reading.versions(values))
     };
     let changes = vec![
-        only_in_reader(Property::Label, "required".to_owned()),
         only_in_reader(
             Property::Number,
             pair.reader_field(index).number.to_string(),
         ),
+        only_in_reader(Property::Label, "required".to_owned()),
     ];
 
     let node = pair.node_in_reader(ElementId::Field(pair.ids.reader, index, Aspect::Label));

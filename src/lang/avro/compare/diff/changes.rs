@@ -12,7 +12,7 @@ use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of,
 };
 use crate::model::{Change, OldNew, Property};
-use crate::wording::{shorten_value, simple_name};
+use crate::wording::simple_name;
 
 /// Returns the changes to the root type, excluding changes inside named types.
 pub(super) fn of_schema(matching: &AvroMatching<'_>) -> Vec<Change> {
@@ -89,10 +89,12 @@ fn declared_name_changes(
     // Different names do not imply a rename. A field may have switched to a different type, which
     // is reported on the field.
     if matching.is_rename(ids) {
-        changes.push(name_change(OldNew {
-            old: full,
+        let full_names = OldNew {
+            old: &**full,
             new: &names.new.full,
-        }));
+        };
+        let substitution = matching.substitution(ids);
+        changes.push(substitution.unwrap_or_else(|| name_change(full_names)));
     }
     changes.extend(aliases_change(OldNew {
         old: aliases,
@@ -203,11 +205,7 @@ fn type_change(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Option<Chang
     if is_same_type(matching, ids) {
         return None;
     }
-    let texts = matching
-        .schemas
-        .zip(ids)
-        .map(|(schema, id)| shorten_value(schema.describe(id)));
-    Some(Change::new(Property::Type, texts))
+    Some(matching.schemas.type_change(ids.map(Some)))
 }
 
 /// Returns whether two types have the same shape and refer to the same named types, even if those
@@ -231,7 +229,10 @@ fn is_same_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> bool {
             default: _,
         }
         | AvroKind::Fixed(_)
-        | AvroKind::Reference(_) => old.full_name() == new.full_name() || matching.is_rename(ids),
+        | AvroKind::Reference(_) => {
+            old.full_name() == new.full_name()
+                || (matching.is_rename(ids) && matching.substitution(ids).is_none())
+        }
     }
 }
 

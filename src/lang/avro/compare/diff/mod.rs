@@ -12,7 +12,7 @@ mod attributes;
 mod changes;
 mod renames;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use self::renames::{AvroRenameGuesser, UnpairedField};
 use super::budget::AvroBudget;
@@ -29,6 +29,8 @@ pub struct AvroDiff {
     pub edits: Vec<AvroEdit>,
     /// Confirmed and suspected field renames.
     pub renamed_fields: Vec<AvroFieldRename>,
+    /// Maps the index of each edit that is within a pair of named types to those types.
+    pub owners: HashMap<usize, OldNew<TypeId>>,
 }
 
 /// The changes to one declaration.
@@ -75,7 +77,13 @@ impl AvroDiff {
             if differ.budget.is_exhausted() {
                 break;
             }
+            let first = differ.diff.edits.len();
             differ.compare_types(pair);
+            let edits = first..differ.diff.edits.len();
+            differ
+                .diff
+                .owners
+                .extend(edits.map(|edit| (edit, pair.ids)));
         }
         differ.list_unpaired_types();
         differ.diff
@@ -253,17 +261,20 @@ impl AvroDiffer<'_> {
     }
 
     /// Lists added and removed named types. Their members are not listed separately.
+    ///
+    /// If the schema only starts or stops using a type, the edit of the field says so.
     fn list_unpaired_types(&mut self) {
         let matching = self.matching;
         let is_kept = kept_types(matching);
+        let stays = |used: &AvroType| used.is_unresolved() || matching.stays(used.label());
 
         for &id in &matching.used.old.ids {
-            if !is_kept.old[id] {
+            if !is_kept.old[id] && !stays(&matching.schemas.old.types[id]) {
                 self.add(self.added_or_removed_type(OldNew::only_old(id)));
             }
         }
         for &id in &matching.used.new.ids {
-            if !is_kept.new[id] {
+            if !is_kept.new[id] && !stays(&matching.schemas.new.types[id]) {
                 self.add(self.added_or_removed_type(OldNew::only_new(id)));
             }
         }

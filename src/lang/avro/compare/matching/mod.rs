@@ -19,7 +19,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::budget::AvroBudget;
 use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
-use crate::model::OldNew;
+use crate::model::{Change, OldNew, Property};
 
 /// The corresponding types and fields of two schema versions.
 pub struct AvroMatching<'a> {
@@ -32,6 +32,9 @@ pub struct AvroMatching<'a> {
     pub top_level_parts: Vec<OldNew<TypeId>>,
     /// The IDs in `types`, for fast lookup.
     paired_ids: HashSet<OldNew<TypeId>>,
+    /// Whether both versions may declare a name, even if one of these schemas does not use it. This only
+    /// affects what a difference is called.
+    pub is_in_both_versions: &'a dyn Fn(&str) -> bool,
 }
 
 /// Two versions of a record, an enum or a fixed type.
@@ -58,6 +61,7 @@ impl<'a> AvroMatching<'a> {
             types: Vec::new(),
             top_level_parts: Vec::new(),
             paired_ids: HashSet::default(),
+            is_in_both_versions: &|_| false,
         };
         matching.pair_by_name();
         matching.pair_by_alias();
@@ -83,6 +87,27 @@ impl<'a> AvroMatching<'a> {
             && self.paired_ids.contains(&ids)
             && self.used.new.find(names.old).is_none()
             && self.used.old.find(names.new).is_none()
+    }
+
+    /// Returns a change if one named type is used instead of another, without having been renamed or moved.
+    ///
+    /// If a field switches from `Gas` to `Wood`, its schema alone suggests a [rename](Self::is_rename). But
+    /// other files can still declare `Gas`.
+    pub fn substitution(&self, ids: OldNew<TypeId>) -> Option<Change> {
+        let types = self.schemas.types(ids);
+        let names = types.map(AvroType::full_name).both()?;
+        let is_related =
+            self.paired_ids.contains(&ids) || types.old.short_name() == types.new.short_name();
+        let is_same_type = names.old == names.new
+            || (is_related && !self.stays(names.old) && !self.stays(names.new));
+        (!is_same_type).then(|| Change::new(Property::UsedType, names))
+    }
+
+    /// Whether a type must not be called added, removed or renamed.
+    pub fn stays(&self, name: &str) -> bool {
+        let is_used_by_both =
+            self.used.old.find(name).is_some() && self.used.new.find(name).is_some();
+        is_used_by_both || (self.is_in_both_versions)(name)
     }
 
     pub fn renames(&self) -> impl Iterator<Item = OldNew<TypeId>> {

@@ -5,6 +5,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `types` | the schema, its types and their fields |
+//! | `describe` | types as findings show them |
 //! | `equality` | structural type comparison |
 //! | `defaults` | default value validation |
 //! | `validity` | names and defaults that some registries reject |
@@ -12,6 +13,7 @@
 //! | `write` | JSON serialization |
 
 mod types;
+mod describe;
 mod equality;
 mod defaults;
 mod validity;

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use itertools::Itertools;
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use crate::lang::avro::compiler::error::ParseError;
@@ -63,21 +62,6 @@ impl AvroSchema {
             return None;
         };
         self.types[record].kind.fields().get(index)
-    }
-
-    /// Formats a type for display: `int`, `shop.Money`, `null | string` or `array<int>`.
-    pub fn describe(&self, id: TypeId) -> String {
-        let avro_type = &self.types[id];
-        match &avro_type.kind {
-            AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
-            AvroKind::Map(values) => format!("map<{}>", self.describe(*values)),
-            AvroKind::Union(members) if members.is_empty() => "empty union".to_owned(),
-            AvroKind::Union(members) => members
-                .iter()
-                .map(|&member| self.describe(member))
-                .join(" | "),
-            _ => avro_type.label().to_owned(),
-        }
     }
 
     /// Returns the members of a union, or else the type itself.

@@ -20,7 +20,6 @@ use crate::model::{
     Change, DedupKey, Description, Direction, Incomplete, IncompleteCause, MissingData, OldNew,
     Origin, Property, Violation,
 };
-use crate::wording::shorten_value;
 
 /// A record with new field names.
 pub(super) struct TrackedRecord<'a> {
@@ -197,8 +196,7 @@ impl ReusedNames {
         let mismatches = incompatibilities(types, Direction::Backward);
         self.has_reached_limit |= mismatches.is_none();
         if !mismatches?.is_empty() {
-            let texts = types.map(|schema| shorten_value(schema.describe(schema.root)));
-            return Some(Change::new(Property::Type, texts));
+            return Some(types.type_change(types.map(|schema| Some(schema.root))));
         }
 
         // Avro's own check ignores logical types.

@@ -10,12 +10,12 @@ mod root;
 
 use std::sync::{Arc, OnceLock};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
-use crate::lang::avro::compiler::{AvroForm, AvroSchema, Linking, ParseError};
+use crate::lang::avro::compiler::{AvroForm, AvroSchema, AvroType, Linking, ParseError};
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
@@ -32,12 +32,21 @@ pub struct AvroDocument {
     missing_imports: Arc<[MissingImport]>,
     has_ambiguous_import: bool,
     invalid_types: Arc<HashMap<String, Arc<InputError>>>,
+    /// See [`AvroImports::index`].
+    index: Option<Arc<dyn TypeIndex>>,
+}
+
+/// The files from which a schema can take types.
+pub trait TypeIndex: std::fmt::Debug + Send + Sync {
+    fn defines(&self, full_name: &str) -> bool;
 }
 
 /// The result of searching for the files that a schema needs.
 #[derive(Default)]
 pub struct AvroImports {
     pub files: Vec<AvroFile>,
+    /// The files that were searched. `None` if the schema needs no other file.
+    pub index: Option<Arc<dyn TypeIndex>>,
     pub missing: Vec<MissingImport>,
     /// Whether an import was skipped because several files match it.
     pub is_ambiguous: bool,
@@ -64,6 +73,7 @@ impl AvroDocument {
             missing_imports: Arc::default(),
             has_ambiguous_import: false,
             invalid_types: Arc::default(),
+            index: None,
         }
     }
 
@@ -83,6 +93,7 @@ impl AvroDocument {
             missing_imports: imports.missing.into(),
             has_ambiguous_import: imports.is_ambiguous,
             invalid_types: imports.invalid_types.into(),
+            index: imports.index,
             ..complete
         }
     }
@@ -93,6 +104,40 @@ impl AvroDocument {
 
     pub fn has_ambiguous_import(&self) -> bool {
         self.has_ambiguous_import
+    }
+
+    /// Returns the types from other files that `other`, another version of this schema, may also have at hand.
+    pub fn imports_shared_with(&self, other: &Self) -> Vec<&str> {
+        let (Some(index), Ok(schema), Ok(other_schema)) =
+            (&self.index, self.schema(), other.schema())
+        else {
+            return Vec::new();
+        };
+        let other_names: HashSet<_> = other_schema
+            .types
+            .iter()
+            .filter_map(AvroType::short_name)
+            .collect();
+        let is_shared = |name: &&str| match &other.index {
+            // If the versions are side by side, each can have its own namespace: `v1.Money` and `v2.Money`.
+            Some(same) if Arc::ptr_eq(same, index) => {
+                !other_names.contains(wording::simple_name(name))
+            }
+            Some(other) => other.defines(name) == index.defines(name),
+            // Nobody looked at the neighbors of a self-contained file. A registry's schema has none.
+            None => {
+                other.linking == Linking::Partial
+                    && !other_names.contains(wording::simple_name(name))
+            }
+        };
+        let imported = schema
+            .types
+            .iter()
+            .filter(|used| used.offset > self.main().text.len());
+        imported
+            .filter_map(AvroType::full_name)
+            .filter(is_shared)
+            .collect()
     }
 
     pub fn unresolved_names(&self) -> impl Iterator<Item = &str> {

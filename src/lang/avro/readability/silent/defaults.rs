@@ -3,7 +3,7 @@
 
 use std::collections::HashSet;
 
-use super::{PRESENT, name_or_empty};
+use super::name_or_empty;
 use crate::lang::avro::compiler::{AvroField, AvroType, DefaultChecker, DefaultCriterion};
 use crate::lang::avro::readability::problem::{Problem, ProblemKind};
 use crate::lang::avro::readability::resolution::{RecordPairId, Resolution, UseSite};
@@ -35,7 +35,10 @@ pub(super) fn unusable_defaults(
                     reader: Some(index),
                 };
                 let trigger = resolution.trigger(UseSite::field(pair, indices), TriggerValue::Any);
-                problems.push(unusable_default(records, field, direction).triggered_by(trigger));
+                problems.push(Problem {
+                    owners: Some(resolution.pairs[pair].ids),
+                    ..unusable_default(records, field, direction).triggered_by(trigger)
+                });
             }
         }
         problems
@@ -48,10 +51,6 @@ fn unusable_default(
     direction: Direction,
 ) -> Problem {
     let record_name = name_or_empty(records.in_new_version(direction));
-    let values = WriterReader {
-        writer: None,
-        reader: Some(PRESENT),
-    };
     let offsets = WriterReader {
         writer: records.writer.offset,
         reader: field.offset,
@@ -59,7 +58,7 @@ fn unusable_default(
     Problem::new(
         ProblemKind::UnusableDefault,
         format!("{record_name}.{}", field.name),
-        Change::optional(Property::Name, values.versions(direction)),
+        Change::only_in_writer(Property::Name, &field.name, direction.opposite()),
         offsets,
         direction,
     )

@@ -19,9 +19,6 @@ use crate::model::{Direction, WriterReader};
 /// one.
 const MAX_PROBLEMS: usize = 10_000;
 
-/// The value shown for a symbol or field in the version that contains it.
-const PRESENT: &str = "present";
-
 /// The problems that Avro's own check overlooks.
 #[derive(Default)]
 pub(super) struct SilentProblems {
@@ -46,11 +43,16 @@ pub(super) fn problems(
     direction: Direction,
 ) -> SilentProblems {
     let mut found = SilentProblems::default();
+    let declared = WriterReader {
+        writer,
+        ..resolution.schemas
+    };
 
     // Enums, fixed types and primitives can lose or change values.
     let leaves = distinct_leaves(resolution);
     found.add(symbols::unknown_symbols(&leaves, resolution, direction));
-    let changed_value = |leaf: &&LeafUse| values::changed_value(leaf, resolution, direction);
+    let changed_value =
+        |leaf: &&LeafUse| values::changed_value(leaf, resolution, declared, direction);
     found.add(leaves.iter().filter_map(changed_value));
 
     // An old reader falling back to the enum default for a new symbol is working as intended. It is
@@ -61,10 +63,6 @@ pub(super) fn problems(
 
     // A type can be read under a different name. In a union, a record can even be confused with an
     // unrelated record.
-    let declared = WriterReader {
-        writer,
-        ..resolution.schemas
-    };
     let confused = unions::confused_pairs(resolution);
     found.add(names::misnamed_records(
         &confused, resolution, declared, direction,

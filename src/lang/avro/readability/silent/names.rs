@@ -97,6 +97,7 @@ pub(super) fn renamed_type(
     let element = values.in_new_version(direction).to_owned();
     let change = Change::new(property, values.versions(direction));
     Some(Problem {
+        owners: Some(ids),
         causes: ChangeKey::names_of(ids.in_new_version(direction)).into(),
         ..Problem::new(kind, element, change, type_offsets(types), direction)
     })

@@ -5,11 +5,11 @@
 
 use std::collections::HashSet;
 
-use super::{PRESENT, name_or_empty, type_offsets};
+use super::{name_or_empty, type_offsets};
 use crate::lang::avro::readability::problem::{Problem, ProblemKind};
 use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
-use crate::model::{Change, Direction, Property, WriterReader};
+use crate::model::{Change, Direction, Property};
 
 /// Returns the symbols that the reader fails on. `leaves` are the pairs of types without children, of which
 /// only enums count.
@@ -50,11 +50,6 @@ fn missing_symbols(
     let enums = resolution.schemas.types(leaf.ids);
     let enum_name = name_or_empty(enums.in_new_version(direction));
     let offsets = type_offsets(enums);
-    let values = WriterReader {
-        writer: Some(PRESENT),
-        reader: enums.reader.kind.default_symbol(),
-    };
-    let change = Change::optional(Property::Name, values.versions(direction));
 
     let known: HashSet<_> = enums.reader.kind.symbols().iter().collect();
     let symbols = enums.writer.kind.symbols().iter().enumerate();
@@ -63,7 +58,12 @@ fn missing_symbols(
         .map(move |(index, symbol)| {
             let element = format!("{enum_name}.{symbol}");
             let trigger = resolution.trigger(leaf.node, TriggerValue::Symbol(leaf.ids, index));
-            Problem::new(kind, element, change.clone(), offsets, direction).triggered_by(trigger)
+            let change = Change::only_in_writer(Property::Name, symbol, direction);
+            Problem {
+                owners: Some(leaf.ids),
+                read_as: default_symbol(leaf, resolution).map(str::to_owned),
+                ..Problem::new(kind, element, change, offsets, direction).triggered_by(trigger)
+            }
         })
 }
 

@@ -47,13 +47,12 @@ pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairI
 
 pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direction) -> Problem {
     let names = records.map(name_or_empty);
-    Problem::new(
-        ProblemKind::ConfusedMember,
-        names.writer.to_owned(),
-        Change::new(Property::Name, names.versions(direction)),
-        type_offsets(records),
-        direction,
-    )
+    let change = Change::only_in_writer(Property::UnionMember, names.writer, direction);
+    let (kind, element) = (ProblemKind::ConfusedMember, names.writer.to_owned());
+    Problem {
+        read_as: Some(names.reader.to_owned()),
+        ..Problem::new(kind, element, change, type_offsets(records), direction)
+    }
 }
 
 /// Returns whether two records could be versions of each other.

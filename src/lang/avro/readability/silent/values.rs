@@ -15,14 +15,14 @@ use crate::model::{Change, Direction, Property, WriterReader};
 pub(super) fn changed_value(
     leaf: &LeafUse,
     resolution: &Resolution<'_>,
+    declared: WriterReader<&AvroSchema>,
     direction: Direction,
 ) -> Option<Problem> {
     let types = resolution.schemas.types(leaf.ids);
     let (kind, change, value) = if let Some(change) = changed_unit(types, direction) {
         (ProblemKind::Scale, change, TriggerValue::Of(leaf.ids))
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
-        let keywords = types.map(|avro_type| avro_type.kind.keyword());
-        let change = Change::new(Property::Type, keywords.versions(direction));
+        let change = resolution.type_change(leaf.node, declared, direction);
         (
             ProblemKind::Inexact,
             change,
@@ -33,14 +33,21 @@ pub(super) fn changed_value(
     };
 
     // The diff lists changes to an unnamed type under the enclosing field or schema.
-    let declaration = match types.in_new_version(direction).name {
-        Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
-        None => resolution.new_declaration(leaf.node, direction)?,
+    let (owners, declaration) = match types.in_new_version(direction).name {
+        Some(_) => (
+            leaf.ids,
+            AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
+        ),
+        None => (
+            resolution.pairs[leaf.node.owner].ids,
+            resolution.new_declaration(leaf.node, direction)?,
+        ),
     };
 
     let element = element_name(leaf, resolution, direction);
     let offsets = offsets(leaf, resolution);
     Some(Problem {
+        owners: Some(owners),
         causes: causes(kind, declaration),
         trigger: Some(resolution.trigger(leaf.node, value)),
         ..Problem::new(kind, element, change, offsets, direction)

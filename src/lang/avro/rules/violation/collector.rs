@@ -10,14 +10,14 @@ use super::node::AvroNode;
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::AvroSchema;
+use crate::lang::avro::compiler::TypeId;
 use crate::lang::avro::readability::{AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
 use crate::model::rules::generated_code_changed;
 use crate::model::{Change, Direction, OldNew, Property, Rule, Violation, WriterReader};
 
 /// Creates violations and tracks which changes they cover.
 pub struct AvroCollector<'a> {
-    schemas: OldNew<&'a AvroSchema>,
+    matching: &'a AvroMatching<'a>,
     diff: &'a AvroDiff,
     /// Unhandled changes to declarations that exist in both versions. A key maps to several changes
     /// if one type replaced several others.
@@ -38,7 +38,7 @@ struct AvroChangeId {
 
 impl<'a> AvroCollector<'a> {
     pub fn new(
-        matching: &AvroMatching<'a>,
+        matching: &'a AvroMatching<'a>,
         diff: &'a AvroDiff,
         is_enforced: &'a dyn Fn(&Rule) -> bool,
     ) -> Self {
@@ -66,7 +66,7 @@ impl<'a> AvroCollector<'a> {
         }
 
         Self {
-            schemas: matching.schemas,
+            matching,
             diff,
             by_key,
             handled: HashSet::default(),
@@ -90,16 +90,63 @@ impl<'a> AvroCollector<'a> {
         let mut violations = Vec::with_capacity(problems.len());
         for (mut problem, rename) in problems {
             let causes = mem::take(&mut problem.causes);
-            let mut violation = problem.into_violation(rename);
+            let owners = problem.owners.map(|ids| ids.versions(direction));
+            let mut violation = self.problem_violation(problem, rename);
             for key in &causes {
                 self.give_changes(key, &mut violation);
             }
             if let Some(rename) = rename {
                 self.give_code_change(name_changes(rename).new, &mut violation);
             }
-            violations.push(violation);
+            violations.push(self.within(owners, violation));
         }
         violations
+    }
+
+    /// Creates the violation for a problem. Readers only see that two types have different names. Whether that
+    /// is a rename depends on the rest of the two versions.
+    fn problem_violation(
+        &self,
+        mut problem: Problem,
+        rename: Option<&AvroFieldRename>,
+    ) -> Violation<AvroNode> {
+        use ProblemKind::{RenamedNamespace, RenamedRecord};
+        if let (RenamedRecord | RenamedNamespace, Some(ids)) = (problem.kind, problem.owners)
+            && let Some(change) = self.matching.substitution(ids.versions(problem.direction))
+        {
+            problem.element = change.texts().new.into();
+            problem.change = change;
+        }
+        let default = self.default_change(&problem);
+        let mut violation = problem.into_violation(rename);
+        violation.changes.extend(default);
+        violation
+    }
+
+    /// Returns the change to the default that a removed symbol is read as, if any. Accepting the removal
+    /// must not accept any other default.
+    fn default_change(&self, problem: &Problem) -> Option<Change> {
+        let enums = self
+            .matching
+            .schemas
+            .types(problem.owners?.versions(problem.direction));
+        let defaults = enums.map(|owner| owner.kind.default_symbol());
+        (problem.kind == ProblemKind::ReplacedSymbol && defaults.old != defaults.new)
+            .then(|| Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
+    }
+
+    /// Records in a violation that its `owners` are two different types, if they are.
+    fn within(
+        &self,
+        owners: Option<OldNew<TypeId>>,
+        mut violation: Violation<AvroNode>,
+    ) -> Violation<AvroNode> {
+        if let Some(change) = owners.and_then(|ids| self.matching.substitution(ids))
+            && !violation.changes.contains(&change)
+        {
+            violation.changes.push(change);
+        }
+        violation
     }
 
     /// Returns all read problems, including lost values, each with the rename that caused it, if
@@ -145,9 +192,9 @@ impl<'a> AvroCollector<'a> {
 
     /// Returns the violations unrelated to reading, in the new version's source order. These cover
     /// all remaining changes.
-    pub fn handle_rest(mut self, matching: &AvroMatching<'_>) -> Vec<Violation<AvroNode>> {
-        let mut violations = displaced_fields::find(matching);
-        for (key, mut violation) in unneeded_defaults::find(self.schemas) {
+    pub fn handle_rest(mut self) -> Vec<Violation<AvroNode>> {
+        let mut violations = displaced_fields::find(self.matching);
+        for (key, mut violation) in unneeded_defaults::find(self.matching.schemas) {
             self.give_changes(&key, &mut violation);
             violations.push(violation);
         }
@@ -160,19 +207,21 @@ impl<'a> AvroCollector<'a> {
     /// Returns one violation for each change that is unhandled, or that only fails for its generated code.
     fn handle_leftovers(&self) -> Vec<Violation<AvroNode>> {
         let mut violations = Vec::new();
-        let mut leftovers = AvroLeftovers::new(self.schemas);
+        let mut leftovers = AvroLeftovers::new(self.matching.schemas);
         for (edit_index, edit) in self.diff.edits.iter().enumerate() {
+            let owners = self.diff.owners.get(&edit_index).copied();
             for (change_index, change) in edit.changes.iter().enumerate() {
                 let id = AvroChangeId {
                     edit: edit_index,
                     change: change_index,
                 };
                 if self.code_changes.contains(&id) {
-                    violations.push(generated_code::violation(edit, change));
+                    violations.push(self.within(owners, generated_code::violation(edit, change)));
                 } else if !self.handled.contains(&id) {
                     let cause = leftovers.cause(edit, change);
                     let changes = vec![change.clone()];
-                    violations.push(cause.violation(edit.element.clone(), changes, edit.offsets));
+                    let violation = cause.violation(edit.element.clone(), changes, edit.offsets);
+                    violations.push(self.within(owners, violation));
                 }
             }
         }
@@ -182,6 +231,7 @@ impl<'a> AvroCollector<'a> {
     /// Creates the problem for a renamed field whose values are lost.
     fn lost_values_problem(&self, rename: &AvroFieldRename, direction: Direction) -> Problem {
         let edits = rename.edits.map(|index| &self.diff.edits[index]);
+        let owners = self.diff.owners[&rename.edits.new];
         Problem {
             kind: if rename.has_alias() {
                 ProblemKind::AliasedField
@@ -190,6 +240,8 @@ impl<'a> AvroCollector<'a> {
             },
             element: edits.new.element.clone(),
             change: Change::new(Property::Name, rename.names.as_ref()),
+            owners: Some(WriterReader::from_versions(owners, direction)),
+            read_as: None,
             offsets: OldNew {
                 old: edits.old.offsets.old,
                 new: edits.new.offsets.new,
@@ -209,9 +261,13 @@ impl<'a> AvroCollector<'a> {
             let edit = &self.diff.edits[id.edit];
             let change = &edit.changes[id.change];
 
-            // Avoid a duplicate if the violation was created from this same change.
-            let own_change = violation.changes.first();
-            if own_change.is_some_and(|own_change| own_change.values == change.values) {
+            // Avoid a duplicate if the violation was created from this same change. A field that switched to
+            // another type is always listed, so that accepting it accepts no other field.
+            let is_own = |own: &Change| {
+                own.values == change.values
+                    && (own.property != Property::UsedType || edit.element == violation.element)
+            };
+            if violation.changes.first().is_some_and(is_own) {
                 continue;
             }
             violation

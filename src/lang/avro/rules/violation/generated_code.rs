@@ -36,7 +36,7 @@ impl<'a> GeneratedCode<'a> {
 
     /// Returns the properties of an edited declaration whose change, if any, alters generated code.
     pub(super) fn affected_properties(&self, edit: &AvroEdit) -> Vec<Property> {
-        let mut properties = vec![Property::Name, Property::Package];
+        let mut properties = vec![Property::Name, Property::Package, Property::UsedType];
         if let Some(fields) = edit.fields(self.schemas) {
             properties.extend(self.differences(fields.map(|field| field.type_id)));
         } else if let Some(AvroDeclaration::Type(old)) = edit.declarations.old

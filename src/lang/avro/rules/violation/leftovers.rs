@@ -94,7 +94,7 @@ impl<'a> AvroLeftovers<'a> {
     fn is_harmless(&mut self, edit: &AvroEdit, change: &Change) -> bool {
         match &change.property {
             // Schema resolution has already shown that readers handle this name or type change.
-            Property::Name | Property::Package | Property::Type => true,
+            Property::Name | Property::Package | Property::Type | Property::UsedType => true,
             Property::Default => change.values.old.is_none() || self.keeps_meaning_of_default(edit),
             Property::Option(name) => HARMLESS_ATTRIBUTES.contains(&&**name),
             _ => false,

@@ -1,6 +1,7 @@
 //! The data that an Avro violation stores so that it can be located and described later.
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
+use super::substitution;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
@@ -48,6 +49,17 @@ impl AvroNode {
 
     /// Describes the violation that owns this node.
     pub fn describe<S>(&self, violation: &Violation<S>) -> Description {
+        let description = self.describe_as_edit(violation);
+        match substitution::message(&violation.element, &violation.changes) {
+            Some(message) if violation.confluent_rejection.is_none() => Description {
+                message,
+                ..description.labels("", "")
+            },
+            _ => description,
+        }
+    }
+
+    fn describe_as_edit<S>(&self, violation: &Violation<S>) -> Description {
         let cause = match &self.words {
             AvroWords::OfRule(cause) => cause,
             AvroWords::Given(description) => return (**description).clone(),

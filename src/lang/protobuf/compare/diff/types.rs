@@ -355,8 +355,8 @@ fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Cha
     Some(Change::new(Property::JsonName, names))
 }
 
-/// Returns a change if existing fields joined or left a oneof. Added and removed fields are
-/// ignored.
+/// Returns a change if existing fields joined or left a oneof. Added and removed fields do not
+/// count for that, but the change lists all fields.
 pub fn oneof_membership(
     messages: OldNew<&Message>,
     oneofs: OldNew<Option<&Oneof>>,
@@ -369,10 +369,9 @@ pub fn oneof_membership(
         return None;
     }
 
-    let names = OldNew {
-        old: field_names(messages.old, &numbers.old),
-        new: field_names(messages.new, &numbers.new),
-    };
+    let names = messages
+        .zip(oneofs)
+        .map(|(message, oneof)| field_names(message, oneof?));
     Some(Change::optional(Property::Oneof, names))
 }
 
@@ -387,8 +386,9 @@ fn shared_numbers(oneof: Option<&Oneof>, message: &Message, other_version: &Mess
         .collect()
 }
 
-/// Lists the names of the fields with these numbers. Returns `None` if there are none.
-fn field_names(message: &Message, numbers: &[i32]) -> Option<String> {
-    let fields = numbers.iter().filter_map(|number| message.field(*number));
+fn field_names(message: &Message, oneof: &Oneof) -> Option<String> {
+    let fields = message
+        .numbers_in(oneof)
+        .filter_map(|number| message.field(number));
     values::list(fields.map(|field| &field.name))
 }

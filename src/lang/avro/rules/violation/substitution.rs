@@ -1,0 +1,37 @@
+//! Describes the violations between a type and another one that is used instead of it.
+//!
+//! If a field switches from `Gas` to `Wood`, readers resolve one against the other, and the usual rules apply.
+//! But their messages are about edits, such as "new field `Wood.logs`", although neither record was edited.
+
+use crate::model::{Change, ChangeKind, OldNew, Property};
+use crate::wording::{cut, list, simple_name};
+
+/// Returns the message for a violation with these `changes`, if it compares two different types.
+pub(super) fn message(element: &str, changes: &[Change]) -> Option<String> {
+    let substitution = changes
+        .iter()
+        .find(|change| change.property == Property::UsedType)?;
+    let OldNew { old, new } = substitution.texts();
+    let switch = format!("`{new}` is used instead of `{old}`");
+
+    let first = changes.first()?;
+    let (member, property) = (simple_name(element), &first.property);
+    let OldNew { old, new } = first.texts().map(cut);
+    Some(match (first.kind(), property) {
+        (ChangeKind::Addition, _) => format!("{switch}, which has no `{member}`"),
+        (ChangeKind::Removal, _) => format!("{switch}, but has no `{member}`"),
+        (_, Property::Name) => format!("{switch}, and has `{new}` in place of `{old}`"),
+        (_, Property::UsedType) => match list(changes.iter().filter_map(edited_field)) {
+            fields if fields.is_empty() => switch,
+            fields => format!("{switch} in {fields}"),
+        },
+        _ => format!("{switch}, so the `{property}` of `{member}` is `{new}`, not `{old}`"),
+    })
+}
+
+fn edited_field(change: &Change) -> Option<&str> {
+    match &change.property {
+        Property::Inside(inner) => Some(&inner.element),
+        _ => None,
+    }
+}
