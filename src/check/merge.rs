@@ -283,6 +283,7 @@ impl<'a> ViolationGroup<'a> {
             .changes
             .iter()
             .chain(others)
+            .filter(|change| !change.is_precondition())
             .unique()
             .cloned()
             .collect()

@@ -99,6 +99,11 @@ impl Change {
         changes
     }
 
+    /// Whether this only pins an unchanged property of another declaration, on which an accepted break depends.
+    pub(crate) fn is_precondition(&self) -> bool {
+        self.property.element().is_some() && self.values.old == self.values.new
+    }
+
     pub(crate) fn kind(&self) -> ChangeKind {
         match (&self.property, &self.values.old, &self.values.new) {
             (Property::Name | Property::Number | Property::Type, None, Some(_)) => {
@@ -148,7 +153,7 @@ pub enum Property {
     Package,
     /// The type of a field, or of a whole Avro schema.
     Type,
-    /// The full name of a type that is used instead of another one, which it is not a rename of. The
+    /// The full name of a type that is used instead of another one, and is not known to be a rename. The
     /// finding's other changes then compare these two types.
     UsedType,
     /// The full name of a record that joined or left an Avro union.
@@ -201,6 +206,14 @@ impl Property {
     /// Returns the property for the option or attribute with this name.
     pub(crate) fn option(name: &str) -> Self {
         Self::Option(name.into())
+    }
+
+    /// Returns the full name of the other declaration, if this is a property of one.
+    pub(crate) fn element(&self) -> Option<&str> {
+        match self {
+            Self::Inside(inner) => Some(&inner.element),
+            _ => None,
+        }
     }
 
     /// Whether this property identifies or locates a declaration.

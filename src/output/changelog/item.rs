@@ -155,16 +155,24 @@ impl<'a> Item<'a> {
             return format!("{message}: {consequence}");
         }
 
-        // If several types or packages became one, the message only names the first.
-        let merged = changes
-            .iter()
-            .filter(|other| changes_name(other) && other.texts().new == element)
-            .filter_map(|other| Some(format!("`{}`", other.values.old.as_ref()?)))
-            .filter(|old| !message.contains(old));
-        match merged.unique().join(", ") {
-            names if names.is_empty() => message.clone(),
-            names => format!("{message}; also in place of {names}"),
+        // The message leaves out the field of a union, and if several types or packages became one, all but the first.
+        let is_about_use = changes.first().is_some_and(|first| {
+            matches!(first.property, Property::UnionMember | Property::UsedType)
+        });
+        let mut parts = vec![message.clone()];
+        for change in changes {
+            let (words, name) = match (change.property.element(), &change.values.old) {
+                (Some(field), _) if is_about_use => ("this changes", field),
+                (_, Some(old)) if changes_name(change) && change.texts().new == element => {
+                    ("also in place of", &**old)
+                }
+                _ => continue,
+            };
+            if !message.contains(&format!("`{name}`")) {
+                parts.push(format!("{words} `{name}`"));
+            }
         }
+        parts.iter().unique().join("; ")
     }
 
     /// Describes an added or removed declaration: "method", or "field 7, `string`".

@@ -355,14 +355,14 @@ impl Comparer<'_> {
         };
         let levels = self.request.levels;
         let exclusive_names = &self.plan.exclusive_names;
-        let shared_imports = LazyLock::new(|| pair.shared_imports());
+        let shared_types = LazyLock::new(|| pair.shared_types());
         let options = AvroOptions {
             directions: self.request.directions(),
             encoding: old.encoding,
             is_enforced: &|rule| levels.enforces(rule),
             is_in_both_versions: &|name| match exclusive_names {
                 Some(exclusive) => !exclusive.contains(name),
-                None => shared_imports.contains(name),
+                None => shared_types.contains(name),
             },
         };
         compare(schemas, &options)

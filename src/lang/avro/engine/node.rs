@@ -141,15 +141,15 @@ impl SchemaPair {
             .into()
     }
 
-    /// Returns the types that one schema takes from another file, and that the other version may declare too.
-    pub(super) fn shared_imports(&self) -> HashSet<&str> {
+    /// Returns the types that one schema uses, and that the other version may declare too.
+    pub(super) fn shared_types(&self) -> HashSet<&str> {
         let documents = self.both().filter_map(|side| side.document.as_deref());
         let Some((new, old)) = documents.collect_tuple() else {
             return HashSet::default();
         };
-        old.imports_shared_with(new)
+        old.types_shared_with(new)
             .into_iter()
-            .chain(new.imports_shared_with(old))
+            .chain(new.types_shared_with(old))
             .collect()
     }
 
@@ -212,17 +212,10 @@ impl EngineNode {
     }
 
     fn describe_with_advice(&self, violation: &AnyViolation) -> Description {
-        let mut description = self.node.describe(violation);
+        let description = self.node.describe(violation);
         let Some(advice) = self.advice() else {
             return description;
         };
-
-        if let Some(rename) = advice.rename
-            && self.missing_default().is_some()
-        {
-            let old = &rename.names.old;
-            description.message = format!("{}, and may replace `{old}`", description.message);
-        }
 
         let add_default = || self.missing_default()?.help(advice.latest_field());
         // The rename is only a guess, so offer help for both a new field and a renamed one.

@@ -2,8 +2,9 @@
 //!
 //! See `AVRO_DEFAULT_MISSING.md` for the user documentation.
 
+use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::readability::{Problem, ProblemKind};
-use crate::model::{Description, Direction, Rule, rule};
+use crate::model::{Description, Direction, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
     AVRO_DEFAULT_MISSING,
@@ -33,5 +34,30 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             "keep the field until all readers have a `default` for it",
         )
         .labels("no valid default", ""),
+    }
+}
+
+/// Describes a field without a default that has, or seems to have, another name in the data.
+pub(in crate::lang::avro) fn describe_renamed(
+    problem: &Problem,
+    rename: &AvroFieldRename,
+) -> Description {
+    let (element, OldNew { old, new }) = (&problem.element, &rename.names);
+    let verb = if rename.has_alias() {
+        "renamed"
+    } else {
+        "removed or renamed"
+    };
+    let message = match problem.direction {
+        Direction::Backward => {
+            format!("new field `{element}` has no default, and may replace `{old}`")
+        }
+        Direction::Forward => format!(
+            "field `{element}` was {verb} to `{new}`, but old readers have no valid default for it"
+        ),
+    };
+    Description {
+        message,
+        ..describe(problem).naming_successor()
     }
 }

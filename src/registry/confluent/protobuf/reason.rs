@@ -33,9 +33,12 @@ pub(super) enum ConfluentReason {
 impl ConfluentReason {
     /// Describes the rejection of `change` to `element`.
     #[expect(clippy::too_many_lines, reason = "a table with one arm per reason")]
+    ///
+    /// `subject` is the quoted `element`, with the name of the field that had its number before.
     pub(super) fn describe(
         self,
         element: &str,
+        subject: &str,
         change: &Change,
         direction: Direction,
     ) -> Description {
@@ -65,7 +68,7 @@ impl ConfluentReason {
                 | Self::FieldNumericLabelChanged,
                 _,
             ) => describe_edit(
-                &format!("`{element}` changed from {old} to {new}"),
+                &format!("{subject} changed from {old} to {new}"),
                 "keep the field as it was, and add a new one",
             )
             .label_values(values),

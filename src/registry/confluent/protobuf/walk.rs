@@ -345,7 +345,7 @@ impl<'a> RegistryWalk<'a> {
             pools,
             node,
             changes,
-            move |context| reason.describe(context.element, &change, direction),
+            move |context| reason.describe(context.element, &context.subject(), &change, direction),
         )
         .rejected_as(Some(reason.into()))
         .in_direction(direction)

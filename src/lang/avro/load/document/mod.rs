@@ -106,8 +106,9 @@ impl AvroDocument {
         self.has_ambiguous_import
     }
 
-    /// Returns the types from other files that `other`, another version of this schema, may also have at hand.
-    pub fn imports_shared_with(&self, other: &Self) -> Vec<&str> {
+    /// Returns the types that `other`, another version of this schema, may declare without using them: in
+    /// another file, or beside its `--root`.
+    pub fn types_shared_with(&self, other: &Self) -> Vec<&str> {
         let (Some(index), Ok(schema), Ok(other_schema)) =
             (&self.index, self.schema(), other.schema())
         else {
@@ -118,26 +119,22 @@ impl AvroDocument {
             .iter()
             .filter_map(AvroType::short_name)
             .collect();
-        let is_shared = |name: &&str| match &other.index {
-            // If the versions are side by side, each can have its own namespace: `v1.Money` and `v2.Money`.
-            Some(same) if Arc::ptr_eq(same, index) => {
-                !other_names.contains(wording::simple_name(name))
+        let is_shared = |used: &&AvroType| {
+            let (name, is_imported) = (used.label(), used.offset > self.main().text.len());
+            if let Some(other) = &other.index
+                && !Arc::ptr_eq(other, index)
+            {
+                return (is_imported || self.is_extracted)
+                    && other.defines(name) == index.defines(name);
             }
-            Some(other) => other.defines(name) == index.defines(name),
-            // Nobody looked at the neighbors of a self-contained file. A registry's schema has none.
-            None => {
-                other.linking == Linking::Partial
-                    && !other_names.contains(wording::simple_name(name))
-            }
+            // No index tells the versions apart. Assume that they share their imports, unless `other` is from a
+            // registry, or each has its own namespace: `v1.Money` and `v2.Money`.
+            is_imported
+                && other.linking == Linking::Partial
+                && !other_names.contains(wording::simple_name(name))
         };
-        let imported = schema
-            .types
-            .iter()
-            .filter(|used| used.offset > self.main().text.len());
-        imported
-            .filter_map(AvroType::full_name)
-            .filter(is_shared)
-            .collect()
+        let shared = schema.types.iter().filter(is_shared);
+        shared.filter_map(AvroType::full_name).collect()
     }
 
     pub fn unresolved_names(&self) -> impl Iterator<Item = &str> {

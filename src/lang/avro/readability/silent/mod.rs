@@ -51,9 +51,9 @@ pub(super) fn problems(
     // Enums, fixed types and primitives can lose or change values.
     let leaves = distinct_leaves(resolution);
     found.add(symbols::unknown_symbols(&leaves, resolution, direction));
-    let changed_value =
-        |leaf: &&LeafUse| values::changed_value(leaf, resolution, declared, direction);
-    found.add(leaves.iter().filter_map(changed_value));
+    found.add(values::changed_values(
+        &leaves, resolution, declared, direction,
+    ));
 
     // An old reader falling back to the enum default for a new symbol is working as intended. It is
     // only a problem when a new reader does so for a removed symbol.

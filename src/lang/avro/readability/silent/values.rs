@@ -3,6 +3,8 @@
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
 //! microseconds. It also allows lossy promotions, such as `long` to `float`.
 
+use foldhash::HashMap;
+
 use crate::lang::avro::compiler::{
     AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive,
 };
@@ -11,23 +13,39 @@ use crate::lang::avro::readability::resolution::{LeafUse, Resolution};
 use crate::lang::avro::readability::trigger::TriggerValue;
 use crate::model::{Change, Direction, Property, WriterReader};
 
-/// Returns a problem if the scale or unit differs, or if the promotion is lossy.
-pub(super) fn changed_value(
-    leaf: &LeafUse,
+/// Returns a problem for each leaf whose scale or unit differs, or whose promotion is lossy.
+pub(super) fn changed_values(
+    leaves: &[&LeafUse],
     resolution: &Resolution<'_>,
     declared: WriterReader<&AvroSchema>,
+    direction: Direction,
+) -> impl Iterator<Item = Problem> {
+    // A field can have thousands of leaves, so its type is only formatted once.
+    let mut by_field = HashMap::default();
+    leaves.iter().filter_map(move |leaf| {
+        let known = by_field.entry((leaf.node.owner, leaf.node.field_indices));
+        let format = || resolution.type_change(leaf.node, declared, direction);
+        changed_value(
+            leaf,
+            resolution,
+            || known.or_insert_with(format).clone(),
+            direction,
+        )
+    })
+}
+
+fn changed_value(
+    leaf: &LeafUse,
+    resolution: &Resolution<'_>,
+    type_change: impl FnOnce() -> Change,
     direction: Direction,
 ) -> Option<Problem> {
     let types = resolution.schemas.types(leaf.ids);
     let (kind, change, value) = if let Some(change) = changed_unit(types, direction) {
         (ProblemKind::Scale, change, TriggerValue::Of(leaf.ids))
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
-        let change = resolution.type_change(leaf.node, declared, direction);
-        (
-            ProblemKind::Inexact,
-            change,
-            TriggerValue::Inexact(leaf.ids),
-        )
+        let value = TriggerValue::Inexact(leaf.ids);
+        (ProblemKind::Inexact, type_change(), value)
     } else {
         return None;
     };

@@ -123,7 +123,7 @@ impl<'a> AvroCollector<'a> {
         violation
     }
 
-    /// Returns the change to the default that a removed symbol is read as, if any. Accepting the removal
+    /// Returns the default that a removed symbol is read as, even if it is unchanged. Accepting the removal
     /// must not accept any other default.
     fn default_change(&self, problem: &Problem) -> Option<Change> {
         let enums = self
@@ -131,7 +131,7 @@ impl<'a> AvroCollector<'a> {
             .schemas
             .types(problem.owners?.versions(problem.direction));
         let defaults = enums.map(|owner| owner.kind.default_symbol());
-        (problem.kind == ProblemKind::ReplacedSymbol && defaults.old != defaults.new)
+        (problem.kind == ProblemKind::ReplacedSymbol)
             .then(|| Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
     }
 

@@ -5,7 +5,7 @@ use super::substitution;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
-use crate::lang::avro::rules::avro_values_affected;
+use crate::lang::avro::rules::{avro_default_missing, avro_values_affected};
 use crate::model::rules::{
     added, comparison_limit_exceeded, edited, enum_value_removed, field_removed,
     generated_code_changed, option_changed,
@@ -74,7 +74,12 @@ impl AvroNode {
         };
 
         match cause {
-            AvroCause::Reading(problem) => (rule_for(problem.kind).describe)(problem),
+            AvroCause::Reading(problem) => match (problem.kind, &self.rename) {
+                (ProblemKind::MissingDefault, Some(rename)) => {
+                    avro_default_missing::describe_renamed(problem, rename)
+                }
+                _ => (rule_for(problem.kind).describe)(problem),
+            },
             AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
             AvroCause::Displaced { taker } => {
                 avro_values_affected::describe_displaced(element, taker)

@@ -17,21 +17,15 @@ pub(super) fn message(element: &str, changes: &[Change]) -> Option<String> {
     let first = changes.first()?;
     let (member, property) = (simple_name(element), &first.property);
     let OldNew { old, new } = first.texts().map(cut);
+    let fields = changes.iter().filter_map(|other| other.property.element());
     Some(match (first.kind(), property) {
         (ChangeKind::Addition, _) => format!("{switch}, which has no `{member}`"),
         (ChangeKind::Removal, _) => format!("{switch}, but has no `{member}`"),
         (_, Property::Name) => format!("{switch}, and has `{new}` in place of `{old}`"),
-        (_, Property::UsedType) => match list(changes.iter().filter_map(edited_field)) {
+        (_, Property::UsedType) => match list(fields) {
             fields if fields.is_empty() => switch,
             fields => format!("{switch} in {fields}"),
         },
-        _ => format!("{switch}, so the `{property}` of `{member}` is `{new}`, not `{old}`"),
+        _ => format!("{switch}, and `{member}` differs in `{property}`: {new} instead of {old}"),
     })
-}
-
-fn edited_field(change: &Change) -> Option<&str> {
-    match &change.property {
-        Property::Inside(inner) => Some(&inner.element),
-        _ => None,
-    }
 }
