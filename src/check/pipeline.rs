@@ -187,7 +187,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
     let reused = compared.reused.map(|index| context.version(index));
-    diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::Note));
+    diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
@@ -210,6 +210,8 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         omits_old_breaks: all.omits_old_breaks || rollout.has_inherited_reuse,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
+        is_topic: context.versions().topic().is_some(),
+        missing_imports: validate::missing_imports(context),
         forbids_order: rollout.forbids_order(context.options.strategy.directions()),
         broker_line: summary::broker_line(context, &results),
         assumes_pip_246: evaluation.assumes_pip_246,

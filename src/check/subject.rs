@@ -43,6 +43,9 @@ pub struct Subject {
     /// The number of most recent versions that an audit's reports show in a grid. The matrix then only
     /// has the older pairs that its conclusions need. With `None`, it has all pairs.
     pub(crate) shown_versions: Option<usize>,
+    /// The number of declarations in all pairs of distinct versions, up to which a matrix has all pairs
+    /// regardless of `shown_versions`.
+    pub(crate) max_work_for_all_pairs: usize,
     /// The number of most recent versions for which an audit's matrix also lists the
     /// incompatibilities.
     pub(crate) explained_versions: usize,

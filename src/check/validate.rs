@@ -46,7 +46,7 @@ pub fn of_history(context: &CheckContext<'_>, first_compared: usize) -> Diagnost
     }
     diagnostics.extend(context.history.notes.diagnostics.clone());
     if let Some(topic) = context.versions().topic() {
-        diagnostics.extend(topic.notes().into_iter().map(Diagnostic::Note));
+        diagnostics.extend(topic.notes().into_iter().map(Diagnostic::note));
     }
 
     let roots = context.subject.root_options(context.root.as_deref());
@@ -111,6 +111,14 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
 /// Whether `--against` is a single commit, rather than a range or a pattern of tags.
 fn names_one_commit(context: &CheckContext<'_>) -> bool {
     matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
+}
+
+/// Returns the imports that the last version adds for its types, and that were not found.
+pub fn missing_imports(context: &CheckContext<'_>) -> Vec<String> {
+    let engines = context.versions().engines().all();
+    engines
+        .flat_map(|engine| engine.new_missing_imports(context.last()))
+        .collect()
 }
 
 /// Returns the diagnostics for an audit that are known before comparing. Every version is treated
@@ -276,7 +284,7 @@ pub fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
 
     let proposed = &context.version(context.last()).origin;
     Some(match context.options.mode {
-        Mode::Check => Diagnostic::Note(format!(
+        Mode::Check => Diagnostic::note(format!(
             "all files are excluded, so nothing in `{proposed}` is checked"
         )),
         Mode::Audit => error(

@@ -21,6 +21,12 @@ pub trait Engine: Sync {
     /// `existing` versions. Unchanged invalid files are ignored.
     fn validate(&self, existing: Range<usize>, proposed: usize) -> Validation;
 
+    /// Returns the imports that the version at `proposed` adds for the types of its fields and methods, and
+    /// that were not found. A language in which that is an error has none.
+    fn new_missing_imports(&self, _proposed: usize) -> Vec<String> {
+        Vec::new()
+    }
+
     /// Counts a version's files and declarations. Returns `None` if it has no file set in this
     /// language.
     fn size(&self, index: usize) -> Option<SchemaSize>;

@@ -50,7 +50,7 @@ pub use origin::{Origin, Version, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
 pub use report::baseline::GitBaseline;
 pub use report::check::{CheckReport, CheckResult, DeclaredNames};
-pub use report::diagnostic::{Diagnostic, Diagnostics};
+pub use report::diagnostic::{Diagnostic, Diagnostics, Note};
 pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};
 pub use report::input_log::InputLog;
 pub use report::matrix::{Cell, CellCause, Matrix};

@@ -28,6 +28,7 @@ pub use parts::document::escape_controls;
 use parts::listing::WarningForm;
 use parts::printer::Printer;
 pub use parts::printer::{Style, Verbosity, escape};
+pub use parts::summary::headline;
 pub use parts::view::{AuditLayout, ReportView};
 pub use parts::words::count;
 use parts::{entry, listing};

@@ -223,6 +223,12 @@ impl FileIndex {
         Some(self.entry((*index)?).name)
     }
 
+    /// Returns each directory from which `import` names a file. Unless it is empty, it ends with a slash.
+    pub fn import_roots(&self, import: &str) -> impl Iterator<Item = &str> {
+        let indices = self.files_ending_with(import).into_iter();
+        indices.filter_map(move |index| self.entry(index).name.strip_suffix(import))
+    }
+
     /// Returns the indices of the files whose trailing path components match `import` in any case. A symlink
     /// only counts if its target is indexed too.
     fn files_ending_with(&self, import: &str) -> Vec<usize> {

@@ -41,6 +41,9 @@ struct Scenario {
     /// Whether it needs Unix even without scripts, for example because of a file name.
     #[serde(default)]
     unix: bool,
+    /// Whether its scripts need util-linux. On Linux, it fails without that.
+    #[serde(default)]
+    linux: bool,
     /// The major and minor version of git that it needs, if the oldest supported one is not enough.
     #[serde(default)]
     min_git: [u32; 2],
@@ -140,7 +143,9 @@ fn main() -> ExitCode {
     let mut trials = Vec::new();
     for file in files {
         let is_skipped = Scenario::read(&file).is_ok_and(|scenario| {
-            scenario.min_git > git || (cfg!(windows) && scenario.needs_unix())
+            scenario.min_git > git
+                || (scenario.linux && !cfg!(target_os = "linux"))
+                || (cfg!(windows) && scenario.needs_unix())
         });
         let trial = Trial::test(test_name(&root, &file), move || Ok(play(&file)?));
         trials.push(trial.with_ignored_flag(is_skipped));

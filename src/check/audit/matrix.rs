@@ -3,7 +3,8 @@
 //! The number of pairs is quadratic, but a report only shows the latest versions, and two conclusions:
 //! since when the history is compatible, and which strategies it satisfies. So the matrix starts with the
 //! pairs of adjacent versions. It is then filled from the newest version backward, each against all later
-//! ones, until no older pair can change the report. A history without conflicts needs all pairs.
+//! ones, until no older pair can change the report. A history without conflicts needs all pairs,
+//! and a small one gets them anyway.
 
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
@@ -46,18 +47,22 @@ const NOT_LOADED: Cell = Cell {
 
 /// Whether the history is small enough to compare all pairs of versions.
 pub fn is_affordable(context: &CheckContext<'_>) -> bool {
+    work_for_all_pairs(context, 0..context.version_count()) <= MAX_WORK
+}
+
+/// Estimates the cost of comparing the versions at `indices` with each other, in declarations.
+fn work_for_all_pairs(context: &CheckContext<'_>, indices: impl Iterator<Item = usize>) -> usize {
     let mut work: usize = 0;
-    for index in 0..context.version_count() {
+    for (earlier, index) in indices.enumerate() {
         let declarations = context
             .versions()
             .engines()
             .all()
             .map(|engine| engine.declaration_count(index))
             .sum::<usize>();
-        // `index` is also the number of earlier versions.
-        work = work.saturating_add(declarations.max(MIN_WORK_PER_PAIR).saturating_mul(index));
+        work = work.saturating_add(declarations.max(MIN_WORK_PER_PAIR).saturating_mul(earlier));
     }
-    work <= MAX_WORK
+    work
 }
 
 /// A matrix that several threads fill in.
@@ -84,9 +89,11 @@ impl<'a> MatrixBuilder<'a> {
             row[index] = Some(if is_usable { COMPATIBLE } else { NOT_LOADED });
         }
 
+        let work = work_for_all_pairs(context, runs.iter().map(|run| run.start));
+        let is_large = work > context.subject.max_work_for_all_pairs;
         // The audit of a topic needs all pairs anyway, to tell which consumers the broker rejects.
         let shown_versions = match context.subject.shown_versions {
-            Some(shown) if context.versions().topic().is_none() => shown,
+            Some(shown) if is_large && context.versions().topic().is_none() => shown,
             _ => count,
         };
         Self {

@@ -3,17 +3,19 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
+use itertools::Itertools;
 
 use super::reports;
 use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::rules::settings_changed;
+use crate::model::rules::{not_compared, settings_changed};
 use crate::model::{AcceptFile, CheckReport, CheckResult, Origin, Profile, Verdict};
-use crate::output::Format;
+use crate::output::{Format, ReportView};
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
 use crate::vfs::{repository_top, shell_quote};
+use crate::wording;
 
 pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     // A range from pre-commit replaces the staged files.
@@ -165,7 +167,7 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         .any(|finding| *finding.rule == settings_changed::RULE && finding.fails());
     let can_accept = run.accept_directories.len() == 1 && !is_denied;
     let accept_arguments = if can_accept { args.for_accept() } else { None };
-    let report = CheckReport {
+    let mut report = CheckReport {
         accept_arguments,
         ..run.report
     };
@@ -173,13 +175,38 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         bail!("the `broker` format requires a topic: add `--profile pulsar --root MESSAGE`");
     }
 
+    if let Some(note) = note_on_missing_imports(&report) {
+        report.diagnostics.note(note);
+    }
     reports::write_check(report, args)
+}
+
+/// Names the new imports of all subjects that were not found, unless the report already mentions them.
+fn note_on_missing_imports(report: &CheckReport) -> Option<String> {
+    let imports = report
+        .subjects
+        .iter()
+        .flat_map(|result| &result.missing_imports);
+    let mut imports = imports.sorted().dedup().peekable();
+    imports.peek()?;
+
+    let mut texts = ReportView::Check(report).all_notes();
+    texts.extend(
+        report
+            .findings()
+            .filter(|finding| *finding.rule == not_compared::RULE)
+            .map(|finding| finding.description.message.clone()),
+    );
+    let names =
+        wording::list(imports.filter(|import| !texts.iter().any(|text| text.contains(*import))));
+    let note = format!(
+        "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"
+    );
+    (!names.is_empty()).then_some(note)
 }
 
 /// Whether `result` is a topic check: a single root message under the `pulsar` profile.
 fn is_about_topic(result: &CheckResult) -> bool {
-    // Only whole-file comparisons record a size.
-    let compares_whole_files = result.subject.size.is_some();
-    (result.subject.profile == Profile::Pulsar && !compares_whole_files)
+    (result.subject.profile == Profile::Pulsar && result.is_topic)
         || result.verdict() == Verdict::Invalid
 }

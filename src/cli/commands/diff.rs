@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use super::reports::{ensure_no_usage_error, print_report_details};
+use super::reports::{announce_file, ensure_no_usage_error, print_report_details};
 use crate::cli::args::DiffArgs;
 use crate::cli::terminal::print_note;
 use crate::cli::{files, run};
 use crate::model::Verdict;
-use crate::output::{Format, ReportView, changelog};
+use crate::output::{Format, ReportView, changelog, headline};
 use crate::source::Source;
 
 /// Runs `protoward diff`. Only invalid inputs affect the exit code.
@@ -30,6 +30,7 @@ pub fn run(args: &DiffArgs) -> anyhow::Result<Verdict> {
     }
     let text = changelog::render(&report, args.format, args.output.result_style());
     files::write(output_file, &text, args.format.into())?;
+    announce_file(&args.output, || headline(view));
 
     if report.all_errors().next().is_some() {
         return Ok(Verdict::Invalid);

@@ -22,6 +22,7 @@ pub fn write_check(report: CheckReport, args: &CheckArgs) -> anyhow::Result<Verd
     print_report_details(view, args.format, &args.output);
     let render = |format, style, paths: &RepoPaths| output::render(view, format, style, paths);
     write_all(args.format, &args.output, &args.report, render)?;
+    announce_file(&args.output, || output::headline(view));
     Ok(view.verdict())
 }
 
@@ -46,7 +47,19 @@ pub fn write_audit(
         output::render_audit(report, layout, format, style, paths)
     };
     write_all(args.format, &args.output, &args.report, render)?;
+    announce_file(&args.output, || output::headline(view));
     Ok(view.verdict())
+}
+
+/// Tells a user at a terminal the `outcome`, and where `--output` put the result.
+pub fn announce_file(args: &OutputArgs, outcome: impl FnOnce() -> String) {
+    if let Some(file) = &args.file
+        && !args.quiet
+        && Stream::Stderr.is_terminal()
+    {
+        let line = format!("{}; wrote `{}`", outcome(), file.display());
+        print_details(&format!("{}\n", output::escape(&line)));
+    }
 }
 
 /// Avoids the cost of dropping a large report just before the process exits.

@@ -4,7 +4,7 @@ use anyhow::Error;
 use itertools::Itertools;
 
 use super::batch::run_all;
-use super::projects::Project;
+use super::projects;
 use super::setup::{RunReport, named_files, with_settings};
 use crate::check::Progress;
 use crate::cli::args::AuditArgs;
@@ -15,6 +15,10 @@ use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
 use crate::source::Source;
 use crate::{check, client};
+
+/// Comparing this many declarations takes about a second, and covers most real histories. Skipping pairs would
+/// save little there, and hide that a release cannot read a much older one.
+const MAX_WORK_FOR_ALL_PAIRS: usize = 250_000;
 
 /// Audits one history, or several registry topics or subjects.
 ///
@@ -47,17 +51,19 @@ pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
     }
 }
 
-/// Runs the audit with the working directory's settings and accepted breaks.
+/// Runs the audit with the settings and accepted breaks above its path. If the versions are in several
+/// projects, the last one counts, like the proposed version of a check.
 fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<AuditReport> {
     let mut template = args.comparison.template();
     template.shown_versions = shown_versions(args);
+    template.max_work_for_all_pairs = MAX_WORK_FOR_ALL_PAIRS;
     // Only the HTML page shows why each pair of versions is incompatible.
     if args.writes(AuditFormat::Html) {
         template.explained_versions = output::MAX_HTML_VERSIONS;
     }
 
-    let project = match Project::here(&args.comparison, &template.inputs) {
-        Ok(project) => project,
+    let project = match projects::split(&args.history, &args.comparison, &template.inputs) {
+        Ok(mut projects) => projects.pop().expect("there is at least one project"),
         Err(error) => return Ok(AuditReport::failed(error)),
     };
     match project.accept_files(&args.comparison, &template.inputs) {

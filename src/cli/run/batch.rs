@@ -39,24 +39,23 @@ pub(super) fn check_all(
 fn add_notes_on_versions(report: &mut CheckReport, plan: &Plan, command_line: &Settings) {
     let arguments = || command_line.proposed.iter();
     let notes = arguments().filter_map(|path| plan.note_on_skipped_version(path));
-    report.diagnostics.extend(notes.map(Diagnostic::Note));
+    report.diagnostics.extend(notes.map(Diagnostic::suggestion));
 
     // An audit would get the same `--root`, and fail for the histories that lack it.
     if command_line.root.is_empty() && is_dead_end(report) {
         let notes = arguments().filter_map(|path| plan.note_on_skipped_histories(path));
-        report.diagnostics.extend(notes.map(Diagnostic::Note));
+        report.diagnostics.extend(notes.map(Diagnostic::suggestion));
     }
 }
 
 /// Whether a report only says that nothing changed, and none of its notes has a command to run next.
-/// Notes are plain text, in which every command has the form `` `protoward …` ``.
 fn is_dead_end(report: &CheckReport) -> bool {
     let results = || report.subjects.iter().map(|result| &result.subject);
-    let subject_notes = results().flat_map(|result| result.diagnostics.notes());
-    let mut notes = report.diagnostics.notes().chain(subject_notes);
+    let subject_notes = results().flat_map(|result| &result.diagnostics);
+    let mut notes = report.diagnostics.iter().chain(subject_notes);
     report.findings.is_empty()
         && results().all(|result| result.summary == Some(Summary::Unchanged))
-        && !notes.any(|note| note.contains("`protoward "))
+        && !notes.any(|note| matches!(note, Diagnostic::Note(note) if note.has_command))
 }
 
 /// Checks or audits subjects in parallel and merges their reports.

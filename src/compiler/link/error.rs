@@ -16,7 +16,7 @@ pub(super) struct ElementError {
     /// The message without its subject, such as "is repeated and cannot have …".
     problem: String,
     help: Option<String>,
-    is_undeclared_type: bool,
+    undeclared_type: Option<String>,
 }
 
 impl ElementError {
@@ -25,14 +25,14 @@ impl ElementError {
             part,
             problem: problem.into(),
             help: None,
-            is_undeclared_type: false,
+            undeclared_type: None,
         }
     }
 
     pub(super) fn undeclared_type(part: u32, name: &str) -> Self {
         let problem = format!("uses `{name}`, which is not declared here or in any imported file");
         Self {
-            is_undeclared_type: true,
+            undeclared_type: Some(name.to_owned()),
             ..Self::new(part, problem)
         }
     }
@@ -48,7 +48,7 @@ impl ElementError {
         let message = format!("{subject} {}", self.problem);
         LinkError {
             help: self.help,
-            is_undeclared_type: self.is_undeclared_type,
+            undeclared_type: self.undeclared_type,
             ..LinkError::new(file, &path, message)
         }
     }

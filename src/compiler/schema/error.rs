@@ -15,8 +15,8 @@ pub struct LinkError {
     pub path: Vec<i32>,
     pub message: String,
     pub help: Option<String>,
-    /// Whether the error is about a type that neither the file nor its imports declare.
-    pub is_undeclared_type: bool,
+    /// The name of the type, if the error is about one that neither the file nor its imports declare.
+    pub undeclared_type: Option<String>,
 }
 
 impl LinkError {
@@ -27,7 +27,7 @@ impl LinkError {
             path: path.iter().copied().map(u32::cast_signed).collect(),
             message: message.into(),
             help: None,
-            is_undeclared_type: false,
+            undeclared_type: None,
         }
     }
 

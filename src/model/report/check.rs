@@ -114,6 +114,10 @@ pub struct CheckResult {
     pub(crate) rejected_consumer: Option<Rejection>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
+    /// Whether the versions were compared as the schemas of a Pulsar topic, and not as whole files.
+    pub(crate) is_topic: bool,
+    /// The new imports that were not found, although new fields or methods may use their types.
+    pub(crate) missing_imports: Vec<String>,
     /// Whether a change such as a removal rules out every upgrade order, even if no finding reports it.
     pub(crate) forbids_order: bool,
     /// The packages and types declared in the baseline and in the proposed version. Only set for

@@ -13,9 +13,31 @@ pub enum Diagnostic {
     Error(InputError),
     /// Some data was unavailable. The run can still pass, but reports no upgrade order.
     Incomplete(Incomplete),
-    /// An informational message, in lowercase and without a trailing period. Does not affect the
-    /// verdict.
-    Note(String),
+    /// An informational message. Does not affect the verdict.
+    Note(Note),
+}
+
+/// An informational message about a run.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Note {
+    /// The message, in lowercase and without a trailing period.
+    pub text: String,
+    /// Whether the message gives a command that compares what this run left out.
+    pub(crate) has_command: bool,
+}
+
+impl Diagnostic {
+    pub(crate) fn note(text: String) -> Self {
+        let has_command = false;
+        Self::Note(Note { text, has_command })
+    }
+
+    /// Creates a note whose `text` gives a command that compares what this run left out.
+    pub(crate) fn suggestion(text: String) -> Self {
+        let has_command = true;
+        Self::Note(Note { text, has_command })
+    }
 }
 
 impl From<InputError> for Diagnostic {
@@ -42,7 +64,7 @@ impl Diagnostics {
 
     /// Appends a [`Diagnostic::Note`].
     pub fn note(&mut self, text: impl Into<String>) {
-        self.push(Diagnostic::Note(text.into()));
+        self.push(Diagnostic::note(text.into()));
     }
 
     /// Iterates over all diagnostics.
@@ -63,7 +85,7 @@ impl Diagnostics {
         self.iter().filter_map(|diagnostic| match diagnostic {
             Diagnostic::Error(_) => None,
             Diagnostic::Incomplete(incomplete) => Some(incomplete.to_string()),
-            Diagnostic::Note(text) => Some(text.clone()),
+            Diagnostic::Note(note) => Some(note.text.clone()),
         })
     }
 

@@ -206,13 +206,19 @@ impl<'a> TimelineRow<'a> {
         if verdict == Verdict::Compatible && steps.iter().any(|step| step.has_conflict) {
             rest += ", but conflicts with earlier versions";
         }
-        Some(Self {
-            name: "…".to_owned(),
-            result: VerdictSentence {
+        let is_partial = steps.iter().any(|step| step.result.is_neutral());
+        let result = if verdict == Verdict::Compatible && is_partial {
+            VerdictSentence::neutral(format!("{versions} pass against their predecessors{rest}"))
+        } else {
+            VerdictSentence {
                 verdict,
                 start,
                 rest,
-            },
+            }
+        };
+        Some(Self {
+            name: "…".to_owned(),
+            result,
             entries: Vec::new(),
             omitted: 0,
         })

@@ -3,7 +3,10 @@
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::model::{AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Matrix, Verdict};
+use crate::model::{
+    AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Matrix, OldNew, Verdict,
+    WriterReader,
+};
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
 use crate::output::parts::verdict::VerdictSentence;
@@ -165,6 +168,17 @@ impl<'a> TimelineStep<'a> {
             _ => (verdict, effect),
         };
         let passing = PassingCounts::new(findings.iter().copied()).describe();
+        let sentence = if shown_verdict == Verdict::Compatible
+            && matrix.cells[index][..index].contains(&None)
+        {
+            VerdictSentence::neutral(describe_neighbor(result, matrix, index) + &passing)
+        } else {
+            VerdictSentence {
+                verdict: shown_verdict,
+                start: effect,
+                rest: passing,
+            }
+        };
         let entries = findings
             .iter()
             .map(|finding| Entry::from_finding(Some(ResultView::Audit(result)), finding))
@@ -175,11 +189,7 @@ impl<'a> TimelineStep<'a> {
             number,
             verdict,
             has_conflict,
-            result: VerdictSentence {
-                verdict: shown_verdict,
-                start: effect,
-                rest: passing,
-            },
+            result: sentence,
             entries,
         }
     }
@@ -240,6 +250,19 @@ fn describe_effect(
         return (Verdict::Undecided, effect);
     }
     (verdict, "no new breaks".to_owned())
+}
+
+/// Says what is known about a passing version that was not compared with all earlier ones.
+fn describe_neighbor(result: &AuditResult, matrix: &Matrix, index: usize) -> String {
+    let indices = OldNew::from([index - 1, index]);
+    let reads = |&direction| {
+        matrix.verdict(WriterReader::from_versions(indices, direction)) == Verdict::Compatible
+    };
+    let previous = matrix.versions[indices.old].name();
+    if result.subject.strategy.directions().iter().all(reads) {
+        return format!("compatible with {previous}");
+    }
+    format!("passes with exceptions against {previous}")
 }
 
 /// Names the newest earlier version that the matrix has in conflict with the version at `index`.

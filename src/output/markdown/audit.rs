@@ -103,7 +103,11 @@ fn timeline_lines(row: &TimelineRow<'_>) -> Vec<String> {
     let icon = verdict_icon(row.result.verdict);
     let name = prose(&row.name);
     let result = prose(&row.result.to_string());
-    let mut lines = vec![format!("- {icon} **{name}**: {result}")];
+    let mut lines = vec![if row.result.is_neutral() {
+        format!("- **{name}**: {result}")
+    } else {
+        format!("- {icon} **{name}**: {result}")
+    }];
 
     for entry in &row.entries {
         lines.push(format!("  {}", change_item(entry)));

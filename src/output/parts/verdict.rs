@@ -25,10 +25,25 @@ impl VerdictSentence {
         }
     }
 
+    /// Creates a sentence about something that passes, but was only checked in part. It has no color or icon.
+    pub fn neutral(text: String) -> Self {
+        Self {
+            verdict: Verdict::Compatible,
+            start: String::new(),
+            rest: text,
+        }
+    }
+
+    pub fn is_neutral(&self) -> bool {
+        self.start.is_empty()
+    }
+
     /// Appends the sentence to the current line.
     pub fn paint<'a>(&self, out: &'a mut Printer) -> &'a mut Printer {
-        out.paint(verdict_color(self.verdict), &self.start)
-            .put(&self.rest)
+        if !self.is_neutral() {
+            out.paint(verdict_color(self.verdict), &self.start);
+        }
+        out.put(&self.rest)
     }
 }
 

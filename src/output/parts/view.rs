@@ -98,7 +98,7 @@ impl<'a> ReportView<'a> {
                 Some(missing.to_string())
             }
             Diagnostic::Incomplete(missing) => Some(missing.message()),
-            Diagnostic::Note(text) => Some(text.clone()),
+            Diagnostic::Note(note) => Some(note.text.clone()),
         };
         diagnostics.into_iter().filter_map(note).collect()
     }

@@ -39,7 +39,7 @@ pub(super) fn advice(
     };
 
     if compared.reused.is_some() {
-        notes.extend(note_on_other_serializations(topic, request).map(Diagnostic::Note));
+        notes.extend(note_on_other_serializations(topic, request).map(Diagnostic::note));
     }
     let consumer = rejected_consumer(topic, request, compared.reused);
     if let Some(rejection) = &consumer {

@@ -8,11 +8,15 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::{found, json_files, links};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{Language, LoadSelection, SearchScope, VersionRoot};
 use crate::model::rules::file_skipped;
-use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
+use crate::model::{
+    Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version, with_slashes,
+};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -243,7 +247,10 @@ impl<'a> JobLoader<'a> {
                 .diagnostics
                 .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
             (Some(message), _) if !self.context.inputs.against.is_empty() => {
-                history.notes.diagnostics.note(message);
+                history
+                    .notes
+                    .diagnostics
+                    .push(note_on_order(self.context.inputs, message));
             }
             _ => {}
         }
@@ -472,6 +479,22 @@ fn is_large(proposed: &PlannedVersion, selection: &LoadSelection) -> bool {
         (None, VersionSource::File(file)) => file.tree.size_hint(&file.path) > Some(LARGE_BYTES),
         (None, _) => false,
     }
+}
+
+/// Extends `message` with a command if the arguments look like `audit topics/*`, which chains the histories.
+fn note_on_order(inputs: &Inputs, message: String) -> Diagnostic {
+    let mut parents = inputs
+        .against
+        .iter()
+        .map(|source| source.path().filter(|path| path.is_dir())?.parent());
+    let (None, Ok(Some(parent))) = (inputs.proposed.first(), parents.all_equal_value()) else {
+        return Diagnostic::note(message);
+    };
+    let parent = with_slashes(parent);
+    let command = inputs.suggest(&["audit", if parent.is_empty() { "." } else { &parent }]);
+    Diagnostic::suggestion(format!(
+        "{message}; to audit each history alone, run `{command}`"
+    ))
 }
 
 /// Describes the first pair of adjacent versions whose numbers don't increase, if any.

@@ -116,9 +116,9 @@ fn of_directory(
     };
     if !histories.is_empty() {
         let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
-        notes.extend(split);
+        notes.extend(split.into_iter().map(Diagnostic::suggestion));
         notes.extend(note_on_other_files(directory, &histories)?);
-        diagnostics.extend(notes.into_iter().map(Diagnostic::Note));
+        diagnostics.extend(notes);
     }
     let mut jobs = histories.iter().map(plan).collect_vec();
     for job in &mut jobs {

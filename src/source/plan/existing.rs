@@ -66,7 +66,7 @@ impl BaselinePlanner<'_> {
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
         self.job.provenance.compared_with = Some(base.description.clone());
-        let note = base.note.clone().map(Diagnostic::Note);
+        let note = base.note.clone().map(Diagnostic::note);
         self.job.notes.diagnostics.extend(note);
         // This source only appears in suggested commands. The commit itself is `base.snapshot`.
         let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
@@ -161,7 +161,7 @@ impl BaselinePlanner<'_> {
             checked_revision,
         )?;
         let diagnostics = &mut self.job.notes.diagnostics;
-        diagnostics.extend(note.map(Diagnostic::Note));
+        diagnostics.extend(note.map(Diagnostic::note));
         if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete) {
             self.job.provenance.gap = HistoryGap::of_shallow_clone(missing);
         }

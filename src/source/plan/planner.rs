@@ -15,7 +15,7 @@
 
 use std::collections::BTreeSet;
 use std::mem;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::audits::audit_jobs;
@@ -34,7 +34,7 @@ use crate::model::{
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
-use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path};
+use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path, repository_top};
 use crate::wording;
 
 /// The jobs of one subject.
@@ -202,6 +202,14 @@ impl Planner<'_> {
 
         let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
         if histories.jobs.is_empty() {
+            // The usual help suggests `check .`, in case the directory is a history.
+            let is_plain_directory = |path: &Path| path.is_dir() && repository_top(path).is_none();
+            if self.context.inputs.against.is_empty()
+                && source.path().is_some_and(is_plain_directory)
+            {
+                let help = "pass `--against OLD`, or number the versions of a schema, as in `v1.proto` and `v2.proto`";
+                return Err(error.help(help));
+            }
             return Err(error);
         }
         self.add_only_histories(source, histories);
@@ -241,7 +249,7 @@ impl Planner<'_> {
     /// Adds the `histories` in `source`, and skips its other files, which have no earlier version.
     fn add_only_histories(&mut self, source: &Source, histories: HistoryJobs) {
         self.plan.jobs.extend(histories.jobs);
-        self.add_notes(histories.notes);
+        self.plan.diagnostics.extend(histories.notes);
         self.skip(source, SkipReason::NoEarlierVersion);
     }
 
@@ -285,7 +293,7 @@ impl Planner<'_> {
         };
         let needs_whole = histories.separate.is_none() && !histories.cover_all_changes(&whole);
         self.plan.jobs.extend(histories.jobs);
-        self.add_notes(histories.notes);
+        self.plan.diagnostics.extend(histories.notes);
 
         // If only some files moved here, their former path needs a job of its own.
         let mut parts = Vec::from_iter(whole.former_paths.clone());
@@ -469,11 +477,6 @@ impl Planner<'_> {
         Err(error)
     }
 
-    fn add_notes(&mut self, notes: Vec<String>) {
-        let notes = notes.into_iter().map(Diagnostic::Note);
-        self.plan.diagnostics.extend(notes);
-    }
-
     /// Records why the changed files in `source` need no job.
     fn skip(&mut self, source: &Source, reason: SkipReason) {
         let workspace = self.context.workspace();
@@ -507,5 +510,5 @@ fn note_on_hidden(directories: OldNew<TreePath>) -> Result<Option<Diagnostic>> {
         "skipped the schemas in hidden directories: {}",
         wording::list(&names)
     );
-    Ok((!names.is_empty()).then_some(Diagnostic::Note(note)))
+    Ok((!names.is_empty()).then_some(Diagnostic::note(note)))
 }

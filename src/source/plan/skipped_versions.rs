@@ -50,6 +50,10 @@ impl Plan {
     /// compares. This scans the directory, which takes almost half as long as a check without changes.
     pub fn note_on_skipped_histories(&self, argument: &Source) -> Option<String> {
         let (context, directory) = self.checked_directory(argument)?;
+        // In CI, the note would be an annotation on every pull request.
+        if context.inputs.environment.is_ci() {
+            return None;
+        }
         let series = Series::below(&context, &directory, Intent::Versions).ok()?;
         let histories = covered_histories(&context, &directory, series, &[]).ok()?;
 

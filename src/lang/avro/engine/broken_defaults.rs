@@ -9,6 +9,8 @@ use foldhash::HashSet;
 
 use super::node::TopLevelSchema;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, DefaultChecker, DefaultCriterion};
+use crate::lang::avro::readability::refuses_default;
+use crate::lang::avro::stack::on_large_stack;
 use crate::model::OldNew;
 
 /// Returns the versions of an untouched schema to compare, or `None` if no default became invalid. A
@@ -26,12 +28,26 @@ pub(super) fn if_newly_invalid(versions: OldNew<TopLevelSchema>) -> Option<OldNe
                 .as_ref()
                 .map(|side| invalid_defaults(&side.schema, criterion))
         });
-    if strict.new.is_subset(&strict.old) && portable.new.is_subset(&portable.old) {
+    if strict.new.is_subset(&strict.old)
+        && portable.new.is_subset(&portable.old)
+        && !alias_breaks_default(&versions, &strict.old)
+    {
         return None;
     }
 
     let inherited = &strict.old & &strict.new;
     Some(versions.map(|side| without_defaults(side, &inherited)))
+}
+
+/// Whether an alias invalidates a default, other than those of the `ignored` fields.
+///
+/// If `weight` becomes `grams` with an alias and a default, both versions parse. But Java renames the field
+/// in the writer's schema, where `{"weight": 0}` then lacks a value for it.
+fn alias_breaks_default(versions: &OldNew<TopLevelSchema>, ignored: &HashSet<String>) -> bool {
+    let OldNew { old, new } = versions
+        .clone()
+        .map(|side| without_defaults(side, ignored).schema);
+    on_large_stack(|| refuses_default(&old, &new) || refuses_default(&new, &old)).unwrap_or(true)
 }
 
 /// Returns the full names of the fields whose defaults do not meet `criterion`.

@@ -488,7 +488,7 @@ fn invalid_default_note(pair: &SchemaPair) -> Option<Diagnostic> {
     let document = pair.new.document.as_ref()?;
     let why = document.invalid_default()?;
     let file = document.origins().next()?;
-    Some(Diagnostic::Note(format!(
+    Some(Diagnostic::note(format!(
         "a registry may reject schemas because of {file}: {why}"
     )))
 }

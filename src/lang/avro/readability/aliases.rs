@@ -83,6 +83,19 @@ pub(super) fn apply(
     Ok(Some(renamed))
 }
 
+/// Whether Avro rejects a field with a default while it applies the reader's aliases to the writer.
+///
+/// Requires a [large stack](crate::lang::avro::stack).
+pub(in crate::lang::avro) fn refuses_default(writer: &AvroSchema, reader: &AvroSchema) -> bool {
+    let Err(AliasError::Refused(rejected)) = apply(writer, reader) else {
+        return false;
+    };
+    let fields = writer.types[rejected.type_id].kind.fields();
+    rejected
+        .field_index
+        .is_some_and(|index| fields[index].default.is_some())
+}
+
 /// Maps a reader's aliases to their target names.
 #[derive(Default)]
 struct ReaderAliases<'a> {

@@ -20,6 +20,7 @@ mod silent;
 mod reading;
 mod plan;
 
+pub(super) use aliases::refuses_default;
 pub(super) use plan::ReadPlan;
 pub(super) use problem::{ChangeKey, Problem, ProblemKind};
 pub use reading::AvroEncoding;

@@ -9,7 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::compiler::schema::{Aspect, ElementId, MessageId, Pool, Service};
+use crate::compiler::OPTION_FILES;
+use crate::compiler::schema::{Aspect, ElementId, Import, ImportKind, MessageId, Pool, Service};
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
 use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
@@ -80,6 +81,35 @@ pub fn one_sided_imports<'p>(lacking: &FileSet, complete: &'p Pool) -> BTreeSet<
         }
     }
     imports
+}
+
+/// Returns the new imports that were not found, in the files that use a new unknown type.
+pub fn new_imports(OldNew { old, new }: OldNew<&FileSet>) -> Vec<String> {
+    let old_imports: HashSet<_> = old.imports().map(|import| &import.written).collect();
+    let old_types: HashSet<_> = old.pool().unknown_types().collect();
+    let pool = new.pool();
+    first_users(pool)
+        .into_iter()
+        .filter(|(unknown, _)| !old_types.contains(unknown.type_name))
+        .map(|(_, user)| pool.file(user))
+        .unique()
+        .filter(|&file| new.is_own(file))
+        .flat_map(|file| &pool[file].imports)
+        .filter(|import| import.is_missing && !new.is_broken(&import.path))
+        .filter(|import| !old_imports.contains(&import.written) && !supplies_options(import))
+        .map(|import| import.written.to_string())
+        .collect()
+}
+
+/// Whether a missing import is there for its options. Only its name can tell, as in `acme/options.proto`.
+fn supplies_options(import: &Import) -> bool {
+    let path = &*import.written;
+    import.kind == ImportKind::Option
+        || OPTION_FILES.iter().any(|known| known.path == path)
+        || matches!(
+            path.rsplit('/').next(),
+            Some("options.proto" | "annotations.proto")
+        )
 }
 
 /// Reports the services in the libraries that the new version lacks. A deleted package that a forgotten

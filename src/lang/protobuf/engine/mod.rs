@@ -311,6 +311,12 @@ impl Engine for Arc<ProtobufEngine> {
         self.pool(index).map_or(0, |pool| pool.declaration_count())
     }
 
+    fn new_missing_imports(&self, proposed: usize) -> Vec<String> {
+        let indices = OldNew::from([proposed.saturating_sub(1), proposed]);
+        let files = indices.map(|index| self.sources(index)).both();
+        files.map(missing_types::new_imports).unwrap_or_default()
+    }
+
     fn size(&self, index: usize) -> Option<SchemaSize> {
         match &self.versions[index] {
             ProtobufVersion::Files(files) => Some(size(files)),

@@ -115,7 +115,7 @@ fn validate_imports(
 fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
     let mut files = files.pool().files.iter();
     let cause = files.find_map(File::describe_wrong_case)?;
-    Some(Diagnostic::Note(format!("{cause}: {FIX_THE_CASE}")))
+    Some(Diagnostic::note(format!("{cause}: {FIX_THE_CASE}")))
 }
 
 /// Returns a note on the imports that only the `complete` version resolves. An export has no repository in
@@ -140,7 +140,7 @@ fn note_on_one_sided_imports(
         versions[lacking].origin,
         wording::list(&imports)
     );
-    (!imports.is_empty()).then_some(Diagnostic::Note(note))
+    (!imports.is_empty()).then_some(Diagnostic::note(note))
 }
 
 fn invalid_file(version: usize, file: &BrokenFile) -> InvalidFile {

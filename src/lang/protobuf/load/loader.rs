@@ -11,6 +11,7 @@ use foldhash::{HashMap, HashSet};
 use super::resolver::{ImportResolver, NamedFile};
 use super::tree::TreePlace;
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
+use crate::compiler::schema::LinkError;
 use crate::compiler::{self, Declarations, Span, SyntaxError, import_root, link};
 use crate::lang::protobuf::{BrokenFile, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
@@ -102,7 +103,7 @@ pub fn load(
     loader.read_with_imports(queue.into())?;
     resolver.forget_lookups();
 
-    let mut files = loader.loaded.link(&own_names, input);
+    let mut files = loader.loaded.link(&own_names, input, resolver);
     files.is_tree = is_tree;
     files.selection = selection;
 
@@ -476,7 +477,12 @@ impl LoadedFiles {
     }
 
     /// Links all loaded files. `own_names` lists the input's own files.
-    fn link(mut self, own_names: &[Arc<str>], input: &Origin) -> FileSet {
+    fn link(
+        mut self,
+        own_names: &[Arc<str>],
+        input: &Origin,
+        resolver: &ImportResolver<'_>,
+    ) -> FileSet {
         // Memory use peaks during linking, so free unneeded tables first.
         drop(self.names_by_place);
         drop(self.taken_names);
@@ -493,13 +499,35 @@ impl LoadedFiles {
         }
 
         let root_file = None;
-        let (pool, link_errors) = link(self.declarations, root_file);
+        let (pool, mut link_errors) = link(self.declarations, root_file);
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
         files.prefix = self.prefix;
+        for error in link_errors.iter_mut().take(MAX_ERRORS) {
+            error.help = help_for_namesake(error, &files, resolver).or(error.help.take());
+        }
         files.add_errors(self.broken_files, link_errors, input);
         files
     }
+}
+
+/// Returns the help for a type that is undeclared because an import matches several files. The linker only
+/// knows the one that was taken.
+fn help_for_namesake(
+    error: &LinkError,
+    files: &FileSet,
+    resolver: &ImportResolver<'_>,
+) -> Option<String> {
+    let type_name = error.undeclared_type.as_ref()?;
+    let file = files
+        .pool()
+        .files
+        .iter()
+        .find(|file| file.name == error.file)?;
+    file.imports.iter().find_map(|import| {
+        let taken = &files.texts.get(&import.path)?.origin;
+        resolver.suggest_namesake(&import.written, taken, type_name)
+    })
 }
 
 /// Reads and parses files in parallel, and returns each with its result.

@@ -23,12 +23,13 @@ use crate::compiler;
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
-use crate::model::{ErrorKind, InputError, Result, with_slashes};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel::lock;
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
-    is_in_git_directory, path_below,
+    is_in_git_directory, path_below, relative_to_here, shell_quote,
 };
+use crate::wording::simple_name;
 
 /// Resolves imports for a single input.
 pub struct ImportResolver<'a> {
@@ -47,7 +48,7 @@ pub struct ImportResolver<'a> {
     own_files: HashSet<TreePlace>,
     /// Caches the canonical location for each other lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
-    /// Caches the packages and simple type names for [`Self::have_related_types`].
+    /// Caches the packages and simple type names of a file.
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
 }
 
@@ -183,6 +184,35 @@ impl<'a> ImportResolver<'a> {
     pub fn find_in_other_case(&self, import: &str) -> Option<&str> {
         let index = self.file_index.get()?.as_ref()?;
         index.files.find_in_other_case(import)
+    }
+
+    /// Suggests an `-I` directory in which `import` is another file than the `taken` one, and declares a type
+    /// like `type_name`.
+    pub fn suggest_namesake(
+        &self,
+        import: &str,
+        taken: &Origin,
+        type_name: &str,
+    ) -> Option<String> {
+        const MAX_CANDIDATES: usize = 50;
+
+        // The scan only finds outer types, such as `Trip` in `ferry.Trip.Leg`.
+        let outer = type_name
+            .split('.')
+            .find(|part| part.starts_with(char::is_uppercase))
+            .unwrap_or(simple_name(type_name));
+        let TreeIndex { top, files, .. } = self.file_index().ok()??;
+        let top = self.place_of(&top.path).ok()?;
+        files.import_roots(import).take(MAX_CANDIDATES).find_map(|root| {
+            let file = self.look_up(&top.join(&[root, import].concat())).ok()??;
+            let other = self.source_text(&file).ok()?.origin;
+            if other == *taken || !self.name_parts(&file).ok()?.contains(outer) {
+                return None;
+            }
+            let root = Path::new(".").join(self.input_tree().path_to_read(&top.join(root).path));
+            let root = shell_quote(&with_slashes(&relative_to_here(&root)));
+            Some(format!("the import `{import}` was resolved to `{taken}`; to use `{other}`, pass `-I {root}`"))
+        })
     }
 
     /// Returns a handle to a file's text.
@@ -478,15 +508,16 @@ impl<'a> ImportResolver<'a> {
 
     /// Whether two files share their package or the name of a type, or one of them declares no types.
     fn have_related_types(&self, one: &TreePlace, other: &TreePlace) -> Result<bool> {
-        let name_parts = |file| {
-            cached(&self.name_parts, file, || {
-                let names = compiler::scan_type_names(&self.source_text(file)?.read()?);
-                let parts = names.iter().flat_map(|name| name.rsplitn(2, '.'));
-                Ok(Arc::new(parts.map(str::to_owned).collect()))
-            })
-        };
-        let [one, other] = [name_parts(one)?, name_parts(other)?];
+        let [one, other] = [self.name_parts(one)?, self.name_parts(other)?];
         Ok(one.is_empty() || other.is_empty() || !one.is_disjoint(&other))
+    }
+
+    fn name_parts(&self, file: &TreePlace) -> Result<Arc<HashSet<String>>> {
+        cached(&self.name_parts, file, || {
+            let names = compiler::scan_type_names(&self.source_text(file)?.read()?);
+            let parts = names.iter().flat_map(|name| name.rsplitn(2, '.'));
+            Ok(Arc::new(parts.map(str::to_owned).collect()))
+        })
     }
 
     /// Searches the index for paths ending with `import`, and returns the closest match to `importer`.

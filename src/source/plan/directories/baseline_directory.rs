@@ -8,7 +8,7 @@ use super::layout::{
     DeclaredTypes, Intent, NAMING_HELP, Series, is_hidden_or_document, naming_error,
 };
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Job;
 use crate::vfs::{Child, TreePath};
@@ -77,9 +77,7 @@ impl BaselineDirectory<'_> {
                 std::slice::from_ref(history),
             )?);
         }
-        job.notes
-            .diagnostics
-            .extend(notes.into_iter().map(Diagnostic::Note));
+        job.notes.diagnostics.extend(notes);
         Ok(true)
     }
 

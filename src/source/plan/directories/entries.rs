@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, is_hidden_or_document};
 use crate::lang::is_schema;
-use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::model::{Diagnostic, Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::PlannedVersion;
@@ -51,7 +51,7 @@ pub fn notes_on_unnumbered(
     directory: &TreePath,
     histories: &[Series],
     proposed: Option<&TreePath>,
-) -> Result<Vec<String>> {
+) -> Result<Vec<Diagnostic>> {
     let direct = histories
         .iter()
         .filter(|history| history.directory == *directory)
@@ -73,10 +73,10 @@ pub fn notes_on_unnumbered(
             let command = context
                 .inputs
                 .suggest(&["check", &schema, "--against", &history]);
-            notes.push(format!(
+            notes.push(Diagnostic::suggestion(format!(
                 "`{}` is not a version of the history beside it: run `{command}`",
                 child.name
-            ));
+            )));
         }
     }
     Ok(notes)
@@ -106,7 +106,10 @@ pub fn other_entries<'p>(
 }
 
 /// Returns a note that lists the schemas in `directory` which belong to none of the `histories`.
-pub fn note_on_other_files(directory: &TreePath, histories: &[Series]) -> Result<Option<String>> {
+pub fn note_on_other_files(
+    directory: &TreePath,
+    histories: &[Series],
+) -> Result<Option<Diagnostic>> {
     let versions: HashSet<PathBuf> = histories
         .iter()
         .flat_map(|history| &history.entries)
@@ -124,7 +127,8 @@ pub fn note_on_other_files(directory: &TreePath, histories: &[Series]) -> Result
     });
 
     let list = wording::list(others.iter().map(|file| &file.name));
-    Ok((!others.is_empty()).then(|| format!("not part of a history, and not checked: {list}")))
+    let note = format!("not part of a history, and not checked: {list}");
+    Ok((!others.is_empty()).then(|| Diagnostic::note(note)))
 }
 
 /// Selects the histories that a check or an audit of `directory` covers: those that declare one of the

@@ -14,7 +14,7 @@ use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::history::{FormerState, HistoryKind};
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
-use crate::model::{ErrorKind, FileViolation, OldNew, Result};
+use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
@@ -41,7 +41,7 @@ pub struct HistoryPlanner<'a> {
 pub struct HistoryJobs {
     pub jobs: Vec<Job>,
     pub violations: Vec<FileViolation>,
-    pub notes: Vec<String>,
+    pub notes: Vec<Diagnostic>,
     /// The files that these jobs and violations account for, relative to the source.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
@@ -189,7 +189,8 @@ impl<'a> HistoryPlanner<'a> {
                 .context
                 .inputs
                 .suggest(&["audit", &directory.origin().argument()]);
-            notes.push(format!("older versions were not checked: run `{command}`"));
+            let note = format!("older versions were not checked: run `{command}`");
+            notes.push(Diagnostic::suggestion(note));
         }
         self.planned.notes.extend(notes);
         Ok(())

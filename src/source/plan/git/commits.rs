@@ -10,7 +10,7 @@ use super::moves::{PathMove, classify_move};
 use super::renames::old_paths;
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
-use crate::model::{ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Diagnostic, ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -255,9 +255,11 @@ impl CommitPlanner<'_> {
         };
         let path = with_slashes(&self.tracked.path);
         let names = wording::list(deleted);
-        self.job.notes.diagnostics.note(format!(
-            "schemas outside `{path}` were deleted: {names}; {check} covers them"
-        ));
+        let note = format!("schemas outside `{path}` were deleted: {names}; {check} covers them");
+        self.job
+            .notes
+            .diagnostics
+            .push(Diagnostic::suggestion(note));
         Ok(())
     }
 

@@ -405,7 +405,7 @@ impl FileSet {
             let errors = errors_by_file.entry(Arc::clone(&error.file)).or_default();
             if errors.is_empty() || !has_many_files {
                 errors.push(InputError {
-                    may_be_from_dependency: error.is_undeclared_type
+                    may_be_from_dependency: error.undeclared_type.is_some()
                         && users_of_dependencies.contains(&*error.file),
                     ..self.to_input_error(error, input)
                 });
