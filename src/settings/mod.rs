@@ -14,4 +14,4 @@ mod buf;
 pub use buf::{BufRule, Translation};
 pub use file::{FILE_NAME, NEW_FILE, parse};
 pub use layer::{NonBlank, Settings};
-pub use selection::Selection;
+pub use selection::{Selection, are_same_sources};

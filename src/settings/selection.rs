@@ -467,7 +467,7 @@ fn is_within(path: &Path, outer: &Path) -> bool {
     absolute_path(outer).is_some_and(|outer| path_below(&outer, path).is_some())
 }
 
-fn are_same_sources(some: &[Source], others: &[Source]) -> bool {
+pub fn are_same_sources(some: &[Source], others: &[Source]) -> bool {
     let mut pairs = some.iter().zip(others);
     some.len() == others.len() && pairs.all(|(one, other)| is_same_source(one, other))
 }

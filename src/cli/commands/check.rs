@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::reports;
@@ -187,9 +188,6 @@ fn note_on_missing_imports(report: &CheckReport) -> Option<String> {
         .subjects
         .iter()
         .flat_map(|result| &result.missing_imports);
-    let mut imports = imports.sorted().dedup().peekable();
-    imports.peek()?;
-
     let mut texts = ReportView::Check(report).all_notes();
     texts.extend(
         report
@@ -197,8 +195,13 @@ fn note_on_missing_imports(report: &CheckReport) -> Option<String> {
             .filter(|finding| *finding.rule == not_compared::RULE)
             .map(|finding| finding.description.message.clone()),
     );
-    let names =
-        wording::list(imports.filter(|import| !texts.iter().any(|text| text.contains(*import))));
+    let mentioned: HashSet<_> = texts
+        .iter()
+        .flat_map(|text| text.split('`'))
+        .map(|span| Path::new(span).file_name())
+        .collect();
+    let unmentioned = imports.filter(|import| !mentioned.contains(&Path::new(import).file_name()));
+    let names = wording::list(unmentioned.sorted().dedup());
     let note = format!(
         "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"
     );

@@ -4,7 +4,7 @@ use anyhow::Error;
 use itertools::Itertools;
 
 use super::batch::run_all;
-use super::projects;
+use super::projects::Project;
 use super::setup::{RunReport, named_files, with_settings};
 use crate::check::Progress;
 use crate::cli::args::AuditArgs;
@@ -51,8 +51,7 @@ pub fn audit_layout(args: &AuditArgs) -> AuditLayout {
     }
 }
 
-/// Runs the audit with the settings and accepted breaks above its path. If the versions are in several
-/// projects, the last one counts, like the proposed version of a check.
+/// Runs the audit with the settings and accepted breaks above its path.
 fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<AuditReport> {
     let mut template = args.comparison.template();
     template.shown_versions = shown_versions(args);
@@ -62,8 +61,8 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
         template.explained_versions = output::MAX_HTML_VERSIONS;
     }
 
-    let project = match projects::split(&args.history, &args.comparison, &template.inputs) {
-        Ok(mut projects) => projects.pop().expect("there is at least one project"),
+    let project = match Project::for_audit(&args.history, &args.comparison, &template.inputs) {
+        Ok(project) => project,
         Err(error) => return Ok(AuditReport::failed(error)),
     };
     match project.accept_files(&args.comparison, &template.inputs) {

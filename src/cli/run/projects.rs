@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 use crate::cli::args::{ComparisonArgs, Denial};
 use crate::model::{AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result};
-use crate::settings::{self, FILE_NAME, Settings};
+use crate::settings::{self, FILE_NAME, Settings, are_same_sources};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, settings_place};
 use crate::vfs::{relative_to_here, repository_top};
 
@@ -52,6 +52,26 @@ impl Project {
             settings: args.config.clone().or(nearest),
             arguments: arguments.to_vec(),
         })
+    }
+
+    /// Returns the project of the last version, as if that were checked. The baseline of a subject belongs to
+    /// the subject's project, wherever it is.
+    pub fn for_audit(history: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Result<Self> {
+        let here = Self::here(args, inputs)?;
+        // A `--config` can be a pipe, which must only be read once.
+        let local = if args.config.is_some() {
+            Settings::default()
+        } else {
+            parse_leniently(here.settings.as_deref(), inputs)
+        };
+        if local
+            .subjects()
+            .any(|subject| are_same_sources(&subject.against, history))
+        {
+            return Ok(here);
+        }
+        let last = &history[history.len().saturating_sub(1)..];
+        Ok(split(last, args, inputs)?.pop().unwrap_or(here))
     }
 
     /// Returns the source of the applicable accepted breaks, if any. `inputs` must come from the

@@ -25,7 +25,7 @@ pub use element::{Aspect, ElementId};
 pub use error::LinkError;
 pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
 pub use ids::{EnumId, FileId, MessageId, ServiceId, Target};
-pub use names::{is_name, is_short_for, is_word};
+pub use names::{is_name, is_short_for, is_word, possible_full_names, scopes};
 pub use pool::{EnumsByValue, Pool, Schema};
 pub use reserved::Reserved;
 pub use root::strip_package;

@@ -28,3 +28,15 @@ pub fn is_word(byte: u8) -> bool {
     };
     TABLE[usize::from(byte)]
 }
+
+/// Returns `name` and the scopes around it: `shop.v1.Order`, `shop.v1` and `shop`.
+pub fn scopes(name: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(name), |scope| Some(scope.rsplit_once('.')?.0))
+}
+
+/// Returns the full names that `name` could resolve to in `scope`, innermost first.
+pub fn possible_full_names(name: &str, scope: &str) -> impl Iterator<Item = String> {
+    scopes(scope)
+        .map(move |scope| format!("{scope}.{name}"))
+        .chain([name.to_owned()])
+}

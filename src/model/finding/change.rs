@@ -99,9 +99,10 @@ impl Change {
         changes
     }
 
-    /// Whether this only pins an unchanged property of another declaration, on which an accepted break depends.
+    /// Whether this only pins an unchanged type, or property of another declaration, on which an accepted break depends.
     pub(crate) fn is_precondition(&self) -> bool {
-        self.property.element().is_some() && self.values.old == self.values.new
+        (self.property == Property::Type || self.property.element().is_some())
+            && self.values.old == self.values.new
     }
 
     pub(crate) fn kind(&self) -> ChangeKind {

@@ -129,13 +129,13 @@ impl<'a> Item<'a> {
     /// Lists the changed properties of the declaration itself.
     fn list_changes(self) -> String {
         let changes = self.finding.changes.iter();
-        let own = changes.filter(|change| match change.property {
+        let listed = changes.filter(|change| match change.property {
             Property::Inside(_) => false,
             // A map is only `repeated` in its descriptor.
             Property::Label => *self.finding.rule != map_changed::RULE,
             _ => true,
         });
-        own.map(describe_change).join("; ")
+        listed.map(describe_change).join("; ")
     }
 
     /// Returns the finding's message, with what the report of a check shows beside it.

@@ -74,7 +74,7 @@ impl Names {
             ("removed", r"^\w+ `(?<old>mill[\w.]+)` was removed"),
             (
                 "renamed",
-                r"`(?<old>mill[\w.]+)` was (removed or )?renamed to `(?<new>[\w.]+)`",
+                r"`(?<old>mill[\w.]+)` was (removed or )?renamed to `(?<new>mill[\w.]+)`",
             ),
         ];
         let mut verbs = Vec::new();

@@ -24,7 +24,8 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ProblemKind::Unresolvable(reason) => Description::new(
             format!("`{element}` cannot be read ({reason})"),
             "fix its definition or aliases",
-        ),
+        )
+        .or("if its default has a field that was renamed, restore the name of that field"),
         ProblemKind::Root => Description::new(
             format!("the schema changed from {old} to {new}"),
             "restore the type",

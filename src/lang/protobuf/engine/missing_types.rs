@@ -10,7 +10,9 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::compiler::OPTION_FILES;
-use crate::compiler::schema::{Aspect, ElementId, Import, ImportKind, MessageId, Pool, Service};
+use crate::compiler::schema::{
+    Aspect, ElementId, File, Import, ImportKind, MessageId, Pool, Service, possible_full_names,
+};
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
 use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
@@ -88,28 +90,45 @@ pub fn new_imports(OldNew { old, new }: OldNew<&FileSet>) -> Vec<String> {
     let old_imports: HashSet<_> = old.imports().map(|import| &import.written).collect();
     let old_types: HashSet<_> = old.pool().unknown_types().collect();
     let pool = new.pool();
-    first_users(pool)
+    users_of_newly_unknown_types(OldNew { old, new })
         .into_iter()
-        .filter(|(unknown, _)| !old_types.contains(unknown.type_name))
+        // Under another file name, such as `v2.proto`, all unknown types look new.
+        .filter(|(unknown, _)| {
+            old.texts.contains_key(unknown.file) || !old_types.contains(unknown.type_name)
+        })
         .map(|(_, user)| pool.file(user))
         .unique()
         .filter(|&file| new.is_own(file))
-        .flat_map(|file| &pool[file].imports)
-        .filter(|import| import.is_missing && !new.is_broken(&import.path))
-        .filter(|import| !old_imports.contains(&import.written) && !supplies_options(import))
+        .flat_map(|file| missing_imports_of_types(&pool[file]))
+        .filter(|import| !old_imports.contains(&import.written) && !new.is_broken(&import.path))
         .map(|import| import.written.to_string())
         .collect()
 }
 
-/// Whether a missing import is there for its options. Only its name can tell, as in `acme/options.proto`.
-fn supplies_options(import: &Import) -> bool {
-    let path = &*import.written;
-    import.kind == ImportKind::Option
-        || OPTION_FILES.iter().any(|known| known.path == path)
-        || matches!(
-            path.rsplit('/').next(),
-            Some("options.proto" | "annotations.proto")
-        )
+/// Returns the missing imports that may declare the unknown types of `file`. Only its name suggests that an
+/// import supplies options, so `shipping/options.proto` counts if there is no other candidate.
+fn missing_imports_of_types(file: &File) -> Vec<&Import> {
+    const OPTION_NAMES: [&str; 4] = [
+        "options.proto",
+        "annotations.proto",
+        "nanopb.proto",
+        "scalapb.proto",
+    ];
+    let missing = file
+        .imports
+        .iter()
+        .filter(|import| import.is_missing && import.kind != ImportKind::Option);
+    let (of_options, others): (Vec<_>, Vec<_>) = missing.partition(|import| {
+        let known = OPTION_FILES.iter().map(|known| known.path);
+        known
+            .chain(OPTION_NAMES)
+            .any(|end| import.written.ends_with(end))
+    });
+    if others.is_empty() {
+        of_options
+    } else {
+        others
+    }
 }
 
 /// Reports the services in the libraries that the new version lacks. A deleted package that a forgotten
@@ -237,16 +256,6 @@ fn scope_of(pool: &Pool, user: ElementId) -> &str {
         ElementId::Method(service, _) => &pool[service].name,
         _ => "",
     }
-}
-
-/// Returns the full names that `name` could resolve to in `scope`, innermost first.
-fn possible_full_names(name: &str, scope: &str) -> impl Iterator<Item = String> {
-    let scopes = std::iter::successors(Some(scope), |scope| {
-        scope.rsplit_once('.').map(|(outer, _)| outer)
-    });
-    scopes
-        .map(move |scope| format!("{scope}.{name}"))
-        .chain([name.to_owned()])
 }
 
 /// Maps the full name of each old type to its file. Broken, excluded, test and third-party files

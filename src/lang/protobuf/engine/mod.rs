@@ -312,8 +312,10 @@ impl Engine for Arc<ProtobufEngine> {
     }
 
     fn new_missing_imports(&self, proposed: usize) -> Vec<String> {
-        let indices = OldNew::from([proposed.saturating_sub(1), proposed]);
-        let files = indices.map(|index| self.sources(index)).both();
+        let old = proposed
+            .checked_sub(1)
+            .map_or(Some(&self.no_files), |index| self.sources(index));
+        let files = OldNew::from([old, self.sources(proposed)]).both();
         files.map(missing_types::new_imports).unwrap_or_default()
     }
 

@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use super::resolver::{ImportResolver, NamedFile};
 use super::tree::TreePlace;
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
-use crate::compiler::schema::LinkError;
+use crate::compiler::schema::{LinkError, possible_full_names, scopes};
 use crate::compiler::{self, Declarations, Span, SyntaxError, import_root, link};
 use crate::lang::protobuf::{BrokenFile, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
@@ -503,31 +503,48 @@ impl LoadedFiles {
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
         files.prefix = self.prefix;
-        for error in link_errors.iter_mut().take(MAX_ERRORS) {
-            error.help = help_for_namesake(error, &files, resolver).or(error.help.take());
+        let by_file = link_errors.chunk_by_mut(|one, next| one.file == next.file);
+        for errors in by_file.take(MAX_ERRORS) {
+            suggest_namesakes(errors, &files, resolver);
         }
         files.add_errors(self.broken_files, link_errors, input);
         files
     }
 }
 
-/// Returns the help for a type that is undeclared because an import matches several files. The linker only
+/// Sets the help for the types that one file lacks because an import matches several files. The linker only
 /// knows the one that was taken.
-fn help_for_namesake(
-    error: &LinkError,
-    files: &FileSet,
-    resolver: &ImportResolver<'_>,
-) -> Option<String> {
-    let type_name = error.undeclared_type.as_ref()?;
-    let file = files
-        .pool()
-        .files
+fn suggest_namesakes(errors: &mut [LinkError], files: &FileSet, resolver: &ImportResolver<'_>) {
+    const MAX_NESTING: usize = 4;
+
+    let mut linked = files.pool().files.iter();
+    let Some(file) = linked.find(|file| file.name == errors[0].file) else {
+        return;
+    };
+    let mut namesakes = Vec::new();
+    for import in &file.imports {
+        if let Some(taken) = files.texts.get(&import.path) {
+            namesakes.extend(resolver.namesakes(&import.written, &taken.origin));
+        }
+    }
+    let by_type: HashMap<_, _> = namesakes
         .iter()
-        .find(|file| file.name == error.file)?;
-    file.imports.iter().find_map(|import| {
-        let taken = &files.texts.get(&import.path)?.origin;
-        resolver.suggest_namesake(&import.written, taken, type_name)
-    })
+        .flat_map(|other| other.types.iter().map(move |name| (&**name, other)))
+        .collect();
+
+    for error in errors {
+        // The type can be nested, like `ferry.Trip.Leg`.
+        let outer_names = error
+            .undeclared_type
+            .iter()
+            .flat_map(|name| scopes(name.trim_start_matches('.')).take(MAX_NESTING));
+        let namesake = outer_names
+            .flat_map(|name| possible_full_names(name, &file.package))
+            .find_map(|name| by_type.get(&*name));
+        if let Some(namesake) = namesake {
+            error.help = Some(namesake.help.clone());
+        }
+    }
 }
 
 /// Reads and parses files in parallel, and returns each with its result.

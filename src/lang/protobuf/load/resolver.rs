@@ -29,7 +29,6 @@ use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
     is_in_git_directory, path_below, relative_to_here, shell_quote,
 };
-use crate::wording::simple_name;
 
 /// Resolves imports for a single input.
 pub struct ImportResolver<'a> {
@@ -48,13 +47,21 @@ pub struct ImportResolver<'a> {
     own_files: HashSet<TreePlace>,
     /// Caches the canonical location for each other lookup, or `None` if no file exists there.
     lookups: Cache<TreePlace, Option<TreePlace>>,
-    /// Caches the packages and simple type names of a file.
+    /// Caches the packages and simple type names for [`Self::have_related_types`].
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
 }
 
 struct ImportDirectory {
     place: TreePlace,
     owner: ImportPathOwner,
+}
+
+/// Another file that an import could mean.
+pub struct Namesake {
+    /// The full names of its top-level types.
+    pub types: Vec<String>,
+    /// How to select it.
+    pub help: String,
 }
 
 /// A file within a directory input.
@@ -186,33 +193,31 @@ impl<'a> ImportResolver<'a> {
         index.files.find_in_other_case(import)
     }
 
-    /// Suggests an `-I` directory in which `import` is another file than the `taken` one, and declares a type
-    /// like `type_name`.
-    pub fn suggest_namesake(
-        &self,
-        import: &str,
-        taken: &Origin,
-        type_name: &str,
-    ) -> Option<String> {
+    /// Returns the first few readable files besides the `taken` one whose paths end with `import`.
+    pub fn namesakes(&self, import: &str, taken: &Origin) -> Vec<Namesake> {
         const MAX_CANDIDATES: usize = 50;
 
-        // The scan only finds outer types, such as `Trip` in `ferry.Trip.Leg`.
-        let outer = type_name
-            .split('.')
-            .find(|part| part.starts_with(char::is_uppercase))
-            .unwrap_or(simple_name(type_name));
-        let TreeIndex { top, files, .. } = self.file_index().ok()??;
-        let top = self.place_of(&top.path).ok()?;
-        files.import_roots(import).take(MAX_CANDIDATES).find_map(|root| {
+        let Ok(Some(TreeIndex { top, files, .. })) = self.file_index() else {
+            return Vec::new();
+        };
+        let namesake = |root| {
+            let top = self.place_of(&top.path).ok()?;
             let file = self.look_up(&top.join(&[root, import].concat())).ok()??;
-            let other = self.source_text(&file).ok()?.origin;
-            if other == *taken || !self.name_parts(&file).ok()?.contains(outer) {
-                return None;
-            }
+            let text = self
+                .source_text(&file)
+                .ok()
+                .filter(|text| text.origin != *taken)?;
             let root = Path::new(".").join(self.input_tree().path_to_read(&top.join(root).path));
             let root = shell_quote(&with_slashes(&relative_to_here(&root)));
-            Some(format!("the import `{import}` was resolved to `{taken}`; to use `{other}`, pass `-I {root}`"))
-        })
+            let help = format!(
+                "the import `{import}` was resolved to `{taken}`; to use `{}`, pass `-I {root}` before any other `-I`",
+                text.origin
+            );
+            let types = compiler::scan_type_names(&text.read().ok()?);
+            Some(Namesake { types, help })
+        };
+        let roots = files.import_roots(import).take(MAX_CANDIDATES);
+        roots.filter_map(namesake).collect()
     }
 
     /// Returns a handle to a file's text.
@@ -508,16 +513,15 @@ impl<'a> ImportResolver<'a> {
 
     /// Whether two files share their package or the name of a type, or one of them declares no types.
     fn have_related_types(&self, one: &TreePlace, other: &TreePlace) -> Result<bool> {
-        let [one, other] = [self.name_parts(one)?, self.name_parts(other)?];
+        let name_parts = |file| {
+            cached(&self.name_parts, file, || {
+                let names = compiler::scan_type_names(&self.source_text(file)?.read()?);
+                let parts = names.iter().flat_map(|name| name.rsplitn(2, '.'));
+                Ok(Arc::new(parts.map(str::to_owned).collect()))
+            })
+        };
+        let [one, other] = [name_parts(one)?, name_parts(other)?];
         Ok(one.is_empty() || other.is_empty() || !one.is_disjoint(&other))
-    }
-
-    fn name_parts(&self, file: &TreePlace) -> Result<Arc<HashSet<String>>> {
-        cached(&self.name_parts, file, || {
-            let names = compiler::scan_type_names(&self.source_text(file)?.read()?);
-            let parts = names.iter().flat_map(|name| name.rsplitn(2, '.'));
-            Ok(Arc::new(parts.map(str::to_owned).collect()))
-        })
     }
 
     /// Searches the index for paths ending with `import`, and returns the closest match to `importer`.

@@ -263,9 +263,9 @@ impl<'a> AvroCollector<'a> {
 
             // Avoid a duplicate if the violation was created from this same change. A field that switched to
             // another type is always listed, so that accepting it accepts no other field.
-            let is_own = |own: &Change| {
-                own.values == change.values
-                    && (own.property != Property::UsedType || edit.element == violation.element)
+            let is_own = |first: &Change| {
+                first.values == change.values
+                    && (first.property != Property::UsedType || edit.element == violation.element)
             };
             if violation.changes.first().is_some_and(is_own) {
                 continue;
