@@ -39,7 +39,7 @@ jobs:
           .ci/pypi-readme "$GITHUB_REPOSITORY" "$GITHUB_REF_NAME" < README.md > "$RUNNER_TEMP/README.md"
           cp "$RUNNER_TEMP/README.md" README.md
           # A published README cannot be changed.
-          if grep -F "no published release" README.md; then exit 1; fi
+          if grep -F "Nothing is published yet" README.md; then exit 1; fi
       - name: Build the wheel and the archive
         run: |
           rustup target add "$TARGET"

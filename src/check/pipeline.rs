@@ -1,11 +1,7 @@
-//! Runs the stages from a subject to its report.
+//! Runs the [stages](super) from a subject to its report.
 //!
-//! 1. *Plan* which versions to compare, and *load* them as histories.
-//! 2. *Compare* the proposed version with the existing ones, which yields violations.
-//! 3. *Evaluate* what the registry would do, if there is one.
-//! 4. *Merge* the violations of one change, and *describe* them as a finding.
-//!
-//! A check runs stages 2 to 4 for the last version of a history, and an audit for each version in turn.
+//! A history is planned and loaded once. A check runs the later stages for its last version, and an audit for
+//! each version in turn.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

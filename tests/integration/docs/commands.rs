@@ -45,9 +45,10 @@ impl Shell {
         let programs = Path::new(env!("CARGO_BIN_EXE_protoward"))
             .parent()
             .expect("its directory");
+        let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
         let path = env::var_os("PATH").unwrap_or_default();
         let path = env::join_paths(
-            [programs.to_owned()]
+            [programs.to_owned(), protoc.with_file_name("")]
                 .into_iter()
                 .chain(env::split_paths(&path)),
         );
@@ -147,6 +148,39 @@ fn commands_have_the_documented_output() {
             assert!(!is_guide, "{}: no command", page.path.display());
         }
     }
+}
+
+/// Covers the examples that show no output, and so are not in `console` blocks.
+#[test]
+fn the_other_examples_in_the_readme_work() {
+    let readme = Page::read("README.md").text;
+    let between = |start, end| {
+        let (_, rest) = readme.split_once(start).expect(start);
+        rest.split(end).next().expect(end)
+    };
+    let mut shell = Shell::new();
+
+    let report = shell.run(&format!("protoward {}", between("cargo run -- ", "\n")));
+    assert!(
+        shell.exit == 1 && report.contains("2 breaking changes"),
+        "{report}"
+    );
+
+    let completions = format!(
+        "protoward completions {}",
+        between("`protoward completions ", "`")
+    );
+    assert_eq!(
+        shell.run(&completions),
+        Page::read("completions/protoward.bash").text
+    );
+
+    shell.run("cp examples/grpc/new/orders.proto examples/grpc/old && git add .");
+    let report = shell.run(between("#!/bin/sh\nexec ", "\n"));
+    assert!(
+        shell.exit == 1 && report.contains("2 breaking changes"),
+        "{report}"
+    );
 }
 
 #[test]

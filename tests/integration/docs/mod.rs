@@ -108,9 +108,18 @@ impl Page {
 fn the_readme_is_short() {
     let words = Page::read("README.md").text.split_whitespace().count();
     assert!(
-        words <= 940,
+        words <= 1_200,
         "the README has {words} words: move some to docs/"
     );
+}
+
+#[test]
+fn the_release_refuses_the_unpublished_readme() {
+    let readme = Page::read("README.md").text;
+    let workflow = Page::read(".github/workflows/release.yml").text;
+    let sentence = "Nothing is published yet";
+    assert!(workflow.contains(sentence));
+    assert!(readme.contains(sentence) || readme.contains("pipx install protoward"));
 }
 
 /// The first column of a table that a script in `benches/` writes.

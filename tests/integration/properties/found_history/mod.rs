@@ -1,4 +1,11 @@
-//! A transitive check of a history in git has the findings of loading every version in full.
+//! Compares transitive checks in git with loading every version in full, on a fixed sample of histories.
+//!
+//! The two do not always agree, so this is a regression test: the first [`SAMPLE_SIZE`] histories have only the
+//! [known differences](known_difference). Later ones have more. This counts them in 2,000 runs:
+//!
+//! ```sh
+//! PROTOWARD_TEST_HISTORIES=500 cargo test --test integration found_history -- --nocapture
+//! ```
 //!
 //! The generator knows which types are the same. So the oracle gets each version with the types under
 //! their final names, and needs to recognize neither moves nor renames.
@@ -13,28 +20,29 @@ use protoward::{Direction, Profile, Source, Subject};
 use serde_json::json;
 
 use crate::support::only_subject;
-use crate::support::random::{Random, is_small_sample, repeat, sample};
+use crate::support::random::{Random, is_small_sample, sample};
 use crate::support::scratch::Scratch;
 
 const COMMIT_COUNT: usize = 14;
+const SAMPLE_SIZE: usize = 120;
 
 #[test]
-fn protobuf_histories_have_the_findings_of_a_full_load() {
+fn sampled_protobuf_histories_have_only_known_differences() {
     compare_with_oracle(Language::Protobuf, Scope::Repository);
 }
 
 #[test]
-fn protobuf_subdirectories_have_the_findings_of_a_full_load() {
+fn sampled_protobuf_subdirectories_have_only_known_differences() {
     compare_with_oracle(Language::Protobuf, Scope::Subdirectory);
 }
 
 #[test]
-fn protobuf_roots_have_the_findings_of_a_full_load() {
+fn sampled_protobuf_roots_have_only_known_differences() {
     compare_with_oracle(Language::Protobuf, Scope::Root);
 }
 
 #[test]
-fn avro_histories_have_the_findings_of_a_full_load() {
+fn sampled_avro_histories_have_only_known_differences() {
     compare_with_oracle(Language::Avro, Scope::Repository);
 }
 
@@ -48,10 +56,14 @@ enum Scope {
     Root,
 }
 
+#[expect(clippy::print_stdout, reason = "the count is a measurement")]
 fn compare_with_oracle(language: Language, scope: Scope) {
     let mut needed_history = 0;
-    let mut seed = 0;
-    repeat(sample(120), |random| {
+    let mut different = 0;
+    let count = std::env::var("PROTOWARD_TEST_HISTORIES")
+        .map_or(sample(SAMPLE_SIZE), |text| text.parse().expect("a number"));
+    for seed in 0..count {
+        let random = &mut Random::new(seed as u64);
         let scratch = Scratch::with_repository();
         let versions = commit_history(&scratch, language, random);
         let proposed = versions.last().expect("a version");
@@ -60,18 +72,23 @@ fn compare_with_oracle(language: Language, scope: Scope) {
         let plain = failing("FULL");
         let expected = &plain | &new_breaks(&versions, scope);
         needed_history += usize::from(expected != plain);
-        let expected = &expected ^ &known_difference(language, scope, seed);
-        seed += 1;
+        let found = failing("FULL_TRANSITIVE");
+        different += usize::from(found != expected);
+        if seed >= SAMPLE_SIZE {
+            continue;
+        }
 
         let path = scratch.path.display();
-        assert_eq!(failing("FULL_TRANSITIVE"), expected, "in {path}");
+        let expected = &expected ^ &known_difference(language, scope, seed);
+        assert_eq!(found, expected, "seed {seed}, in {path}");
 
         for major in 1..=2 {
             let commit = format!("main~{}", 1 + random.below(COMMIT_COUNT - 1));
             scratch.git("repo", &["tag", &format!("v{major}.0.0"), &commit]);
         }
         assert_eq!(failing("FULL_TRANSITIVE"), expected, "with tags, in {path}");
-    });
+    }
+    println!("{different} of {count} histories differ");
     assert!(
         is_small_sample() || needed_history > sample(10),
         "only {needed_history} cases needed the history"
@@ -79,7 +96,7 @@ fn compare_with_oracle(language: Language, scope: Scope) {
 }
 
 /// Returns the elements on which the check disagrees with the oracle, for a reason that
-/// `docs/reference/inputs.md` lists. Seeds from 140 on have further differences.
+/// `docs/reference/inputs.md` lists. Each has a scenario in `histories/known-differences/`.
 fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<String> {
     let element = match (language, scope, seed) {
         // A switch to a message of the same name in another package fails as a reused number.
