@@ -1,6 +1,6 @@
 //! Runs the [stages](super) from a subject to its report.
 //!
-//! A history is planned and loaded once. A check runs the later stages for its last version, and an audit for
+//! A history is planned and loaded once. A check runs the remaining stages for its last version, and an audit for
 //! each version in turn.
 
 use std::cmp::Reverse;

@@ -9,3 +9,11 @@ pub static RULE: Rule = rule!(ADDED, Info, "a declaration was added");
 pub fn describe(noun: &str, name: &str) -> Description {
     Description::new(format!("{noun} `{name}` was added"), "")
 }
+
+/// Describes another declaration of a name that the old version already has.
+pub fn describe_copy(noun: &str, name: &str, file: &str) -> Description {
+    Description::new(
+        format!("{noun} `{name}` is now also declared in `{file}`"),
+        "",
+    )
+}

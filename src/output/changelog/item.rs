@@ -122,6 +122,7 @@ impl<'a> Item<'a> {
         changes.first().is_some_and(|first| match first.property {
             Property::Content | Property::Inside(_) | Property::UnionMember => false,
             Property::Option(_) | Property::Oneof | Property::Reserved => *level == Level::Info,
+            Property::File if first.values.old.is_none() => false,
             _ => first.values.old != first.values.new,
         })
     }

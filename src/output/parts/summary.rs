@@ -11,7 +11,7 @@ use super::scope::{self, ComparedScope};
 use super::verdict::VerdictSentence;
 use super::view::{ReportView, ResultView};
 use super::{listing, words};
-use crate::model::rules::{file_skipped, settings_changed};
+use crate::model::rules::{added, file_skipped, settings_changed};
 use crate::model::{
     ChangeKind, Diagnostics, Finding, Level, Origin, Property, Rejection, SubjectResult, Summary,
     UpgradeOrder, Verdict,
@@ -495,6 +495,7 @@ impl PassingCounts {
                 (Severity::Info, Level::Info) => match finding.kind() {
                     ChangeKind::Addition => counts.additions += 1,
                     ChangeKind::Removal => counts.removals += 1,
+                    ChangeKind::Other if *finding.rule == added::RULE => counts.additions += 1,
                     ChangeKind::Other if is_reservation(finding) => reservations += 1,
                     ChangeKind::Other => counts.edits += 1,
                 },

@@ -59,7 +59,7 @@ def documented_commands():
     """Yields the directory and the arguments of each documented command, without output options."""
     for page in [*(ROOT / "tests/data/cmd").glob("*.md"), ROOT / "README.md"]:
         inputs = page.with_suffix(".in")
-        for line in re.findall(r"^\$ protoward ([^|\n]+)", page.read_text(), re.MULTILINE):
+        for line in re.findall(r"^\$ protoward ([^|>\n]+)", page.read_text(), re.MULTILINE):
             args = shlex.split(re.sub(r"--(format|output) \S+", "", line))
             yield inputs if inputs.is_dir() else ROOT, args
 

@@ -152,7 +152,7 @@ fn commands_have_the_documented_output() {
 
 /// Covers the examples that show no output, and so are not in `console` blocks.
 #[test]
-fn the_other_examples_in_the_readme_work() {
+fn readme_commands_without_output_do_what_the_text_says() {
     let readme = Page::read("README.md").text;
     let between = |start, end| {
         let (_, rest) = readme.split_once(start).expect(start);
@@ -181,6 +181,14 @@ fn the_other_examples_in_the_readme_work() {
         shell.exit == 1 && report.contains("2 breaking changes"),
         "{report}"
     );
+
+    let mut run_inline = |command| {
+        assert!(readme.contains(&format!("`{command}`")), "{command}");
+        shell.run(command)
+    };
+    assert!(run_inline("protoward diff").starts_with("Breaking"));
+    assert!(run_inline("protoward accept --reason TEXT").contains("2 accepted breaks"));
+    assert!(run_inline("protoward init").contains("protoward.toml"));
 }
 
 #[test]

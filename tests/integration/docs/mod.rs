@@ -114,7 +114,7 @@ fn the_readme_is_short() {
 }
 
 #[test]
-fn the_release_refuses_the_unpublished_readme() {
+fn the_release_workflow_looks_for_a_sentence_of_the_readme() {
     let readme = Page::read("README.md").text;
     let workflow = Page::read(".github/workflows/release.yml").text;
     let sentence = "Nothing is published yet";

@@ -334,8 +334,14 @@ impl AvroPlanner<'_> {
                 continue;
             };
             self.add_pair(None, new);
-            if !renamed.contains(&added.element()) {
-                self.report(&added::RULE, added, added::describe, Change::added);
+            if added.name.is_some_and(|name| !exclusive.new.contains(name)) {
+                let file = added.file_name();
+                let describe = |noun: &str, name: &str| added::describe_copy(noun, name, &file);
+                let change = Change::added(Property::File, &file);
+                self.report(&added::RULE, added, describe, change);
+            } else if !renamed.contains(&added.element()) {
+                let change = Change::added(Property::Name, added.element());
+                self.report(&added::RULE, added, added::describe, change);
             }
         }
         let deleted = &exclusive.old;
@@ -350,7 +356,8 @@ impl AvroPlanner<'_> {
                         (used != name).then(|| definition.references())
                     })
                 };
-                self.report(&message_removed::RULE, removed, describe, Change::removed);
+                let change = Change::removed(Property::Name, removed.element());
+                self.report(&message_removed::RULE, removed, describe, change);
             }
         }
     }
@@ -476,12 +483,12 @@ impl AvroPlanner<'_> {
         rule: &'static Rule,
         avro_type: &VersionedType<'_>,
         describe: impl Fn(&str, &str) -> Description,
-        change: fn(Property, String) -> Change,
+        change: Change,
     ) {
         let name = avro_type.element();
         let mut violation = FileViolation::file_level(rule, &name, describe("schema", &name))
             .affecting([avro_type.to_source_file()]);
-        violation.changes.push(change(Property::Name, name));
+        violation.changes.push(change);
         if let Some(definition) = avro_type.definition {
             violation = violation.in_file(&definition.index.files[definition.file].origin);
         }

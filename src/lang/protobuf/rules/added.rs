@@ -2,15 +2,20 @@
 //!
 //! This rule is shared by all languages. See `model/rules/ADDED.md`.
 
+use std::cell::LazyCell;
+
+use foldhash::HashSet;
+
 use super::prelude::*;
 pub use crate::model::rules::added::RULE;
-use crate::model::rules::added::describe;
+use crate::model::rules::added::{describe, describe_copy};
 
 /// Reports the additions that no other rule reports.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     if !violations.wants(&RULE) {
         return;
     }
+    let old_names = LazyCell::new(|| declared_names(diff.pools.old));
     for edit in diff.edits() {
         if is_plain_addition(edit, violations) {
             // An added declaration has no location to point to in the old version.
@@ -18,16 +23,29 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
                 containers: OldNew::default(),
                 ..edit.node
             };
-            let changes = edit.changes.clone();
-            violations.add(Violation::about(
-                &RULE,
-                diff.pools,
-                node,
-                changes,
-                |context| describe(context.node.noun(), context.element),
-            ));
+            let violation = if let (Some(copy), Some(name)) =
+                (edit.added(), edit.change(&Property::Name))
+                && old_names.contains(name.texts().new)
+            {
+                let pool = diff.pools.new;
+                let changes = vec![Change::added(Property::File, &pool[pool.file(copy)].name)];
+                Violation::about(&RULE, diff.pools, node, changes, |context| {
+                    describe_copy(context.node.noun(), context.element, context.values().new)
+                })
+            } else {
+                Violation::about(&RULE, diff.pools, node, edit.changes.clone(), |context| {
+                    describe(context.node.noun(), context.element)
+                })
+            };
+            violations.add_explaining(violation, edit.located_changes());
         }
     }
+}
+
+fn declared_names(pool: &Pool) -> HashSet<&str> {
+    let services = pool.services.iter().map(|service| &*service.name);
+    let names: HashSet<_> = pool.type_names().chain(services).collect();
+    &names - &pool.unknown_types().collect()
 }
 
 /// Whether an edit is an addition that no more specific violation covers.

@@ -1,7 +1,8 @@
 //! Compares transitive checks in git with loading every version in full, on a fixed sample of histories.
 //!
 //! The two do not always agree, so this is a regression test: the first [`SAMPLE_SIZE`] histories have only the
-//! [known differences](known_difference). Later ones have more. This counts them in 2,000 runs:
+//! [known differences](known_difference). Later ones have more. Like other slow tests, `cargo test` runs only a
+//! part. To count the differences in 2,000 runs, add up the four numbers that this prints:
 //!
 //! ```sh
 //! PROTOWARD_TEST_HISTORIES=500 cargo test --test integration found_history -- --nocapture
@@ -86,7 +87,11 @@ fn compare_with_oracle(language: Language, scope: Scope) {
             let commit = format!("main~{}", 1 + random.below(COMMIT_COUNT - 1));
             scratch.git("repo", &["tag", &format!("v{major}.0.0"), &commit]);
         }
-        assert_eq!(failing("FULL_TRANSITIVE"), expected, "with tags, in {path}");
+        assert_eq!(
+            failing("FULL_TRANSITIVE"),
+            expected,
+            "seed {seed} with tags, in {path}"
+        );
     }
     println!("{different} of {count} histories differ");
     assert!(
