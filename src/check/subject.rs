@@ -38,6 +38,8 @@ pub struct Subject {
     pub(crate) is_brief: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
+    /// Whether the report includes the details that only an accept file needs.
+    pub(crate) is_for_accept: bool,
     /// See [`LoadOptions::names_both_versions`]. Has no effect on a subject from the settings.
     pub(crate) names_both_versions: bool,
     /// The number of most recent versions that an audit's reports show in a grid. The matrix then only

@@ -65,8 +65,15 @@ impl<'a> Suppressor<'a> {
         }
         let violations = || std::iter::once(group.main()).chain(group.errors_and_warnings());
 
+        // A rename applies to every field, so only a switch lists them.
+        let nodes = || violations().map(|leveled| &leveled.violation.node);
+        let mut fields = Vec::new();
+        if self.subject.is_for_accept && nodes().any(|node| node.is_about_switch()) {
+            fields.extend(nodes().flat_map(|node| node.switched_fields()));
+        }
         let changes = violations()
             .flat_map(|leveled| &leveled.violation.changes)
+            .chain(&fields)
             .unique_by(|change| (&change.property, &change.values.new));
         // Copies of a declaration with the same change share one finding.
         let files = violations()
@@ -159,7 +166,10 @@ impl<'a> Suppressor<'a> {
         suppression
     }
 
-    /// Returns the accept file that covers one violation in `group`.
+    /// Returns the accept file that covers one violation in `group`, or one of several that do so together.
+    ///
+    /// Each of them must list all changes to the element itself, but changes to other declarations add up. If
+    /// two pull requests each switch one field to another type, the next release has one violation for both.
     fn accept_file_for(
         &mut self,
         leveled: LeveledViolation<'_>,
@@ -174,17 +184,30 @@ impl<'a> Suppressor<'a> {
             return None;
         }
 
-        for (accept_file, accepted) in self.breaks_about(leveled, group) {
+        let changes = leveled.violation.changes.iter();
+        let (direct, indirect): (Vec<_>, Vec<_>) =
+            changes.partition(|change| change.property.element().is_none());
+        let mut breaks = self.breaks_about(leveled, group);
+        breaks.retain(|(accept_file, accepted)| {
             let mut rules = group.violations().map(|other| other.violation.rule);
-            let mut changes = leveled.violation.changes.iter();
-            if rules.contains(&accepted.rule)
-                && changes.all(|change| accepted.changes.iter().any(|known| known.covers(change)))
+            rules.contains(&accepted.rule)
+                && direct.iter().all(|change| accepted.covers(change))
                 && self.is_same_copy(leveled, accept_file, accepted)
-            {
-                return Some(accept_file);
-            }
+        });
+        let mut covering = breaks.first()?;
+
+        let fields = if breaks
+            .iter()
+            .all(|(_, known)| known.lists_switched_fields())
+        {
+            leveled.violation.node.switched_fields()
+        } else {
+            Vec::new()
+        };
+        for change in indirect.into_iter().chain(&fields) {
+            covering = breaks.iter().find(|(_, known)| known.covers(change))?;
         }
-        None
+        Some(covering.0)
     }
 
     /// Returns the accepted breaks for a violation's element and existing version. Also matches the

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::Language;
 use crate::model::{
-    ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location, Origin,
-    Signature, SourceFile, UsedBy, Violation,
+    Change, ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location,
+    Origin, Signature, SourceFile, UsedBy, Violation,
 };
 
 /// A violation in any language.
@@ -83,6 +83,18 @@ pub trait Node: Any + Send + Sync {
     /// The field was renamed, or took the other's number.
     fn other_field_name(&self) -> Option<String> {
         None
+    }
+
+    /// Whether the violation compares two Avro types because fields switched from one to the other. False for
+    /// a renamed type.
+    fn is_about_switch(&self) -> bool {
+        false
+    }
+
+    /// If the violation compares two Avro types with different names, returns a `used_type` change for each
+    /// field that leads to them, up to a limit.
+    fn switched_fields(&self) -> Vec<Change> {
+        Vec::new()
     }
 
     /// Whether the element is a service or a method.

@@ -83,6 +83,7 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
 fn template(args: &CheckArgs, purpose: Purpose) -> Subject {
     let mut template = args.comparison.template();
     template.is_brief = !lists_compatible_changes(args);
+    template.is_for_accept = purpose == Purpose::Accept;
     // The audit of an excluded history suggests `accept history/v2 --against history/v1`.
     let mut baselines = args.against.iter().filter_map(Source::path);
     template.names_both_versions = purpose == Purpose::Accept && baselines.any(Path::exists);

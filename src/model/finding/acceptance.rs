@@ -89,6 +89,19 @@ pub struct AcceptedBreak {
     pub changes: Vec<AcceptedChange>,
 }
 
+impl AcceptedBreak {
+    /// Whether `change` is one of the accepted changes.
+    pub fn covers(&self, change: &Change) -> bool {
+        self.changes.iter().any(|known| known.covers(change))
+    }
+
+    /// Whether the break is only accepted for certain fields, which switched to another type.
+    pub fn lists_switched_fields(&self) -> bool {
+        let mut changes = self.changes.iter();
+        changes.any(|known| known.property.ends_with(".used_type"))
+    }
+}
+
 /// An accepted new value for a property.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
@@ -112,15 +125,22 @@ impl AcceptedChange {
     }
 
     /// Whether `change` sets this property to the accepted value.
-    pub fn covers(&self, change: &Change) -> bool {
+    fn covers(&self, change: &Change) -> bool {
+        let (property, to) = (change.property.to_string(), change.values.new.as_deref());
+
         // If a field switches to a new type, and a later commit deletes the old one, the last release sees a
-        // rename. That is still the accepted break.
+        // rename or a new namespace. That is still the accepted break.
+        if let Some(element) = self.property.strip_suffix("used_type")
+            && property.strip_suffix("package") == Some(element)
+        {
+            let parts = self.to.as_deref().and_then(|name| name.rsplit_once('.'));
+            return to == Some(parts.map_or("", |(namespace, _)| namespace));
+        }
         let as_rename = |property: &str| match property.strip_suffix("used_type") {
             Some(element) => format!("{element}name"),
             None => property.to_owned(),
         };
-        self.to == change.values.new
-            && as_rename(&self.property) == as_rename(&change.property.to_string())
+        self.to.as_deref() == to && as_rename(&self.property) == as_rename(&property)
     }
 }
 

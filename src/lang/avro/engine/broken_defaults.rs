@@ -47,6 +47,7 @@ fn alias_breaks_default(versions: &OldNew<TopLevelSchema>, ignored: &HashSet<Str
     let OldNew { old, new } = versions
         .clone()
         .map(|side| without_defaults(side, ignored).schema);
+    // Without an answer, leave the decision to the full comparison.
     on_large_stack(|| refuses_default(&old, &new) || refuses_default(&new, &old)).unwrap_or(true)
 }
 

@@ -21,8 +21,8 @@ use crate::lang::avro::readability::AvroEncoding;
 use crate::lang::avro::rules::violation::AvroNode;
 use crate::lang::node::{AnyViolation, Element, Fixable, Node, Usage};
 use crate::model::{
-    Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Origin, Signature,
-    SourceFile, UsedBy, UserKind, Violation,
+    Change, Description, ElementKind, Evidence, Fix, FixEffect, Location, OldNew, Origin,
+    Signature, SourceFile, UsedBy, UserKind, Violation,
 };
 use crate::wording::simple_name;
 
@@ -345,6 +345,17 @@ impl Node for EngineNode {
 
     fn fails_for_generated_code(&self) -> bool {
         self.node.fails_for_generated_code
+    }
+
+    fn is_about_switch(&self) -> bool {
+        self.node.switch.iter().any(|switch| !switch.is_rename)
+    }
+
+    fn switched_fields(&self) -> Vec<Change> {
+        match (&self.node.switch, self.pair.schemas()) {
+            (Some(switch), Some(schemas)) => switch.changes(schemas),
+            _ => Vec::new(),
+        }
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {

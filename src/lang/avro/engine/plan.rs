@@ -329,12 +329,26 @@ impl AvroPlanner<'_> {
         }
 
         let renamed = self.renamed_within_users(exclusive);
-        for added in changes.added {
+        self.report_added(&changes.added, &exclusive.new, &renamed);
+        if !self.proposes_one_schema() {
+            self.report_removed(&changes.removed, old_types, &exclusive.old, &renamed);
+        }
+    }
+
+    /// Reports the `types` without an old version, and plans their validation. One whose name is not among
+    /// the `new_names` is a copy.
+    fn report_added(
+        &mut self,
+        types: &[&VersionedType<'_>],
+        new_names: &HashSet<&str>,
+        renamed: &HashSet<String>,
+    ) {
+        for added in types {
             let Some(new) = self.parse(self.versions.new, added) else {
                 continue;
             };
             self.add_pair(None, new);
-            if added.name.is_some_and(|name| !exclusive.new.contains(name)) {
+            if added.name.is_some_and(|name| !new_names.contains(name)) {
                 let file = added.file_name();
                 let describe = |noun: &str, name: &str| added::describe_copy(noun, name, &file);
                 let change = Change::added(Property::File, &file);
@@ -344,11 +358,20 @@ impl AvroPlanner<'_> {
                 self.report(&added::RULE, added, added::describe, change);
             }
         }
-        let deleted = &exclusive.old;
+    }
+
+    /// Reports the `types` without a new version. The help also names the `deleted` types that they used.
+    fn report_removed(
+        &mut self,
+        types: &[&VersionedType<'_>],
+        old_types: &[VersionedType<'_>],
+        deleted: &HashSet<&str>,
+        renamed: &HashSet<String>,
+    ) {
         let named = old_types.iter().filter_map(|old| Some((old.name?, old)));
         let definitions: HashMap<_, _> = named.filter(|(name, _)| deleted.contains(name)).collect();
-        for removed in changes.removed {
-            if !self.proposes_one_schema() && !renamed.contains(&removed.element()) {
+        for removed in types {
+            if !renamed.contains(&removed.element()) {
                 let describe = |noun: &str, name: &str| {
                     let description = message_removed::describe_removed(noun, name);
                     also_restore(description, removed.references(), |used| {

@@ -8,6 +8,7 @@ use std::sync::{Arc, OnceLock};
 
 use foldhash::{HashMap, HashSet};
 
+use crate::lang::avro::load::document::TypeIndex;
 use crate::lang::avro::load::{AvroFiles, AvroIndex};
 use crate::model::{Origin, UsedBy, UserKind};
 
@@ -34,7 +35,7 @@ impl TypeUsers {
     }
 
     pub fn defines(&self, name: &str) -> bool {
-        !self.index.defining(name).is_empty()
+        self.index.defines(name)
     }
 
     /// Returns the direct and indirect users of the type that `origin` defines, outermost records

@@ -25,4 +25,5 @@ pub(super) use plan::ReadPlan;
 pub(super) use problem::{ChangeKey, Problem, ProblemKind};
 pub use reading::AvroEncoding;
 pub(super) use reading::AvroReading;
+pub(super) use resolution::FieldUse;
 pub(super) use trigger::{FieldPair, Trigger, TriggerValue, TypeIds};

@@ -54,6 +54,11 @@ impl Problem {
         self.trigger.is_some_and(|trigger| trigger.field.is_none())
     }
 
+    /// Returns the records whose field holds the affected values.
+    pub fn enclosing_records(&self) -> Option<OldNew<TypeId>> {
+        Some(self.trigger?.field?.records.versions(self.direction))
+    }
+
     pub(super) fn triggered_by(self, trigger: Trigger) -> Self {
         Self {
             trigger: Some(trigger),

@@ -4,7 +4,7 @@ use foldhash::HashSet;
 
 use super::aliases::{self, AliasError};
 use super::problem::Problem;
-use super::resolution::{RecordPair, Resolution};
+use super::resolution::{FieldUse, RecordPair, Resolution};
 use super::{read, rejected, silent};
 use crate::lang::avro::compiler::{AvroDeclaration, AvroSchema};
 use crate::model::{Direction, OldNew, WriterReader};
@@ -23,6 +23,7 @@ pub enum AvroEncoding {
 pub(in crate::lang::avro) struct AvroReading {
     /// Changes rejected by Avro's own check, plus harmful changes that it accepts.
     pub problems: Vec<Problem>,
+    pub field_uses: Vec<FieldUse>,
     /// Writer fields that the reader skips, and reader fields that are absent from the data.
     unmatched_fields: WriterReader<HashSet<AvroDeclaration>>,
     /// Whether a limit was reached, in which case `problems` may be incomplete.
@@ -59,6 +60,7 @@ impl AvroReading {
 
         let resolution = read::resolve(renamed_writer.as_ref().unwrap_or(writer), reader);
         reading.problems = rejected::problems(schemas, &resolution, direction);
+        reading.field_uses = resolution.field_uses(direction);
         reading.is_incomplete = resolution.is_incomplete;
 
         // A registry checks both encodings the same way, but real JSON readers ignore aliases.

@@ -92,8 +92,8 @@ struct FaultyDeclaration {
 /// Key for deduplicating faults by declaration. Its size is independent of name length.
 #[derive(PartialEq, Eq, Hash)]
 struct FaultPlace<'a> {
-    /// The type in the new version.
-    type_id: TypeId,
+    /// Both types count. If one record replaces two others, accepting one break must not hide the other.
+    types: WriterReader<TypeId>,
     field_name: Option<&'a str>,
 }
 
@@ -110,11 +110,11 @@ impl<'a> FaultDescriber<'a> {
     fn place(&self, fault: &Fault) -> FaultPlace<'a> {
         match fault.resized {
             Some(fixed_types) => FaultPlace {
-                type_id: fixed_types.in_new_version(self.direction),
+                types: fixed_types,
                 field_name: None,
             },
             None => FaultPlace {
-                type_id: self.owner_ids(fault).in_new_version(self.direction),
+                types: self.owner_ids(fault),
                 field_name: self.field_name(fault),
             },
         }

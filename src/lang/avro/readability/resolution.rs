@@ -6,7 +6,7 @@ use super::endless;
 use super::problem::ProblemKind;
 use super::trigger::{FieldPair, Trigger, TriggerValue};
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
-use crate::model::{Change, Direction, WriterReader};
+use crate::model::{Change, Direction, OldNew, WriterReader};
 
 /// An index into [`Resolution::pairs`].
 pub(super) type RecordPairId = usize;
@@ -95,6 +95,25 @@ impl<'a> Resolution<'a> {
         declared
             .versions(direction)
             .type_change(ids.versions(direction))
+    }
+
+    /// Returns each pair of records, enums or fixed types that a field compares, along with some primitives.
+    pub(super) fn field_uses(&self, direction: Direction) -> Vec<FieldUse> {
+        let records = self.record_uses.iter();
+        let records = records.map(|used| (used.node, self.pairs[used.pair].ids));
+        let leaves = self.leaves.iter().map(|leaf| (leaf.node, leaf.ids));
+        let faults = self.faults.iter();
+        let resized = faults.filter_map(|fault| Some((fault.node, fault.resized?)));
+
+        let uses = records.chain(leaves).chain(resized);
+        uses.filter_map(|(node, types)| {
+            Some(FieldUse {
+                records: self.pairs[node.owner].ids.versions(direction),
+                index: node.field_indices.in_new_version(direction)?,
+                types: types.versions(direction),
+            })
+        })
+        .collect()
     }
 
     pub(super) fn trigger(&self, node: UseSite, value: TriggerValue) -> Trigger {
@@ -258,6 +277,16 @@ pub(super) struct RecordUse {
 pub(super) struct LeafUse {
     pub(super) node: UseSite,
     pub(super) ids: WriterReader<TypeId>,
+}
+
+/// A field in which one of two types is read as the other, possibly inside a union, array or map.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::lang::avro) struct FieldUse {
+    /// The records that contain the field.
+    pub records: OldNew<TypeId>,
+    /// The field's index in the new record.
+    pub index: usize,
+    pub types: OldNew<TypeId>,
 }
 
 /// A failure of Avro's own check.

@@ -1,12 +1,14 @@
 //! Assigns the changes in a diff to rules, ensuring that none is dropped.
 
 use std::mem;
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
 use super::generated_code::{self, GeneratedCode};
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
+use super::switches::{self, FieldsByTypes, Switch};
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
@@ -27,6 +29,8 @@ pub struct AvroCollector<'a> {
     /// The changes that alter generated code, and that no other rule has failed yet. Empty unless
     /// `GENERATED_CODE_CHANGED` is enforced.
     code_changes: HashSet<AvroChangeId>,
+    /// The fields that switched to another type, according to the latest reading.
+    switched_fields: Arc<FieldsByTypes>,
 }
 
 /// Identifies a change by its edit index and its index within that edit.
@@ -72,6 +76,7 @@ impl<'a> AvroCollector<'a> {
             handled: HashSet::default(),
             is_enforced,
             code_changes,
+            switched_fields: Arc::default(),
         }
     }
 
@@ -84,6 +89,9 @@ impl<'a> AvroCollector<'a> {
         reading: AvroReading,
         direction: Direction,
     ) -> Vec<Violation<AvroNode>> {
+        let fields = switches::by_types(&reading.field_uses, self.matching.schemas);
+        self.switched_fields = Arc::new(fields);
+
         let mut problems = self.problems_with_renames(reading, direction);
         problems.sort_by_key(|(problem, _)| (!problem.kind.is_rejected(), problem.offsets.new));
 
@@ -145,6 +153,18 @@ impl<'a> AvroCollector<'a> {
             && !violation.changes.contains(&change)
         {
             violation.changes.push(change);
+        }
+
+        // A record that is confused with another member of its union has no owners, but the union's field does.
+        let enclosing = || violation.node.problem()?.enclosing_records();
+        if let Some(types) = owners.or_else(enclosing)
+            && self.switched_fields.contains_key(&types)
+        {
+            violation.node.switch = Some(Switch {
+                types,
+                is_rename: self.matching.substitution(types).is_none(),
+                fields: Arc::clone(&self.switched_fields),
+            });
         }
         violation
     }

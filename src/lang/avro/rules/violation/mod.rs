@@ -2,10 +2,12 @@
 //!
 //! `problems` maps each kind of read problem to a rule. `collector` attaches the changes that
 //! caused each violation, `generated_code` finds those that alter a getter or class, and `leftovers`
-//! classifies the remaining changes. `substitution` has the messages for a field that switched to another type.
+//! classifies the remaining changes. `substitution` has the messages for a field that switched to another type,
+//! and `switches` finds those fields.
 
 mod problems;
 mod substitution;
+mod switches;
 mod node;
 mod unneeded_defaults;
 mod displaced_fields;

@@ -2,6 +2,7 @@
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
 use super::substitution;
+use super::switches::Switch;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
@@ -22,6 +23,7 @@ pub struct AvroNode {
     words: AvroWords,
     /// The field rename that causes the violation. All of its violations get the same help.
     pub(in crate::lang::avro) rename: Option<Box<AvroFieldRename>>,
+    pub(in crate::lang::avro) switch: Option<Switch>,
     /// Whether the violation takes the place of a `GENERATED_CODE_CHANGED` error.
     pub(in crate::lang::avro) fails_for_generated_code: bool,
 }
@@ -43,6 +45,7 @@ impl AvroNode {
             offsets,
             words,
             rename: None,
+            switch: None,
             fails_for_generated_code: false,
         }
     }
@@ -200,6 +203,7 @@ impl AvroCause {
             offsets,
             words: AvroWords::OfRule(self),
             rename: None,
+            switch: None,
             fails_for_generated_code: false,
         };
         Violation::new(rule, element, changes, node)

@@ -1,0 +1,65 @@
+//! Finds the fields that switched to another type, so that accepting one switch accepts no other.
+//!
+//! If `Order.net` switches from `v1.Money` to `v2.Money`, the violations are about the members in which the
+//! two records differ. Switching `Order.tax` as well yields the very same violations. Only the fields tell the
+//! two breaks apart.
+
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
+use crate::lang::avro::readability::FieldUse;
+use crate::model::{Change, OldNew, Property};
+
+/// The maximum number of fields that an accepted break lists per schema. Without a limit, an accept file
+/// would grow with the number of fields times the number of violations.
+const MAX_FIELDS: usize = 100;
+
+/// The fields in which two types with different names meet, keyed by those types.
+pub(super) type FieldsByTypes = HashMap<OldNew<TypeId>, Vec<FieldUse>>;
+
+/// The two types that contain a violation, if they have different names.
+#[derive(Clone, Debug)]
+pub struct Switch {
+    pub(super) types: OldNew<TypeId>,
+    /// Whether the old name is gone and the new one is new.
+    pub is_rename: bool,
+    pub(super) fields: Arc<FieldsByTypes>,
+}
+
+impl Switch {
+    /// Returns a change for each field that leads to the two types. If `v2.Price` contains `v2.Money`, that
+    /// includes the fields that switched to `v2.Price`.
+    pub fn changes(&self, schemas: OldNew<&AvroSchema>) -> Vec<Change> {
+        let mut changes = Vec::new();
+        let mut seen = HashSet::from_iter([self.types]);
+        let mut pending = vec![self.types];
+        while let Some(types) = pending.pop() {
+            let names = schemas.types(types).map(AvroType::label);
+            let fields = self.fields.get(&types).into_iter().flatten();
+            for field in fields.take(MAX_FIELDS - changes.len()) {
+                let record = &schemas.new.types[field.records.new];
+                let name = &record.kind.fields()[field.index].name;
+                let element = format!("{}.{name}", record.label());
+                changes.push(Change::new(Property::UsedType, names).inside(element));
+                if seen.insert(field.records) {
+                    pending.push(field.records);
+                }
+            }
+        }
+        changes
+    }
+}
+
+/// Groups the `uses` whose two types have different names.
+pub(super) fn by_types(uses: &[FieldUse], schemas: OldNew<&AvroSchema>) -> FieldsByTypes {
+    let mut fields = FieldsByTypes::default();
+    for &field in uses {
+        let names = schemas.types(field.types).map(AvroType::full_name);
+        if names.old != names.new {
+            fields.entry(field.types).or_default().push(field);
+        }
+    }
+    fields
+}
