@@ -12,11 +12,11 @@ use super::context::CheckContext;
 use super::merge::{LeveledViolation, ViolationGroup};
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
-use crate::lang::{AnyViolation, ComparisonResult};
+use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AcceptFile, Acceptance, AcceptedBreak, AllowEntry, ChangeClass, ElementKind, Level, Location,
-    Origin, Rule, SourceFile, Status, SuppressionKey,
+    AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
+    ElementKind, Level, Location, Origin, Rule, SourceFile, Status, SuppressionKey,
 };
 use crate::source::Source;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
@@ -65,12 +65,11 @@ impl<'a> Suppressor<'a> {
         }
         let violations = || std::iter::once(group.main()).chain(group.errors_and_warnings());
 
-        // A rename applies to every field, so only a switch lists them.
-        let nodes = || violations().map(|leveled| &leveled.violation.node);
-        let mut fields = Vec::new();
-        if self.subject.is_for_accept && nodes().any(|node| node.is_about_switch()) {
-            fields.extend(nodes().flat_map(|node| node.switched_fields()));
-        }
+        let fields = if self.subject.is_for_accept {
+            fields_to_list(group)
+        } else {
+            Vec::new()
+        };
         let changes = violations()
             .flat_map(|leveled| &leveled.violation.changes)
             .chain(&fields)
@@ -167,9 +166,6 @@ impl<'a> Suppressor<'a> {
     }
 
     /// Returns the accept file that covers one violation in `group`, or one of several that do so together.
-    ///
-    /// Each of them must list all changes to the element itself, but changes to other declarations add up. If
-    /// two pull requests each switch one field to another type, the next release has one violation for both.
     fn accept_file_for(
         &mut self,
         leveled: LeveledViolation<'_>,
@@ -184,30 +180,49 @@ impl<'a> Suppressor<'a> {
             return None;
         }
 
-        let changes = leveled.violation.changes.iter();
-        let (direct, indirect): (Vec<_>, Vec<_>) =
-            changes.partition(|change| change.property.element().is_none());
+        let breaks = self.matching_breaks(leveled, group);
+        let mut covering = breaks.first()?;
+        for change in &leveled.violation.changes {
+            covering = breaks.iter().find(|(_, known)| known.covers(change))?;
+        }
+        unlisted_fields(leveled.violation, &breaks)
+            .is_empty()
+            .then_some(covering.0)
+    }
+
+    /// Returns the accepted breaks that cover a violation, at least for some of the fields that cause it.
+    ///
+    /// If two pull requests each switch one Avro field to another type, the next release has one violation
+    /// with the changes of both fields. Neither accepted break lists them all.
+    fn matching_breaks(
+        &mut self,
+        leveled: LeveledViolation<'_>,
+        group: &ViolationGroup<'_>,
+    ) -> Vec<(&'a AcceptFile, &'a AcceptedBreak)> {
+        let is_avro = leveled.violation.node.language() == Some(Language::Avro);
+        let adds_up = |change: &Change| is_avro && change.property.element().is_some();
+
         let mut breaks = self.breaks_about(leveled, group);
         breaks.retain(|(accept_file, accepted)| {
             let mut rules = group.violations().map(|other| other.violation.rule);
+            let mut changes = leveled.violation.changes.iter();
             rules.contains(&accepted.rule)
-                && direct.iter().all(|change| accepted.covers(change))
+                && changes.all(|change| adds_up(change) || accepted.covers(change))
                 && self.is_same_copy(leveled, accept_file, accepted)
         });
-        let mut covering = breaks.first()?;
+        breaks
+    }
 
-        let fields = if breaks
-            .iter()
-            .all(|(_, known)| known.lists_switched_fields())
-        {
-            leveled.violation.node.switched_fields()
-        } else {
-            Vec::new()
-        };
-        for change in indirect.into_iter().chain(&fields) {
-            covering = breaks.iter().find(|(_, known)| known.covers(change))?;
-        }
-        Some(covering.0)
+    /// Suggests accepting a violation again, if it is only accepted for other fields that switched.
+    pub fn suggest_more_fields(
+        &mut self,
+        leveled: LeveledViolation<'_>,
+        group: &ViolationGroup<'_>,
+    ) -> Option<String> {
+        let fields = unlisted_fields(leveled.violation, &self.matching_breaks(leveled, group));
+        let names = wording::list(fields.iter().filter_map(|field| field.property.element()));
+        (!names.is_empty())
+            .then(|| format!("run `accept` again: the accepted break does not include {names}"))
     }
 
     /// Returns the accepted breaks for a violation's element and existing version. Also matches the
@@ -410,6 +425,39 @@ pub fn suggest_allow_entry(group: &ViolationGroup<'_>) -> Option<String> {
     Some(format!(
         "add `[[allow]]` with `change = \"{class}\"` and a `reason` to protoward.toml"
     ))
+}
+
+/// Returns the switched fields to write into an accepted break. A rename has none, because it applies to
+/// every field.
+fn fields_to_list(group: &ViolationGroup<'_>) -> Vec<Change> {
+    let violations = || group.errors_and_warnings().map(|leveled| leveled.violation);
+    let has_switch = violations().any(|violation| {
+        let mut changes = violation.changes.iter().map(AcceptedChange::of);
+        violation.node.is_about_switch() || changes.any(|change| change.names_switch())
+    });
+    if !has_switch {
+        return Vec::new();
+    }
+    let fields = violations().flat_map(|violation| violation.node.switched_fields());
+    fields.map(|field| field.new).collect()
+}
+
+/// If all `breaks` are limited to certain fields, returns the switched fields that none of them lists. The
+/// old name counts too, since a field or its record can be renamed before the next release.
+fn unlisted_fields(
+    violation: &AnyViolation,
+    breaks: &[(&AcceptFile, &AcceptedBreak)],
+) -> Vec<Change> {
+    let is_limited =
+        |accepted: &AcceptedBreak| accepted.changes.iter().any(AcceptedChange::names_switch);
+    if breaks.is_empty() || !breaks.iter().all(|(_, known)| is_limited(known)) {
+        return Vec::new();
+    }
+
+    let is_listed = |change: &Change| breaks.iter().any(|(_, known)| known.covers(change));
+    let mut fields = violation.node.switched_fields();
+    fields.retain(|field| !is_listed(&field.new) && !is_listed(&field.old));
+    fields.into_iter().map(|field| field.new).collect()
 }
 
 fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::Language;
 use crate::model::{
     Change, ChangeClass, Description, ElementKind, Evidence, FileNode, Fix, FixEffect, Location,
-    Origin, Signature, SourceFile, UsedBy, Violation,
+    OldNew, Origin, Signature, SourceFile, UsedBy, Violation,
 };
 
 /// A violation in any language.
@@ -92,8 +92,8 @@ pub trait Node: Any + Send + Sync {
     }
 
     /// If the violation compares two Avro types with different names, returns a `used_type` change for each
-    /// field that leads to them, up to a limit.
-    fn switched_fields(&self) -> Vec<Change> {
+    /// field that leads to them, up to a limit. Each change is given with the field's old and new name.
+    fn switched_fields(&self) -> Vec<OldNew<Change>> {
         Vec::new()
     }
 

@@ -181,6 +181,11 @@ impl<'a> Describer<'a> {
 
         let mut description = self.adapt_help(group, description);
         description.alternatives.extend(alternative);
+        if leveled.level >= Level::Warning && !group.blocks_deployment() {
+            description
+                .alternatives
+                .extend(self.suppressor.suggest_more_fields(leveled, group));
+        }
         description.alternatives.extend(suggest_allow_entry(group));
         description
     }

@@ -92,13 +92,8 @@ pub struct AcceptedBreak {
 impl AcceptedBreak {
     /// Whether `change` is one of the accepted changes.
     pub fn covers(&self, change: &Change) -> bool {
-        self.changes.iter().any(|known| known.covers(change))
-    }
-
-    /// Whether the break is only accepted for certain fields, which switched to another type.
-    pub fn lists_switched_fields(&self) -> bool {
-        let mut changes = self.changes.iter();
-        changes.any(|known| known.property.ends_with(".used_type"))
+        let (property, to) = (change.property.to_string(), change.values.new.as_deref());
+        self.changes.iter().any(|known| known.covers(&property, to))
     }
 }
 
@@ -124,23 +119,29 @@ impl AcceptedChange {
         }
     }
 
-    /// Whether `change` sets this property to the accepted value.
-    fn covers(&self, change: &Change) -> bool {
-        let (property, to) = (change.property.to_string(), change.values.new.as_deref());
+    /// Whether this names a declaration that switched to another type, as `shop.Order.tax.used_type` does. A
+    /// break with such a change is only accepted for the fields that it lists.
+    pub fn names_switch(&self) -> bool {
+        self.property.ends_with(".used_type")
+    }
 
-        // If a field switches to a new type, and a later commit deletes the old one, the last release sees a
-        // rename or a new namespace. That is still the accepted break.
-        if let Some(element) = self.property.strip_suffix("used_type")
-            && property.strip_suffix("package") == Some(element)
-        {
+    /// Whether this accepts the new value `to` for a property.
+    ///
+    /// If a field switches to a new type, and a later commit deletes the old one, the last release sees a
+    /// rename or a new namespace. That is still the accepted break.
+    fn covers(&self, property: &str, to: Option<&str>) -> bool {
+        let differs_as = |accepted: &str, found: &str| {
+            let element = self.property.strip_suffix(accepted);
+            element.is_some() && element == property.strip_suffix(found)
+        };
+        if differs_as("used_type", "package") {
             let parts = self.to.as_deref().and_then(|name| name.rsplit_once('.'));
             return to == Some(parts.map_or("", |(namespace, _)| namespace));
         }
-        let as_rename = |property: &str| match property.strip_suffix("used_type") {
-            Some(element) => format!("{element}name"),
-            None => property.to_owned(),
-        };
-        self.to.as_deref() == to && as_rename(&self.property) == as_rename(&property)
+        let is_same_property = self.property == property
+            || differs_as("used_type", "name")
+            || differs_as("name", "used_type");
+        is_same_property && self.to.as_deref() == to
     }
 }
 

@@ -351,7 +351,7 @@ impl Node for EngineNode {
         self.node.switch.iter().any(|switch| !switch.is_rename)
     }
 
-    fn switched_fields(&self) -> Vec<Change> {
+    fn switched_fields(&self) -> Vec<OldNew<Change>> {
         match (&self.node.switch, self.pair.schemas()) {
             (Some(switch), Some(schemas)) => switch.changes(schemas),
             _ => Vec::new(),

@@ -13,6 +13,10 @@ use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, TypeId
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::shorten;
 
+/// The number of faults up to which a record that replaces several others gets a problem for each of them.
+/// Bounds memory when one large record replaces many small ones.
+const MAX_SEPARATE_FAULTS: usize = 10_000;
+
 /// Returns a problem for each declaration that fails Avro's own check, in the new version's source
 /// order.
 ///
@@ -92,8 +96,10 @@ struct FaultyDeclaration {
 /// Key for deduplicating faults by declaration. Its size is independent of name length.
 #[derive(PartialEq, Eq, Hash)]
 struct FaultPlace<'a> {
-    /// Both types count. If one record replaces two others, accepting one break must not hide the other.
-    types: WriterReader<TypeId>,
+    new_type: TypeId,
+    /// If one record replaces two others, accepting one break must not hide the other. `None` beyond
+    /// [`MAX_SEPARATE_FAULTS`].
+    old_type: Option<TypeId>,
     field_name: Option<&'a str>,
 }
 
@@ -108,15 +114,15 @@ struct FaultDescriber<'a> {
 
 impl<'a> FaultDescriber<'a> {
     fn place(&self, fault: &Fault) -> FaultPlace<'a> {
-        match fault.resized {
-            Some(fixed_types) => FaultPlace {
-                types: fixed_types,
-                field_name: None,
-            },
-            None => FaultPlace {
-                types: self.owner_ids(fault),
-                field_name: self.field_name(fault),
-            },
+        let (types, field_name) = match fault.resized {
+            Some(fixed_types) => (fixed_types, None),
+            None => (self.owner_ids(fault), self.field_name(fault)),
+        };
+        let OldNew { old, new } = types.versions(self.direction);
+        FaultPlace {
+            new_type: new,
+            old_type: (self.resolution.faults.len() <= MAX_SEPARATE_FAULTS).then_some(old),
+            field_name,
         }
     }
 

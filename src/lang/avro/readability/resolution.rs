@@ -109,7 +109,7 @@ impl<'a> Resolution<'a> {
         uses.filter_map(|(node, types)| {
             Some(FieldUse {
                 records: self.pairs[node.owner].ids.versions(direction),
-                index: node.field_indices.in_new_version(direction)?,
+                indices: node.field_indices.versions(direction).both()?,
                 types: types.versions(direction),
             })
         })
@@ -284,8 +284,8 @@ pub(super) struct LeafUse {
 pub(in crate::lang::avro) struct FieldUse {
     /// The records that contain the field.
     pub records: OldNew<TypeId>,
-    /// The field's index in the new record.
-    pub index: usize,
+    /// The field's index in each record.
+    pub indices: OldNew<usize>,
     pub types: OldNew<TypeId>,
 }
 

@@ -29,7 +29,8 @@ pub struct AvroCollector<'a> {
     /// The changes that alter generated code, and that no other rule has failed yet. Empty unless
     /// `GENERATED_CODE_CHANGED` is enforced.
     code_changes: HashSet<AvroChangeId>,
-    /// The fields that switched to another type, according to the latest reading.
+    /// The fields that switched to another type, according to the latest reading. The remaining changes have
+    /// no direction, so any reading serves for them.
     switched_fields: Arc<FieldsByTypes>,
 }
 
@@ -143,7 +144,8 @@ impl<'a> AvroCollector<'a> {
             .then(|| Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
     }
 
-    /// Records in a violation that its `owners` are two different types, if they are.
+    /// Records in a violation that its `owners` are two different types, if they are, and which fields
+    /// lead to them.
     fn within(
         &self,
         owners: Option<OldNew<TypeId>>,

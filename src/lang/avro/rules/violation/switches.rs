@@ -12,7 +12,7 @@ use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
 use crate::lang::avro::readability::FieldUse;
 use crate::model::{Change, OldNew, Property};
 
-/// The maximum number of fields that an accepted break lists per schema. Without a limit, an accept file
+/// The maximum number of fields that are listed for one violation. Without a limit, an accept file
 /// would grow with the number of fields times the number of violations.
 const MAX_FIELDS: usize = 100;
 
@@ -29,9 +29,9 @@ pub struct Switch {
 }
 
 impl Switch {
-    /// Returns a change for each field that leads to the two types. If `v2.Price` contains `v2.Money`, that
-    /// includes the fields that switched to `v2.Price`.
-    pub fn changes(&self, schemas: OldNew<&AvroSchema>) -> Vec<Change> {
+    /// Returns a change for each field that leads to the two types, under its old and its new name. If
+    /// `v2.Price` contains `v2.Money`, that includes the fields that switched to `v2.Price`.
+    pub fn changes(&self, schemas: OldNew<&AvroSchema>) -> Vec<OldNew<Change>> {
         let mut changes = Vec::new();
         let mut seen = HashSet::from_iter([self.types]);
         let mut pending = vec![self.types];
@@ -39,10 +39,12 @@ impl Switch {
             let names = schemas.types(types).map(AvroType::label);
             let fields = self.fields.get(&types).into_iter().flatten();
             for field in fields.take(MAX_FIELDS - changes.len()) {
-                let record = &schemas.new.types[field.records.new];
-                let name = &record.kind.fields()[field.index].name;
-                let element = format!("{}.{name}", record.label());
-                changes.push(Change::new(Property::UsedType, names).inside(element));
+                let sides = schemas.types(field.records).zip(field.indices);
+                changes.push(sides.map(|(record, index)| {
+                    let name = &record.kind.fields()[index].name;
+                    let element = format!("{}.{name}", record.label());
+                    Change::new(Property::UsedType, names).inside(element)
+                }));
                 if seen.insert(field.records) {
                     pending.push(field.records);
                 }
