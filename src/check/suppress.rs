@@ -12,7 +12,7 @@ use super::context::CheckContext;
 use super::merge::{LeveledViolation, ViolationGroup};
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
-use crate::lang::{AnyViolation, ComparisonResult, Language};
+use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
@@ -192,22 +192,21 @@ impl<'a> Suppressor<'a> {
 
     /// Returns the accepted breaks that cover a violation, at least for some of the fields that cause it.
     ///
-    /// If two pull requests each switch one Avro field to another type, the next release has one violation
+    /// If two pull requests each switch one field to another type, the next release has one violation
     /// with the changes of both fields. Neither accepted break lists them all.
     fn matching_breaks(
         &mut self,
         leveled: LeveledViolation<'_>,
         group: &ViolationGroup<'_>,
     ) -> Vec<(&'a AcceptFile, &'a AcceptedBreak)> {
-        let is_avro = leveled.violation.node.language() == Some(Language::Avro);
-        let adds_up = |change: &Change| is_avro && change.property.element().is_some();
-
+        let node = &leveled.violation.node;
         let mut breaks = self.breaks_about(leveled, group);
         breaks.retain(|(accept_file, accepted)| {
             let mut rules = group.violations().map(|other| other.violation.rule);
             let mut changes = leveled.violation.changes.iter();
             rules.contains(&accepted.rule)
-                && changes.all(|change| adds_up(change) || accepted.covers(change))
+                && changes
+                    .all(|change| node.can_accept_separately(change) || accepted.covers(change))
                 && self.is_same_copy(leveled, accept_file, accepted)
         });
         breaks

@@ -97,6 +97,12 @@ pub trait Node: Any + Send + Sync {
         Vec::new()
     }
 
+    /// Whether one of the violation's changes can be in another accepted break than the rest. An example is
+    /// the new type of one of several Avro fields that switched.
+    fn can_accept_separately(&self, _change: &Change) -> bool {
+        false
+    }
+
     /// Whether the element is a service or a method.
     fn is_about_calls(&self) -> bool {
         false

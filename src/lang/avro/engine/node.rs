@@ -358,6 +358,10 @@ impl Node for EngineNode {
         }
     }
 
+    fn can_accept_separately(&self, change: &Change) -> bool {
+        change.property.element().is_some()
+    }
+
     fn evidence(&self) -> Option<Box<dyn Evidence>> {
         self.examples.as_ref()?.evidence(self.node.problem()?)
     }
