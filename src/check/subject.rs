@@ -142,6 +142,7 @@ impl Subject {
             profile: self.profile,
             options_for_registry: self.options_for_registry(),
             names_both_versions: self.names_both_versions && self.name.is_none(),
+            is_changelog: self.is_changelog,
             find_rule: Rule::named,
         }
     }

@@ -150,7 +150,7 @@ impl Version {
         let Some(number) = self.number else {
             return match &self.origin {
                 Origin::Commit { revision, .. } => revision.clone(),
-                Origin::Staged(_) => "the git index".to_owned(),
+                Origin::Staged(path) if path.is_empty() => "the git index".to_owned(),
                 origin => origin.to_string(),
             };
         };

@@ -24,6 +24,19 @@ pub(super) fn branch_changes(
     let inputs = named_inputs(&selection.command_line, &selection.template);
     let mut changes = BranchChanges::default();
 
+    // Users know the state of a baseline that they type, unless the branch is someone else's.
+    let requires_baselines = inputs.against.is_empty() || denies_changed_settings(selection);
+    // In CI, the command was written before the branch. But a check of saved files needs no git, so this
+    // warning must not add an error or a note if the clone has no base, or git is unusable.
+    if !requires_baselines
+        && inputs.environment.is_ci()
+        && inputs.against.iter().any(|source| source.path().is_some())
+        && let Ok(BranchSearch::Found(branch)) = Branch::find(&inputs, settings_file)
+        && let Ok(violations) = changed_baselines(&branch, selection, subjects)
+    {
+        changes.violations = violations;
+    }
+
     // Even if no settings file was found, the branch may have deleted it or added one elsewhere.
     // Finding out requires git, so only check with `--deny SETTINGS_CHANGED` or if git runs anyway.
     let settings_matter = settings_file.is_some() || denies_changed_settings(selection);
@@ -36,12 +49,12 @@ pub(super) fn branch_changes(
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            changes.violations = branch.changed_settings(settings_file, FILE_NAME, scope)?;
+            let settings = branch.changed_settings(settings_file, FILE_NAME, scope)?;
+            changes.violations.extend(settings);
             if denies_accepted {
                 changes.violations.extend(branch.changed_accept_files()?);
             }
-            // Users know the state of a baseline that they type, unless the branch is someone else's.
-            if inputs.against.is_empty() || denies_changed_settings(selection) {
+            if requires_baselines {
                 changes
                     .violations
                     .extend(changed_baselines(&branch, selection, subjects)?);

@@ -54,7 +54,8 @@ fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
         }
 
         // `check main` would compare main with itself, and pass.
-        if args.against.is_empty() {
+        // Planning refuses a merge base, with or without its prefix.
+        if args.against.is_empty() && !matches!(in_git.revision(), Some(Revision::MergeBase(..))) {
             let name = source.to_string();
             if let Some(Revision::Range(old, new)) = in_git.bare_revision() {
                 let check = args.suggest([name_or_head(new), "--against", name_or_head(old)]);

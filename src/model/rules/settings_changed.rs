@@ -55,15 +55,23 @@ pub fn compare(
     Some(violation)
 }
 
-/// Reports a saved baseline that changed since `commit`. `contents` identifies the edit.
-pub fn baseline(path: &Origin, commit: &str, contents: OldNew<String>) -> FileViolation {
+/// Reports a saved baseline that changed since `commit`. `contents` identifies the edit. `in_git` is an
+/// argument that reads the baseline from before the branch, unless the branch added it.
+pub fn baseline(
+    path: &Origin,
+    commit: &str,
+    contents: OldNew<String>,
+    in_git: Option<String>,
+) -> FileViolation {
     let message = format!(
         "the baseline `{path}` changed since {commit}, and this check already uses the new one"
     );
-    let description = Description::new(
-        message,
-        "review it: a break that is on both sides goes unnoticed",
-    );
+    let help = "review it: a break that is on both sides goes unnoticed";
+    let mut description = Description::new(message, help);
+    if let Some(argument) = in_git {
+        let action = format!("use `--against {argument}`, which the branch cannot edit");
+        description.alternatives.push(action);
+    }
     FileViolation::file_level(&RULE, path.path(), description)
         .in_file(path)
         .with_content(contents)

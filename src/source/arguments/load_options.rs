@@ -19,6 +19,8 @@ pub struct LoadOptions<'a> {
     /// Whether the proposed source is a version that the user names, as in `diff OLD NEW`. It is then read
     /// even if it is excluded.
     pub names_both_versions: bool,
+    /// Whether the differences are only listed, so that a comparison need not be able to fail.
+    pub is_changelog: bool,
     /// Resolves rule IDs in accept files. Supplied by the caller, which has the full rule list.
     pub find_rule: RuleLookup,
 }

@@ -86,7 +86,7 @@ impl<'a> NameResolver<'a> {
     }
 
     /// Returns the repository of the first proposed path, or else that of the working directory.
-    fn repository(&self) -> Result<Option<Arc<Repository>>> {
+    pub fn repository(&self) -> Result<Option<Arc<Repository>>> {
         if let Some(path) = self.proposed.iter().find_map(Source::path)
             && let Some(tracked) = self.workspace.try_track(&self.directory.join(path))?
         {

@@ -87,6 +87,14 @@ impl Source {
         }
     }
 
+    /// Returns the revision if this source is in git.
+    pub(crate) fn revision(&self) -> Option<&Revision> {
+        match self {
+            Self::Git { revision, .. } => Some(revision),
+            _ => None,
+        }
+    }
+
     /// Returns the revision if this is a `git:REF` without a path.
     pub(crate) fn bare_revision(&self) -> Option<&Revision> {
         match self {
@@ -105,14 +113,9 @@ impl Source {
 
     /// Returns the branch, tag or commit this source is read from, if any.
     pub(crate) fn commit(&self) -> Option<&str> {
-        if let Self::Git {
-            revision: Revision::Commit(name),
-            ..
-        } = self
-        {
-            Some(name)
-        } else {
-            None
+        match self.revision()? {
+            Revision::Commit(name) => Some(name),
+            _ => None,
         }
     }
 

@@ -5,17 +5,16 @@ use std::path::PathBuf;
 
 use itertools::Itertools;
 
-use super::defaults::Against;
 use super::directories::entries::{
     covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionName, is_hidden_or_document,
+    DeclaredTypes, Intent, Series, VersionName, in_version_order, is_hidden_or_document,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
-use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use super::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, Provenance};
 use crate::lang::is_schema;
@@ -52,13 +51,15 @@ pub(super) fn audit_jobs(
         }
     }
 
+    let series = in_version_order(sources);
     let mut job = Job::default();
     BaselinePlanner {
         context,
         proposed: None,
+        is_transitive: options.is_transitive(),
         job: &mut job,
     }
-    .add(&Against::Named(sources))?;
+    .add(&Against::Named(series.as_ref().unwrap_or(sources)))?;
     let added = of_added_versions(context, &job, options)?;
     Ok([job].into_iter().chain(added).collect())
 }

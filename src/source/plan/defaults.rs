@@ -4,9 +4,12 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use super::directories::layout::in_version_order;
+use super::job::Against;
+use super::refusals;
 use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};
-use crate::source::arguments::{NameResolver, Source};
+use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
@@ -17,25 +20,27 @@ use crate::vfs::{
 pub struct Operands {
     /// The sources to check. Deduplicated and never empty.
     pub proposed: Vec<Source>,
-    /// The sources of the existing versions, as named by the user.
+    /// The sources of the existing versions that the user names, oldest first.
     against: Vec<Source>,
-}
-
-/// What one proposed source is compared with.
-pub enum Against<'a> {
-    /// The arguments of `--against`. Empty if there is nothing to compare with.
-    Named(&'a [Source]),
-    /// The default baseline.
-    Base(BaseCommit),
+    /// Whether only the versions before a proposed one count. In `check h/v2.proto --against h/*.proto`, the
+    /// glob also matches `v2.proto` and later versions. A deployment keeps those, because a registry can
+    /// already have them.
+    ends_at_proposed: bool,
 }
 
 impl Operands {
-    /// Fails if the sources conflict.
-    pub fn new(context: &LoadContext<'_>) -> Result<Self> {
+    /// Fails if the sources conflict, or if the check [could never fail](refusals).
+    pub fn new(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Self> {
         let inputs = context.inputs;
+        let series = in_version_order(&inputs.against);
+        if !options.is_changelog {
+            refusals::ensure_can_fail(inputs, options, series.as_deref())?;
+        }
+
         let mut operands = Self {
             proposed: inputs.proposed.clone(),
-            against: inputs.against.clone(),
+            ends_at_proposed: series.is_some() && !inputs.is_deployment,
+            against: series.unwrap_or_else(|| inputs.against.clone()),
         };
         if operands.proposed.is_empty() {
             operands.proposed.push(whole_repository(context)?);
@@ -123,6 +128,11 @@ impl Operands {
         context: &LoadContext<'_>,
         source: &Source,
     ) -> Result<Vec<Against<'_>>> {
+        if self.ends_at_proposed
+            && let Some(index) = self.against.iter().position(|version| version == source)
+        {
+            return Ok(vec![Against::Named(&self.against[..index])]);
+        }
         // In-memory files have no git history, so they are new unless existing versions are given.
         if !self.against.is_empty() || matches!(source, Source::Memory { .. }) {
             return Ok(vec![Against::Named(&self.against)]);

@@ -3,11 +3,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::defaults::Against;
 use super::directories::baseline_directory::BaselineDirectory;
-use super::directories::layout::in_version_order;
 use super::git::commits::{CommitPlanner, other_imports};
-use super::job::{Job, PlannedVersion};
+use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::model::{Diagnostic, GitBaseline, Result};
@@ -24,6 +22,7 @@ pub(super) struct BaselinePlanner<'a> {
     pub(super) context: &'a LoadContext<'a>,
     /// The source of the proposed schema. `None` in an audit.
     pub(super) proposed: Option<&'a Source>,
+    pub(super) is_transitive: bool,
     pub(super) job: &'a mut Job,
 }
 
@@ -34,22 +33,14 @@ impl BaselinePlanner<'_> {
             Against::Named(sources) => *sources,
         };
         self.job.provenance.kind = HistoryKind::Explicit;
-        if sources.is_empty() {
+        if self.context.inputs.against.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
-        // In `check h/v2.proto --against h/*.proto`, the glob also matches `v2.proto` and later versions,
-        // which are dropped. A deployment keeps them, because a registry can already have them.
-        let sorted = in_version_order(sources);
-        let earlier = sorted.as_ref().and_then(|sorted| {
-            sorted
-                .split(|source| Some(source) == self.proposed && !self.context.inputs.is_deployment)
-                .next()
-        });
         // If the proposed side is excluded too, all types of an included version would look removed.
         let is_excluded = |proposed| named_versions::is_wholly_excluded(self.context, proposed);
         let keeps_exclusions =
             Source::are_bare_revisions(sources) || self.proposed.is_some_and(is_excluded);
-        for source in earlier.unwrap_or(sources) {
+        for source in sources {
             self.job.provenance.base = None;
             let first = self.job.versions.len();
             if let Err(error) = self.add_source(source) {
@@ -240,11 +231,19 @@ impl BaselinePlanner<'_> {
         else {
             return Ok(());
         };
-        if self.may_name_checked_commit_by_accident(revision) && self.is_checked_commit(latest)? {
-            self.job.notes.diagnostics.note(format!(
-                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-                 commit or release, or omit `--against` in CI"
-            ));
+        if self.may_name_checked_commit_by_accident(revision) {
+            // The latest version of a range is its last change to a schema, which can precede its end.
+            let end = match revision {
+                Revision::Range(_, end) => &repository.snapshot(name_or_head(end))?,
+                _ => latest,
+            };
+            if self.is_checked_commit(end)? {
+                self.job.notes.diagnostics.note(format!(
+                    "`{}` is the checked commit, so it is compared with itself: specify an earlier \
+                     commit or release, or omit `--against` in CI",
+                    end.name
+                ));
+            }
         }
 
         let checked = self.proposed.and_then(Source::commit);
@@ -285,16 +284,17 @@ impl BaselinePlanner<'_> {
 
     /// Whether `revision` could be the checked commit without the user noticing.
     ///
-    /// This can happen with a pattern such as `v*`, or with `main` when CI builds that branch.
+    /// This can happen with a pattern such as `v*`, or with `main` or `v1.0..main` when CI builds that branch.
     /// `HEAD` and commit IDs are assumed to be deliberate.
     fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
         match revision {
-            Revision::Commit(name) | Revision::MergeBase(name, _) => {
+            Revision::Range(..) if self.is_transitive => false,
+            Revision::Commit(name) | Revision::MergeBase(name, _) | Revision::Range(_, name) => {
                 let is_explicit = name_or_head(name) == "HEAD" || is_commit_id(name);
                 self.context.inputs.environment.is_ci() && !is_explicit
             }
             Revision::Tags { .. } => true,
-            Revision::Index | Revision::Range(..) => false,
+            Revision::Index => false,
         }
     }
 }

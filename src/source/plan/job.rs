@@ -12,7 +12,7 @@ use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Ve
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{Snapshot, TreeDiff, TreePath};
+use crate::vfs::{BaseCommit, Snapshot, TreeDiff, TreePath};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -49,6 +49,14 @@ pub struct Job {
     pub ordered_by: Option<Origin>,
     pub provenance: Provenance,
     pub notes: Notes,
+}
+
+/// What one proposed source is compared with.
+pub enum Against<'a> {
+    /// The arguments of `--against`, oldest first. Empty if there is nothing to compare with.
+    Named(&'a [Source]),
+    /// The default baseline.
+    Base(BaseCommit),
 }
 
 /// One version of a job. A registry or a saved response stands for all of its versions.

@@ -7,10 +7,11 @@
 //! | module | purpose |
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
-//! | `defaults` | fills in the proposed sources and the baseline |
 //! | `named_versions` | keeps `exclude` from emptying a version that the user names |
 //! | `git` | follows a proposed path through git, and plans one version per commit |
 //! | `directories` | recognizes history directories, and compares their entries |
+//! | `refusals` | refuses checks that would pass every pull request |
+//! | `defaults` | fills in the proposed sources and the baseline |
 //! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
 //! | `inner_versions` | keeps one version from reading another as its own |
@@ -21,10 +22,11 @@
 //! | `skipped_versions` | points to the versions in a directory that no job compares |
 
 mod job;
-mod defaults;
 mod named_versions;
 mod git;
 mod directories;
+mod refusals;
+mod defaults;
 mod existing;
 mod audits;
 mod inner_versions;

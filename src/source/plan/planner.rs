@@ -1,6 +1,7 @@
 //! How a subject's arguments become versions.
 //!
-//! 1. Defaults are filled in: the whole repository, the index for `--staged`, and the base commit.
+//! 1. Arguments that could never find a break are refused. Defaults are filled in: the whole
+//!    repository, the index for `--staged`, and the base commit.
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
@@ -19,13 +20,15 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::audits::audit_jobs;
-use super::defaults::{Against, Operands};
+use super::defaults::Operands;
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
-use super::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource};
-use super::{inner_versions, named_versions, saved_copies, version_roots};
+use super::job::{
+    Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
+};
+use super::{inner_versions, named_versions, refusals, saved_copies, version_roots};
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -63,7 +66,7 @@ impl SubjectPlan {
     /// Plans the check of each proposed source. An error in one does not affect the others.
     pub fn for_check(inputs: Inputs, options: LoadOptions<'_>) -> Self {
         Self::build(inputs, |context, plan| {
-            let operands = Operands::new(context)?;
+            let operands = Operands::new(context, options)?;
             let mut planner = Planner {
                 context,
                 options,
@@ -291,6 +294,9 @@ impl Planner<'_> {
             }
             _ => HistoryJobs::default(),
         };
+        if histories.jobs.is_empty() {
+            self.ensure_tracked_in_ci(&whole, followed.as_ref())?;
+        }
         let needs_whole = histories.separate.is_none() && !histories.cover_all_changes(&whole);
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
@@ -312,6 +318,21 @@ impl Planner<'_> {
 
         for path in parts {
             self.add_part(&source.with_path(path), against)?;
+        }
+        Ok(())
+    }
+
+    /// Fails in CI if the proposed schemas of `job` are untracked, and so would be new in every build.
+    /// Elsewhere, they are probably about to be added.
+    fn ensure_tracked_in_ci(&self, job: &Job, followed: Option<&FollowedPath>) -> Result<()> {
+        let inputs = self.context.inputs;
+        if inputs.environment.is_ci()
+            && !self.options.is_changelog
+            && let (Some(followed), Some(proposed)) = (followed, job.proposed())
+            && followed.is_untracked()?
+            && proposed.missing_error(self.context).is_none()
+        {
+            return Err(refusals::untracked_error(inputs, &followed.new)?);
         }
         Ok(())
     }
@@ -357,6 +378,7 @@ impl Planner<'_> {
         BaselinePlanner {
             context,
             proposed: Some(source),
+            is_transitive: self.options.is_transitive(),
             job: &mut job,
         }
         .add(against)?;

@@ -17,8 +17,9 @@ use crate::model::{
 };
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, FileChange, MaxSize, NamedCommits, Repository,
-    Revision, Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata, repository_top,
+    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, MaxSize, NamedCommits,
+    Repository, Revision, Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata,
+    repository_top, shell_quote,
 };
 use crate::wording;
 
@@ -200,10 +201,17 @@ impl Branch {
             .unzip();
         let contents = OldNew { old, new }.map(|all| wording::short_hash(&all));
         let origin = repository.origin_on_disk(&path);
+        let in_git = Source::Git {
+            revision: repository.merge_base_with_target()?,
+            path: Some(GitPath::FromTop(path.clone())),
+            is_tree: baseline.is_tree(),
+        };
+        let is_in_base = self.base.contains(&path) == Ok(true);
         Ok(Some(settings_changed::baseline(
             &origin,
             &self.base.name,
             contents,
+            is_in_base.then(|| shell_quote(&in_git.to_string())),
         )))
     }
 

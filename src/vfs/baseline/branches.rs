@@ -5,6 +5,7 @@ use itertools::Itertools;
 use super::ci::CiBuild;
 use crate::model::Result;
 use crate::vfs::git::Repository;
+use crate::vfs::revision::Revision;
 
 /// The conventional name for the repository that `origin` was forked from.
 const UPSTREAM: &str = "upstream";
@@ -31,6 +32,15 @@ impl<'a> CheckedRevision<'a> {
 }
 
 impl Repository {
+    /// Returns a baseline to suggest for pull requests, such as `origin/main...`. The clone may lack that
+    /// branch. If its name is unknown, `BRANCH` is a placeholder.
+    pub fn merge_base_with_target(&self) -> Result<Revision> {
+        let branches = Branches::of_main_remote(self)?;
+        let target = branches.target_name(&CiBuild::new(&self.environment))?;
+        let name = branches.with_remote(target.as_deref().unwrap_or("BRANCH"));
+        Ok(Revision::MergeBase(name, String::new()))
+    }
+
     /// Returns the merge base of `other` and `head`, the tip of the `checked` revision.
     pub(super) fn merge_base(
         &self,

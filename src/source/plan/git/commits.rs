@@ -11,7 +11,7 @@ use super::renames::old_paths;
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
 use crate::model::{Diagnostic, ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
-use crate::source::arguments::Source;
+use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
@@ -273,9 +273,12 @@ impl CommitPlanner<'_> {
         if self.tracked.place().exists() == Ok(false) {
             return Ok(());
         }
+        let advice = match InputType::of_name(&self.tracked.path) {
+            Some(InputType::DescriptorSet) => "built or moved, pass its sources or its old path",
+            _ => "moved, pass its old path",
+        };
         self.job.notes.diagnostics.note(format!(
-            "`{}` is new: it does not exist in {}; if it was moved, pass its old path: \
-             `--against {}:OLD-PATH`",
+            "`{}` is new: it does not exist in {}; if it was {advice}: `--against {}:OLD-PATH`",
             with_slashes(&self.tracked.path),
             latest.name,
             self.source

@@ -10,8 +10,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::source::plan::defaults::Against;
-use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionSource};
+use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
 
 /// A proposed path and its baseline commits.
@@ -146,10 +145,7 @@ impl FollowedPath {
     /// Fails if git ignores the file or, for a directory, ignores an input there and lists no source file.
     /// Ignored files can never have a baseline in git, so they would always pass as new.
     pub fn ensure_not_ignored(&self) -> Result<()> {
-        let path = self
-            .new
-            .real_path(&self.new.path)?
-            .unwrap_or_else(|| self.new.path.clone());
+        let path = self.real_path()?;
         let is_input = |file: &str| Path::new(file) == path || is_input_name(file.as_ref());
         let is_source = |file: &str| Path::new(file) == path || is_schema(file.as_ref());
         if self.new.all_files()?.below(&path).any(is_source)
@@ -165,6 +161,35 @@ impl FollowedPath {
         let message = format!("git ignores the schemas in `{origin}`, so they have no baseline");
         let help = "specify the previous version: `--against OLD`";
         Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
+    }
+
+    /// Whether the path has untracked inputs, but none in the index or the latest baseline commit. Beside
+    /// source files, a tracked `package.json` is no input. A symlink may lead to inputs, so it counts as one.
+    pub fn is_untracked(&self) -> Result<bool> {
+        let path = self.real_path()?;
+        let files = self.new.all_files()?;
+        let has_sources = files.below(&path).map(Path::new).any(is_schema);
+        let is_read = if has_sources {
+            is_schema
+        } else {
+            is_input_name
+        };
+        let is_below = |file: &str| Path::new(file).starts_with(&path);
+        let is_input =
+            |file: &str| is_below(file) && (Path::new(file) == path || is_read(file.as_ref()));
+        if !files.untracked().any(is_input)
+            || files.tracked().any(is_input)
+            || files.symlinks().any(is_below)
+        {
+            return Ok(false);
+        }
+        let baseline = self.snapshots.last().map(Snapshot::all_files).transpose()?;
+        Ok(baseline.is_none_or(|files| !files.paths().any(is_input)))
+    }
+
+    fn real_path(&self) -> Result<PathBuf> {
+        let real = self.new.real_path(&self.new.path)?;
+        Ok(real.unwrap_or_else(|| self.new.path.clone()))
     }
 
     /// Plans the proposed version, given the existing versions in `job`. If the branch deleted the path or

@@ -10,8 +10,9 @@ use crate::history::Provenance;
 use crate::model::Result;
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::plan::defaults::Against;
-use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+use crate::source::plan::job::{
+    Against, ChangeScope, Job, PlannedVersion, VersionRole, VersionSource,
+};
 use crate::source::project::place_of;
 use crate::vfs::TrackedPath;
 
