@@ -129,7 +129,7 @@ pub struct Version {
     /// The version number, from a registry or the file name.
     pub number: Option<u64>,
     /// The path within a history directory, such as `7/1`, if the number alone does not identify
-    /// the version.
+    /// the version. A saved version that `--staged` reads has its path in the repository.
     pub(crate) entry: Option<String>,
 }
 
@@ -150,7 +150,7 @@ impl Version {
         let Some(number) = self.number else {
             return match &self.origin {
                 Origin::Commit { revision, .. } => revision.clone(),
-                Origin::Staged(path) if path.is_empty() => "the git index".to_owned(),
+                Origin::Staged(_) => "the git index".to_owned(),
                 origin => origin.to_string(),
             };
         };

@@ -3,6 +3,8 @@
 
 use std::cell::LazyCell;
 
+use itertools::Itertools;
+
 use super::setup::named_inputs;
 use crate::check::Subject;
 use crate::cli::args::Denial;
@@ -11,6 +13,7 @@ use crate::model::{FileViolation, InputError, Level, Strategy};
 use crate::settings::{FILE_NAME, Selection};
 use crate::source::{
     Branch, BranchChanges, BranchSearch, SettingsFile, SettingsScope, Source, holds_histories,
+    in_version_order,
 };
 use crate::vfs::FileChange;
 
@@ -25,10 +28,10 @@ pub(super) fn branch_changes(
     let mut changes = BranchChanges::default();
 
     // Users know the state of a baseline that they type, unless the branch is someone else's.
-    let requires_baselines = inputs.against.is_empty() || denies_changed_settings(selection);
+    let must_check_baselines = inputs.against.is_empty() || denies_changed_settings(selection);
     // In CI, the command was written before the branch. But a check of saved files needs no git, so this
     // warning must not add an error or a note if the clone has no base, or git is unusable.
-    if !requires_baselines
+    if !must_check_baselines
         && inputs.environment.is_ci()
         && inputs.against.iter().any(|source| source.path().is_some())
         && let Ok(BranchSearch::Found(branch)) = Branch::find(&inputs, settings_file)
@@ -54,7 +57,7 @@ pub(super) fn branch_changes(
             if denies_accepted {
                 changes.violations.extend(branch.changed_accept_files()?);
             }
-            if requires_baselines {
+            if must_check_baselines {
                 changes
                     .violations
                     .extend(changed_baselines(&branch, selection, subjects)?);
@@ -89,16 +92,29 @@ fn changed_baselines(
     let mut violations = Vec::new();
     for subject in subjects {
         let inputs = &subject.inputs;
+        // A shell cannot expand `h/*` in a commit, so the help names `h`.
+        let series = in_version_order(&inputs.against);
+        let mut parents = series
+            .iter()
+            .flatten()
+            .filter_map(|version| version.path()?.parent());
+        let directory = parents.all_equal_value().ok();
         for baseline in &inputs.against {
             // A new version displaces the latest one, unless the strategy compares with all of them.
             // Even then, an untrusted branch could add another form of an existing version.
             let keeps_versions = LazyCell::new(|| {
                 !denies_changed_settings(selection)
                     && subject.strategy.is_some_and(Strategy::is_transitive)
-                    && holds_histories(inputs, &branch.in_base_commit(baseline)) == Ok(true)
+                    && (series.is_some()
+                        || holds_histories(inputs, &branch.in_base_commit(baseline)) == Ok(true))
             });
             let counts = |change| change != FileChange::Added || !*keeps_versions;
-            violations.extend(branch.changed_baseline(baseline, &inputs.proposed, counts)?);
+            violations.extend(branch.changed_baseline(
+                baseline,
+                directory,
+                &inputs.proposed,
+                counts,
+            )?);
         }
     }
     Ok(violations)

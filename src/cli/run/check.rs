@@ -10,6 +10,7 @@ use itertools::{Itertools, chain};
 use super::batch::check_all;
 use super::branch::branch_changes;
 use super::projects::{self, Project};
+use super::refusals::ensure_can_fail;
 use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
@@ -167,6 +168,10 @@ impl ProjectChecker<'_> {
         )?;
         for subject in &subjects {
             ensure_separate_schemas(&subject.inputs, self.args)?;
+            // Stop all subjects. After `--against git:main proto`, the others would be compared with `proto`.
+            if let Err(error) = ensure_can_fail(subject, self.args) {
+                return Ok(CheckReport::failed(error));
+            }
         }
         if self.purpose != Purpose::Report {
             for subject in &subjects {

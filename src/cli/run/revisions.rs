@@ -54,7 +54,7 @@ fn resolve_proposed(args: &mut CheckArgs) -> anyhow::Result<()> {
         }
 
         // `check main` would compare main with itself, and pass.
-        // Planning refuses a merge base, with or without its prefix.
+        // A merge base is left to `refusals`, because a `git:` prefix would not repair it.
         if args.against.is_empty() && !matches!(in_git.revision(), Some(Revision::MergeBase(..))) {
             let name = source.to_string();
             if let Some(Revision::Range(old, new)) = in_git.bare_revision() {

@@ -69,7 +69,8 @@ pub fn baseline(
     let help = "review it: a break that is on both sides goes unnoticed";
     let mut description = Description::new(message, help);
     if let Some(argument) = in_git {
-        let action = format!("use `--against {argument}`, which the branch cannot edit");
+        let action =
+            format!("in pull requests, use the baseline `{argument}`, which they cannot edit");
         description.alternatives.push(action);
     }
     FileViolation::file_level(&RULE, path.path(), description)

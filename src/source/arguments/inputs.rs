@@ -84,10 +84,10 @@ impl Inputs {
     }
 
     /// Returns a command line to suggest to the user: `arguments`, followed by the options of this run.
-    pub(crate) fn suggest(&self, arguments: &[impl AsRef<str>]) -> String {
+    pub(crate) fn suggest(&self, arguments: &[&str]) -> String {
         let words = arguments
             .iter()
-            .map(AsRef::as_ref)
+            .copied()
             .chain(self.options.iter().map(String::as_str));
         format!("protoward {}", words.map(shell_quote).join(" "))
     }

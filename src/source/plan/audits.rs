@@ -56,7 +56,7 @@ pub(super) fn audit_jobs(
     BaselinePlanner {
         context,
         proposed: None,
-        is_transitive: options.is_transitive(),
+        options,
         job: &mut job,
     }
     .add(&Against::Named(series.as_ref().unwrap_or(sources)))?;

@@ -6,10 +6,9 @@ use itertools::Itertools;
 
 use super::directories::layout::in_version_order;
 use super::job::Against;
-use super::refusals;
 use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};
-use crate::source::arguments::{LoadOptions, NameResolver, Source};
+use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
@@ -29,14 +28,11 @@ pub struct Operands {
 }
 
 impl Operands {
-    /// Fails if the sources conflict, or if the check [could never fail](refusals).
-    pub fn new(context: &LoadContext<'_>, options: LoadOptions<'_>) -> Result<Self> {
+    /// Fails if the sources conflict.
+    pub fn new(context: &LoadContext<'_>) -> Result<Self> {
         let inputs = context.inputs;
+        // Only paths on disk can be sorted, so this precedes the switch to the index.
         let series = in_version_order(&inputs.against);
-        if !options.is_changelog {
-            refusals::ensure_can_fail(inputs, options, series.as_deref())?;
-        }
-
         let mut operands = Self {
             proposed: inputs.proposed.clone(),
             ends_at_proposed: series.is_some() && !inputs.is_deployment,

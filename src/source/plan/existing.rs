@@ -9,7 +9,7 @@ use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::model::{Diagnostic, GitBaseline, Result};
-use crate::source::arguments::{NameResolver, Source};
+use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{
@@ -22,7 +22,7 @@ pub(super) struct BaselinePlanner<'a> {
     pub(super) context: &'a LoadContext<'a>,
     /// The source of the proposed schema. `None` in an audit.
     pub(super) proposed: Option<&'a Source>,
-    pub(super) is_transitive: bool,
+    pub(super) options: LoadOptions<'a>,
     pub(super) job: &'a mut Job,
 }
 
@@ -33,6 +33,7 @@ impl BaselinePlanner<'_> {
             Against::Named(sources) => *sources,
         };
         self.job.provenance.kind = HistoryKind::Explicit;
+        // `sources` is also empty if a glob starts at the proposed version, which must remain an error.
         if self.context.inputs.against.is_empty() {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
@@ -288,7 +289,9 @@ impl BaselinePlanner<'_> {
     /// `HEAD` and commit IDs are assumed to be deliberate.
     fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
         match revision {
-            Revision::Range(..) if self.is_transitive => false,
+            Revision::Range(..) if self.options.is_transitive() || self.options.is_changelog => {
+                false
+            }
             Revision::Commit(name) | Revision::MergeBase(name, _) | Revision::Range(_, name) => {
                 let is_explicit = name_or_head(name) == "HEAD" || is_commit_id(name);
                 self.context.inputs.environment.is_ci() && !is_explicit

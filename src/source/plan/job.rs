@@ -26,6 +26,9 @@ pub struct Job {
     /// Whether loading must add the commits before the baseline as versions. The plan cannot list those
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
+    /// Whether CI compares untracked schemas with their path in git. The build must have created them, so
+    /// they will never have a baseline.
+    pub is_always_new: bool,
     /// The files that this job leaves out on each side, relative to the compared directory. They are
     /// versions in a history directory, so another job or a violation accounts for them.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
@@ -53,7 +56,7 @@ pub struct Job {
 
 /// What one proposed source is compared with.
 pub enum Against<'a> {
-    /// The arguments of `--against`, oldest first. Empty if there is nothing to compare with.
+    /// The arguments of `--against` that precede the source, oldest first. Empty if there is nothing to compare with.
     Named(&'a [Source]),
     /// The default baseline.
     Base(BaseCommit),

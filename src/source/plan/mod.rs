@@ -10,7 +10,6 @@
 //! | `named_versions` | keeps `exclude` from emptying a version that the user names |
 //! | `git` | follows a proposed path through git, and plans one version per commit |
 //! | `directories` | recognizes history directories, and compares their entries |
-//! | `refusals` | refuses checks that would pass every pull request |
 //! | `defaults` | fills in the proposed sources and the baseline |
 //! | `existing` | expands a baseline to versions |
 //! | `audits` | turns the arguments of an audit into one job per history |
@@ -25,7 +24,6 @@ mod job;
 mod named_versions;
 mod git;
 mod directories;
-mod refusals;
 mod defaults;
 mod existing;
 mod audits;

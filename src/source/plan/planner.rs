@@ -1,7 +1,6 @@
 //! How a subject's arguments become versions.
 //!
-//! 1. Arguments that could never find a break are refused. Defaults are filled in: the whole
-//!    repository, the index for `--staged`, and the base commit.
+//! 1. Defaults are filled in: the whole repository, the index for `--staged`, and the base commit.
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
@@ -28,7 +27,7 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
-use super::{inner_versions, named_versions, refusals, saved_copies, version_roots};
+use super::{inner_versions, named_versions, saved_copies, version_roots};
 use crate::history::HistoryKind;
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
@@ -37,7 +36,7 @@ use crate::model::{
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
-use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path, repository_top};
+use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path, repository_top, shell_quote};
 use crate::wording;
 
 /// The jobs of one subject.
@@ -66,7 +65,7 @@ impl SubjectPlan {
     /// Plans the check of each proposed source. An error in one does not affect the others.
     pub fn for_check(inputs: Inputs, options: LoadOptions<'_>) -> Self {
         Self::build(inputs, |context, plan| {
-            let operands = Operands::new(context, options)?;
+            let operands = Operands::new(context)?;
             let mut planner = Planner {
                 context,
                 options,
@@ -87,7 +86,8 @@ impl SubjectPlan {
             for source in &context.inputs.against {
                 planner.skip(source, SkipReason::IsBaseline);
             }
-            planner.ensure_registered_versions(&operands)
+            planner.ensure_registered_versions(&operands)?;
+            planner.ensure_tracked(&operands)
         })
     }
 
@@ -294,9 +294,6 @@ impl Planner<'_> {
             }
             _ => HistoryJobs::default(),
         };
-        if histories.jobs.is_empty() {
-            self.ensure_tracked_in_ci(&whole, followed.as_ref())?;
-        }
         let needs_whole = histories.separate.is_none() && !histories.cover_all_changes(&whole);
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
@@ -318,21 +315,6 @@ impl Planner<'_> {
 
         for path in parts {
             self.add_part(&source.with_path(path), against)?;
-        }
-        Ok(())
-    }
-
-    /// Fails in CI if the proposed schemas of `job` are untracked, and so would be new in every build.
-    /// Elsewhere, they are probably about to be added.
-    fn ensure_tracked_in_ci(&self, job: &Job, followed: Option<&FollowedPath>) -> Result<()> {
-        let inputs = self.context.inputs;
-        if inputs.environment.is_ci()
-            && !self.options.is_changelog
-            && let (Some(followed), Some(proposed)) = (followed, job.proposed())
-            && followed.is_untracked()?
-            && proposed.missing_error(self.context).is_none()
-        {
-            return Err(refusals::untracked_error(inputs, &followed.new)?);
         }
         Ok(())
     }
@@ -378,7 +360,7 @@ impl Planner<'_> {
         BaselinePlanner {
             context,
             proposed: Some(source),
-            is_transitive: self.options.is_transitive(),
+            options: self.options,
             job: &mut job,
         }
         .add(against)?;
@@ -463,6 +445,13 @@ impl Planner<'_> {
             };
             job.saved_copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
         }
+        // Outside CI, untracked schemas are probably about to be added.
+        if self.context.inputs.environment.is_ci()
+            && let (Some(followed), Some(proposed)) = (followed, job.proposed())
+        {
+            job.is_always_new = followed.has_only_untracked_inputs()?
+                && proposed.missing_error(self.context).is_none();
+        }
         job.finds_earlier_commits =
             job.provenance.kind == HistoryKind::Found && self.options.is_transitive();
         self.plan.jobs.push(job);
@@ -497,6 +486,43 @@ impl Planner<'_> {
         };
         jobs.clear();
         Err(error)
+    }
+
+    /// Fails, and drops all jobs, if every job is [always new](Job::is_always_new), as in
+    /// `check image.binpb --against main`. With a tracked path or a history directory, the check can fail.
+    fn ensure_tracked(&mut self, operands: &Operands) -> Result<()> {
+        let jobs = &mut self.plan.jobs;
+        let can_fail =
+            self.plan.diagnostics.has_errors() || jobs.iter().any(|job| !job.is_always_new);
+        if can_fail || jobs.is_empty() || self.options.is_changelog {
+            return Ok(());
+        }
+        jobs.clear();
+
+        let source = &operands.proposed[0];
+        let revision = match self
+            .context
+            .inputs
+            .against
+            .last()
+            .and_then(Source::revision)
+        {
+            Some(named) if named.to_string() != "HEAD" => named.clone(),
+            _ => self
+                .context
+                .track(source)?
+                .repository
+                .suggested_baseline()?,
+        };
+        let message = format!(
+            "git does not track the schemas in `{source}`, so they would be new in every build"
+        );
+        let help = format!(
+            "compare them with their sources (`--against {}`) or a saved version (`--against OLD`), or \
+             `git add` and commit them",
+            shell_quote(&format!("git:{revision}:SOURCES"))
+        );
+        Err(InputError::new(ErrorKind::NothingToCompare, &source.origin(), message).help(help))
     }
 
     /// Records why the changed files in `source` need no job.

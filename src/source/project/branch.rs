@@ -170,10 +170,12 @@ impl Branch {
 
     /// Reports a `baseline` on disk that the branch edits, since the check would then compare with the
     /// edited files. `counts` selects the kinds of change that matter. A `proposed` version inside the
-    /// baseline is exempt, such as `history/v3.proto` in `history/`.
+    /// baseline is exempt, such as `history/v3.proto` in `history/`. If the baseline is one version of a glob,
+    /// the help suggests its `directory` instead.
     pub fn changed_baseline(
         &self,
         baseline: &Source,
+        directory: Option<&Path>,
         proposed: &[Source],
         counts: impl Fn(FileChange) -> bool,
     ) -> Result<Option<FileViolation>> {
@@ -201,12 +203,15 @@ impl Branch {
             .unzip();
         let contents = OldNew { old, new }.map(|all| wording::short_hash(&all));
         let origin = repository.origin_on_disk(&path);
+
+        let directory = directory.and_then(|directory| repository.path_from_top(directory));
+        let suggested = directory.unwrap_or(path);
+        let is_in_base = self.base.contains(&suggested) == Ok(true);
         let in_git = Source::Git {
-            revision: repository.merge_base_with_target()?,
-            path: Some(GitPath::FromTop(path.clone())),
+            revision: repository.suggested_baseline()?,
+            path: Some(GitPath::FromTop(suggested)),
             is_tree: baseline.is_tree(),
         };
-        let is_in_base = self.base.contains(&path) == Ok(true);
         Ok(Some(settings_changed::baseline(
             &origin,
             &self.base.name,

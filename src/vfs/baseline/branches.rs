@@ -34,7 +34,7 @@ impl<'a> CheckedRevision<'a> {
 impl Repository {
     /// Returns a baseline to suggest for pull requests, such as `origin/main...`. The clone may lack that
     /// branch. If its name is unknown, `BRANCH` is a placeholder.
-    pub fn merge_base_with_target(&self) -> Result<Revision> {
+    pub fn suggested_baseline(&self) -> Result<Revision> {
         let branches = Branches::of_main_remote(self)?;
         let target = branches.target_name(&CiBuild::new(&self.environment))?;
         let name = branches.with_remote(target.as_deref().unwrap_or("BRANCH"));

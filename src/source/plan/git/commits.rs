@@ -172,6 +172,11 @@ impl CommitPlanner<'_> {
             }
         }
 
+        // "The git index" would not tell the versions of `--staged --against h/*` apart.
+        if snapshot.is_index() && self.context.inputs.staged && !self.is_checked_path {
+            Arc::make_mut(&mut version.version).entry = Some(with_slashes(path));
+        }
+
         let changes = self.changes_to_links(snapshot, path)?;
         let commit = self.is_checked_path.then(|| snapshot.clone());
         self.job.versions.push(PlannedVersion {

@@ -159,24 +159,20 @@ impl FollowedPath {
 
         let origin = self.new.repository.origin_on_disk(&self.new.path);
         let message = format!("git ignores the schemas in `{origin}`, so they have no baseline");
-        let help = "specify the previous version: `--against OLD`";
+        let help = "specify the previous version: `--against OLD`, or `--against git:REF:SOURCES` for built files";
         Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
     }
 
     /// Whether the path has untracked inputs, but none in the index or the latest baseline commit. Beside
     /// source files, a tracked `package.json` is no input. A symlink may lead to inputs, so it counts as one.
-    pub fn is_untracked(&self) -> Result<bool> {
+    pub fn has_only_untracked_inputs(&self) -> Result<bool> {
         let path = self.real_path()?;
         let files = self.new.all_files()?;
         let has_sources = files.below(&path).map(Path::new).any(is_schema);
-        let is_read = if has_sources {
-            is_schema
-        } else {
-            is_input_name
-        };
+        let is_loaded =
+            |file: &Path| file == path || is_schema(file) || (!has_sources && is_input_name(file));
         let is_below = |file: &str| Path::new(file).starts_with(&path);
-        let is_input =
-            |file: &str| is_below(file) && (Path::new(file) == path || is_read(file.as_ref()));
+        let is_input = |file: &str| is_below(file) && is_loaded(file.as_ref());
         if !files.untracked().any(is_input)
             || files.tracked().any(is_input)
             || files.symlinks().any(is_below)
