@@ -25,7 +25,7 @@ use crate::compiler::PROTOC;
 use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
 use crate::settings::{NonBlank, Settings};
-use crate::source::Source;
+use crate::source::{Source, in_version_order};
 use crate::vfs::shell_quote;
 
 /// The output of `--version`. `-V` prints only the first line.
@@ -190,15 +190,25 @@ impl CheckArgs {
             return None;
         }
 
+        // In `h/v2.avsc --against h/*`, list only the compared versions. With the `./` below, the checked
+        // path would no longer be dropped from the glob.
+        let mut against = self.against.clone();
+        if let ([proposed], None) = (&self.proposed[..], self.operation)
+            && let Some(series) = in_version_order(&against)
+            && let Some(end @ 1..) = series.iter().position(|version| version == proposed)
+        {
+            against = series[..end].to_vec();
+        }
+
         let words = chain!(
             // `accept` would take the name of a baseline for an element.
             self.proposed.iter().map(|source| match source {
-                Source::Path(path) if self.against.contains(source) && path.is_relative() =>
+                Source::Path(path) if against.contains(source) && path.is_relative() =>
                     format!("./{source}"),
                 _ => source.to_string(),
             }),
-            (!self.against.is_empty()).then(|| "--against".to_owned()),
-            self.against.iter().map(ToString::to_string),
+            (!against.is_empty()).then(|| "--against".to_owned()),
+            against.iter().map(ToString::to_string),
             self.verdict_options()
         );
         Some(words.map(|word| shell_quote(&word)).collect())

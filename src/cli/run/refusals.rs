@@ -64,8 +64,8 @@ fn reject_empty_revision(inputs: &Inputs, baseline: &Source) -> Result<()> {
         return Ok(());
     }
     let message = format!(
-        "the empty revision in `{baseline}` means the checkout itself, which already has any break \
-         (is a variable empty?)"
+        "`{baseline}` has an empty revision (is a variable empty?), which stands for the checkout \
+         itself, so a break would be on both sides"
     );
     let argument = argument_at_merge_base(inputs, baseline, "HEAD")?;
     let help = format!("for a pull request, use `--against {argument}`");

@@ -69,8 +69,7 @@ pub fn baseline(
     let help = "review it: a break that is on both sides goes unnoticed";
     let mut description = Description::new(message, help);
     if let Some(argument) = in_git {
-        let action =
-            format!("in pull requests, use the baseline `{argument}`, which they cannot edit");
+        let action = format!("check pull requests against `{argument}`, which they cannot edit");
         description.alternatives.push(action);
     }
     FileViolation::file_level(&RULE, path.path(), description)

@@ -56,7 +56,8 @@ pub struct Job {
 
 /// What one proposed source is compared with.
 pub enum Against<'a> {
-    /// The arguments of `--against` that precede the source, oldest first. Empty if there is nothing to compare with.
+    /// The arguments of `--against` that precede the source, oldest first. Empty if there is nothing to
+    /// compare with.
     Named(&'a [Source]),
     /// The default baseline.
     Base(BaseCommit),

@@ -167,6 +167,13 @@ impl FollowedPath {
     /// source files, a tracked `package.json` is no input. A symlink may lead to inputs, so it counts as one.
     pub fn has_only_untracked_inputs(&self) -> Result<bool> {
         let path = self.real_path()?;
+        // The diff lists untracked files too, and is much faster to search than the whole repository.
+        if let Some(scope) = &self.changes
+            && scope.diff.files.below(&path).next().is_none()
+        {
+            return Ok(false);
+        }
+
         let files = self.new.all_files()?;
         let has_sources = files.below(&path).map(Path::new).any(is_schema);
         let is_loaded =
