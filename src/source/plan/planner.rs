@@ -36,7 +36,9 @@ use crate::model::{
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
-use crate::vfs::{Snapshot, TreeDiff, TreePath, absolute_path, repository_top, shell_quote};
+use crate::vfs::{
+    Revision, Snapshot, TreeDiff, TreePath, absolute_path, repository_top, shell_quote,
+};
 use crate::wording;
 
 /// The jobs of one subject.
@@ -498,31 +500,7 @@ impl Planner<'_> {
             return Ok(());
         }
         jobs.clear();
-
-        let source = &operands.proposed[0];
-        let revision = match self
-            .context
-            .inputs
-            .against
-            .last()
-            .and_then(Source::revision)
-        {
-            Some(named) if named.to_string() != "HEAD" => named.clone(),
-            _ => self
-                .context
-                .track(source)?
-                .repository
-                .suggested_baseline()?,
-        };
-        let message = format!(
-            "git does not track the schemas in `{source}`, so they would be new in every build"
-        );
-        let help = format!(
-            "compare them with their sources (`--against {}`) or a saved version (`--against OLD`), or \
-             `git add` and commit them",
-            shell_quote(&format!("git:{revision}:SOURCES"))
-        );
-        Err(InputError::new(ErrorKind::NothingToCompare, &source.origin(), message).help(help))
+        Err(untracked_error(self.context, &operands.proposed[0])?)
     }
 
     /// Records why the changed files in `source` need no job.
@@ -538,6 +516,23 @@ impl Planner<'_> {
             self.plan.skipped.push((location, reason));
         }
     }
+}
+
+/// The help keeps the user's revision, unless that is `HEAD`, whose sources already have the break.
+fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputError> {
+    let revision = match context.inputs.against.last().and_then(Source::revision) {
+        Some(named) if *named != Revision::parse("HEAD") => named.clone(),
+        _ => context.track(source)?.repository.suggested_baseline()?,
+    };
+    let message = format!(
+        "git does not track the schemas in `{source}`, so they would be new in every build"
+    );
+    let help = format!(
+        "compare them with their sources (`--against {}`) or a saved version (`--against OLD`), or \
+         `git add` and commit them",
+        shell_quote(&format!("git:{revision}:SOURCES"))
+    );
+    Ok(InputError::new(ErrorKind::NothingToCompare, &source.origin(), message).help(help))
 }
 
 /// Whether git has neither an earlier version of the job's path nor any new files in it. This is the case

@@ -205,19 +205,23 @@ impl Branch {
         let origin = repository.origin_on_disk(&path);
 
         let directory = directory.and_then(|directory| repository.path_from_top(directory));
-        let suggested = directory.unwrap_or(path);
-        let is_in_base = self.base.contains(&suggested) == Ok(true);
-        let in_git = Source::Git {
-            revision: repository.suggested_baseline()?,
-            path: Some(GitPath::FromTop(suggested)),
+        let in_git = self.argument_in_git(baseline, directory.unwrap_or(path))?;
+        let violation = settings_changed::baseline(&origin, &self.base.name, contents, in_git);
+        Ok(Some(violation))
+    }
+
+    /// Returns a replacement for `baseline` that reads `path` from before the branch, such as
+    /// `git:origin/main...:history`. Returns `None` if the branch added `path`.
+    fn argument_in_git(&self, baseline: &Source, path: PathBuf) -> Result<Option<String>> {
+        if self.base.contains(&path) != Ok(true) {
+            return Ok(None);
+        }
+        let source = Source::Git {
+            revision: self.project.repository.suggested_baseline()?,
+            path: Some(GitPath::FromTop(path)),
             is_tree: baseline.is_tree(),
         };
-        Ok(Some(settings_changed::baseline(
-            &origin,
-            &self.base.name,
-            contents,
-            is_in_base.then(|| shell_quote(&in_git.to_string())),
-        )))
+        Ok(Some(shell_quote(&source.to_string())))
     }
 
     /// Whether a changed `file` affects the input at `path`. That is so if `file` is `path` itself, a
