@@ -522,10 +522,14 @@ fn has_only_properties(group: &ViolationGroup<'_>, patterns: &[String]) -> bool 
     if patterns.is_empty() {
         return true;
     }
-    let mut changes = group
+    // The report only lists the changes since one version, but the entry would accept the others too.
+    let (listed, existing) = (group.changes(), group.main().result.existing);
+    let since_others = group
         .violations()
+        .filter(|leveled| leveled.result.existing != existing)
         .flat_map(|leveled| &leveled.violation.changes)
-        .peekable();
+        .filter(|change| !change.is_precondition());
+    let mut changes = listed.iter().chain(since_others).peekable();
     changes.peek().is_some()
         && changes.all(|change| {
             let property = change.property.to_string();

@@ -30,12 +30,14 @@ pub struct FileOptions {
 /// The directory in which a Protobuf version has its own copies of the files that it imports.
 ///
 /// In `check api/a.proto --against ../old/api/a.proto`, the roots are `.` and `../old`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug)]
 pub struct VersionRoot {
     /// An [absolute](FileTree::absolute) path in the version's tree.
     pub path: PathBuf,
     /// One for each of the [`FileOptions::import_paths`].
     pub import_path_owners: Vec<ImportPathOwner>,
+    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect help.
+    pub compared: Arc<[PathBuf]>,
 }
 
 /// Whose files an `-I` directory holds, as one version sees it.

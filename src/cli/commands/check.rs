@@ -3,16 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
-use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::reports;
 use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
-use crate::model::rules::{not_compared, settings_changed};
+use crate::model::rules::settings_changed;
 use crate::model::{AcceptFile, CheckReport, CheckResult, Origin, Profile, Verdict};
-use crate::output::{Format, ReportView};
+use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
 use crate::vfs::{repository_top, shell_quote};
@@ -182,26 +181,13 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     reports::write_check(report, args)
 }
 
-/// Names the new imports of all subjects that were not found, unless the report already mentions them.
+/// Names the new imports of all subjects that were not found.
 fn note_on_missing_imports(report: &CheckReport) -> Option<String> {
     let imports = report
         .subjects
         .iter()
         .flat_map(|result| &result.missing_imports);
-    let mut texts = ReportView::Check(report).all_notes();
-    texts.extend(
-        report
-            .findings()
-            .filter(|finding| *finding.rule == not_compared::RULE)
-            .map(|finding| finding.description.message.clone()),
-    );
-    let mentioned: HashSet<_> = texts
-        .iter()
-        .flat_map(|text| text.split('`'))
-        .map(|span| Path::new(span).file_name())
-        .collect();
-    let unmentioned = imports.filter(|import| !mentioned.contains(&Path::new(import).file_name()));
-    let names = wording::list(unmentioned.sorted().dedup());
+    let names = wording::list(imports.sorted().dedup());
     let note = format!(
         "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"
     );

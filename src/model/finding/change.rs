@@ -166,7 +166,7 @@ pub enum Property {
     Default,
     /// The order of the fields common to both versions of an Avro record.
     FieldOrder,
-    /// The members of a oneof.
+    /// The members of a oneof, without added and removed fields.
     Oneof,
     /// Whether readers can distinguish an unset field from a zero value.
     Presence,

@@ -163,8 +163,9 @@ pub struct Description {
     pub help: String,
     /// Alternative actions. Each is printed on its own line, after `or`.
     pub alternatives: Vec<String>,
-    /// Whether the message names what may take the place of a removed declaration.
-    pub(crate) names_successor: bool,
+    /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
+    /// tell whether two names are a rename or a guess.
+    pub(crate) changelog_text: Option<String>,
 }
 
 impl Description {
@@ -211,7 +212,13 @@ impl Description {
 
     /// Marks the message as naming a successor, so that a changelog does not shorten it to "removed".
     pub(crate) fn naming_successor(mut self) -> Self {
-        self.names_successor = true;
+        self.changelog_text = Some(self.message.clone());
+        self
+    }
+
+    /// Sets the text for a changelog, such as "renamed from `total`".
+    pub(crate) fn in_changelog(mut self, text: String) -> Self {
+        self.changelog_text = Some(text);
         self
     }
 

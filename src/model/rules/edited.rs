@@ -8,7 +8,8 @@ pub static RULE: Rule = rule!(EDITED, Info, "a declaration changed in a harmless
 
 pub fn describe(element: &str, change: &Change) -> Description {
     if let (Property::Name, Some(names)) = (&change.property, change.values.clone().both()) {
-        return Description::new(format!("`{}` was renamed to `{element}`", names.old), "");
+        return Description::new(format!("`{}` was renamed to `{element}`", names.old), "")
+            .in_changelog(format!("renamed from `{}`", names.old));
     }
     Description::of_change(element, change, "")
 }

@@ -90,7 +90,7 @@ impl<'a> Item<'a> {
     pub fn describe(self) -> String {
         let finding = self.finding;
         match self.section() {
-            _ if finding.description.names_successor => self.message(),
+            _ if finding.description.changelog_text.is_some() => self.message(),
             Section::Deprecated => String::new(),
             Section::Removed => self.declaration(),
             Section::Added if finding.level == Level::Info => self.declaration(),
@@ -120,8 +120,10 @@ impl<'a> Item<'a> {
             return false;
         }
         changes.first().is_some_and(|first| match first.property {
-            Property::Content | Property::Inside(_) | Property::UnionMember => false,
-            Property::Option(_) | Property::Oneof | Property::Reserved => *level == Level::Info,
+            Property::Content | Property::Inside(_) | Property::Oneof | Property::UnionMember => {
+                false
+            }
+            Property::Option(_) | Property::Reserved => *level == Level::Info,
             Property::File if first.values.old.is_none() => false,
             _ => first.values.old != first.values.new,
         })
@@ -148,7 +150,8 @@ impl<'a> Item<'a> {
             rule,
             ..
         } = self.finding;
-        let message = &description.message;
+        let text = description.changelog_text.as_ref();
+        let message = text.unwrap_or(&description.message);
         if let Some(Property::Option(_)) = changes.first().map(|first| &first.property)
             && let Some(consequence) = &description.consequence
             && rule.class.is_about_reading()
@@ -169,7 +172,7 @@ impl<'a> Item<'a> {
                 }
                 _ => continue,
             };
-            if !message.contains(&format!("`{name}`")) {
+            if !name.is_empty() && !message.contains(&format!("`{name}`")) {
                 parts.push(format!("{words} `{name}`"));
             }
         }

@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::{found, json_files, links};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
-use crate::lang::{Language, LoadSelection, SearchScope, VersionRoot};
+use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
 use crate::model::{
     Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version, with_slashes,
@@ -28,7 +28,8 @@ use crate::{client, parallel};
 const LARGE_BYTES: u64 = 100_000;
 
 /// Identifies a version, including where its imports are found.
-type VersionKey = (Arc<Version>, VersionSource, Option<VersionRoot>);
+type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
+type RootKey = (PathBuf, Vec<ImportPathOwner>);
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -335,7 +336,9 @@ impl<'a> JobLoader<'a> {
         }
 
         let version = Arc::clone(&planned.version);
-        let key = (version, planned.source.clone(), planned.root.clone());
+        let root = planned.root.clone();
+        let root = root.map(|root| (root.path, root.import_path_owners));
+        let key = (version, planned.source.clone(), root);
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)
         })

@@ -212,7 +212,7 @@ impl Planner<'_> {
             if self.context.inputs.against.is_empty()
                 && source.path().is_some_and(is_plain_directory)
             {
-                let help = "pass `--against OLD`, or number the versions of a schema, as in `v1.proto` and `v2.proto`";
+                let help = "pass `--against OLD`, or keep at least two numbered versions of a schema, such as `v1.proto` and `v2.proto`";
                 return Err(error.help(help));
             }
             return Err(error);

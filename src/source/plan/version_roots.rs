@@ -5,6 +5,7 @@
 //! and miss a break in one of them.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -28,7 +29,7 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
     }
 
     let roots = choose_roots(&versions, directories);
-    let locations = roots.iter().map(TreePath::location).collect_vec();
+    let locations: Arc<[_]> = roots.iter().map(TreePath::location).collect();
     let enclosing = import_paths.iter().map(|path| innermost(&locations, path));
     let import_paths = import_paths.iter().zip(enclosing).collect_vec();
     for (version, root) in versions.into_iter().zip(roots) {
@@ -39,6 +40,7 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         version.root = Some(VersionRoot {
             path: root.path,
             import_path_owners: owners.collect(),
+            compared: Arc::clone(&locations),
         });
     }
 }

@@ -14,7 +14,7 @@
 use std::ops::Range;
 use std::sync::{Arc, LazyLock, Mutex};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use node::SchemaPair;
 pub use node::TopLevelSchema;
 pub use plan::AvroPlan;
@@ -32,7 +32,7 @@ use crate::lang::request::ComparisonRequest;
 use crate::lang::result::{ComparisonResult, Removals, Rollout};
 use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
-use crate::model::rules::schema_reconstruction_failed;
+use crate::model::rules::{added, schema_reconstruction_failed};
 use crate::model::{
     BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, Profile, SchemaSize, SourceFile,
     Version, Violation,
@@ -151,12 +151,9 @@ impl AvroEngine {
             checker,
             latest: skips_versions.then(|| self.plan(Some(proposed - 1), proposed)),
         };
-        let mut violations = Vec::new();
-        for violation in &plan.violations {
-            if violation.class.is_about_reading() || request.is_wanted(violation.rule) {
-                violations.push(violation.clone().into());
-            }
-        }
+        let pairs = plan.pairs.iter();
+        let results: Vec<_> = pairs.map(|pair| comparer.compare_pair(pair)).collect();
+        let mut violations = comparer.file_violations(&results);
 
         let reused = history_search::find_reused_names(self, request, &plan);
         violations.extend(reused.violations);
@@ -174,11 +171,8 @@ impl AvroEngine {
             && !result.is_incomplete
             && !plan.changes_union;
 
-        let results = plan
-            .pairs
-            .iter()
-            .map(|schemas| comparer.compare_pair(schemas));
         let certain = results
+            .into_iter()
             .chain([result])
             .reduce(ComparisonResult::join)
             .unwrap_or_default();
@@ -331,6 +325,28 @@ struct Comparer<'a> {
 }
 
 impl Comparer<'_> {
+    /// Returns the wanted violations of the plan. If a compared record uses a new type, the `results` already
+    /// have that addition.
+    fn file_violations(&self, results: &[ComparisonResult]) -> Vec<AnyViolation> {
+        let added: HashSet<_> = results
+            .iter()
+            .flat_map(|result| &result.violations)
+            .filter(|violation| *violation.rule == added::RULE)
+            .map(|violation| &violation.element)
+            .collect();
+
+        let mut violations = Vec::new();
+        for violation in &self.plan.violations {
+            if *violation.rule == added::RULE && added.contains(&violation.element) {
+                continue;
+            }
+            if violation.class.is_about_reading() || self.request.is_wanted(violation.rule) {
+                violations.push(violation.clone().into());
+            }
+        }
+        violations
+    }
+
     fn compare_pair(&self, schemas: &Arc<SchemaPair>) -> ComparisonResult {
         let violations = self.find_violations(schemas);
         let mut nodes = violations.iter().map(|violation| &violation.node);

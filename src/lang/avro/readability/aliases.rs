@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use super::problem::Obstacle;
 use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, DefaultChecker, DefaultCriterion,
     TypeId,
@@ -19,8 +20,6 @@ use crate::lang::avro::stack::MAX_DEPTH;
 /// The maximum number of insertions into the type alias table. Bounds the time spent on heavily
 /// used types with many aliases.
 const MAX_ALIAS_INSERTIONS: usize = 4_000_000;
-
-const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
 
 /// Why the reader's aliases cannot be applied to the writer.
 pub(super) enum AliasError {
@@ -35,11 +34,11 @@ pub(super) struct RejectedDeclaration {
     pub(super) type_id: TypeId,
     /// The index of the field, or `None` if the type itself is rejected.
     pub(super) field_index: Option<usize>,
-    pub(super) reason: &'static str,
+    pub(super) reason: Obstacle,
 }
 
 impl AliasError {
-    fn in_type(type_id: TypeId, reason: &'static str) -> Self {
+    fn in_type(type_id: TypeId, reason: Obstacle) -> Self {
         Self::Refused(RejectedDeclaration {
             type_id,
             field_index: None,
@@ -47,7 +46,7 @@ impl AliasError {
         })
     }
 
-    fn in_field(record: TypeId, index: usize, reason: &'static str) -> Self {
+    fn in_field(record: TypeId, index: usize, reason: Obstacle) -> Self {
         Self::Refused(RejectedDeclaration {
             type_id: record,
             field_index: Some(index),
@@ -212,7 +211,7 @@ impl<'a> ReaderAliases<'a> {
         // types.
         let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
         if is_rebuilt && has_dollar(avro_type) {
-            return Err(AliasError::in_type(id, DOLLAR_IN_NAME));
+            return Err(AliasError::in_type(id, Obstacle::DollarInName));
         }
 
         if let Some(name) = &avro_type.name
@@ -242,10 +241,10 @@ impl<'a> ReaderAliases<'a> {
             }
 
             if field.name.contains('$') {
-                return Err(AliasError::in_field(record, index, DOLLAR_IN_NAME));
+                return Err(AliasError::in_field(record, index, Obstacle::DollarInName));
             }
             if !seen.insert(&*field.name) {
-                let reason = "aliases give two fields this name";
+                let reason = Obstacle::DuplicateField;
                 return Err(AliasError::in_field(record, index, reason));
             }
         }
@@ -268,8 +267,7 @@ fn check_unions(renamed: &AvroSchema) -> Result<(), AliasError> {
             .iter()
             .filter_map(|&member| renamed.types[member].full_name());
         if !names.all_unique() {
-            let reason = "aliases give two members of the union the same name";
-            return Err(AliasError::in_type(id, reason));
+            return Err(AliasError::in_type(id, Obstacle::DuplicateMember));
         }
     }
     Ok(())
@@ -319,8 +317,7 @@ impl Rebuild<'_> {
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;
             if !self.accepts_default(field) {
-                let reason = "aliases need a valid default value in the writer";
-                return Err(AliasError::in_field(id, index, reason));
+                return Err(AliasError::in_field(id, index, Obstacle::InvalidDefault));
             }
         }
         self.defaults.unfinished_records.remove(&id);

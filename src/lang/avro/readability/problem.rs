@@ -99,7 +99,7 @@ pub(in crate::lang::avro) enum ProblemKind {
     /// The reader cannot read a member of the writer's union.
     UnionMember,
     /// Avro cannot resolve the type at all, for the given reason.
-    Unresolvable(&'static str),
+    Unresolvable(Obstacle),
     /// The field is missing from the writer, and the reader has no default.
     MissingDefault,
     /// The field is missing from the writer, and the reader's default does not match its type.
@@ -124,6 +124,21 @@ pub(in crate::lang::avro) enum ProblemKind {
     AliasedField,
     /// The reader's type cannot represent every written value exactly.
     Inexact,
+}
+
+/// Why Avro cannot resolve a type. All but `Endless` arise while it applies aliases, and end the comparison.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::Display)]
+pub(in crate::lang::avro) enum Obstacle {
+    #[strum(to_string = "a record always contains itself")]
+    Endless,
+    #[strum(to_string = "aliases do not work with `$` in names")]
+    DollarInName,
+    #[strum(to_string = "aliases give two fields this name")]
+    DuplicateField,
+    #[strum(to_string = "aliases give two members of the union the same name")]
+    DuplicateMember,
+    #[strum(to_string = "aliases need a valid default value in the writer")]
+    InvalidDefault,
 }
 
 impl ProblemKind {

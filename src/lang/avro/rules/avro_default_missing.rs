@@ -48,16 +48,18 @@ pub(in crate::lang::avro) fn describe_renamed(
     } else {
         "removed or renamed"
     };
-    let message = match problem.direction {
-        Direction::Backward => {
-            format!("new field `{element}` has no default, and may replace `{old}`")
-        }
-        Direction::Forward => format!(
-            "field `{element}` was {verb} to `{new}`, but old readers have no valid default for it"
+    let (message, text) = match problem.direction {
+        Direction::Backward => (
+            format!("new field `{element}` has no default, and may replace `{old}`"),
+            format!("new field that has no default, and may replace `{old}`"),
         ),
+        Direction::Forward => {
+            let text = format!("{verb} to `{new}`, but old readers have no valid default for it");
+            (format!("field `{element}` was {text}"), text)
+        }
     };
     Description {
         message,
-        ..describe(problem).naming_successor()
+        ..describe(problem).in_changelog(text)
     }
 }

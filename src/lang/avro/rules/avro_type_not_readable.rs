@@ -2,7 +2,7 @@
 //!
 //! See `AVRO_TYPE_NOT_READABLE.md` for the user documentation.
 
-use crate::lang::avro::readability::{Problem, ProblemKind};
+use crate::lang::avro::readability::{Obstacle, Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
@@ -21,11 +21,15 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
     match problem.kind {
-        ProblemKind::Unresolvable(reason) => Description::new(
-            format!("`{element}` cannot be read ({reason})"),
-            "fix its definition or aliases",
-        )
-        .or("if its default has a field that was renamed, restore the name of that field"),
+        ProblemKind::Unresolvable(reason) => {
+            let message = format!("`{element}` cannot be read ({reason})");
+            let description = Description::new(message, "fix its definition or aliases");
+            if reason != Obstacle::InvalidDefault {
+                return description;
+            }
+            description
+                .or("if its default has a field that was renamed, restore the name of that field")
+        }
         ProblemKind::Root => Description::new(
             format!("the schema changed from {old} to {new}"),
             "restore the type",

@@ -40,7 +40,8 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         (ProblemKind::AliasedField, _) => Description::new(
             format!("field `{old}` was renamed to `{element}`, so its values are lost"),
             "",
-        ),
+        )
+        .in_changelog(format!("renamed from `{old}`, so readers that do not apply the alias lose its values")),
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             format!("restore the name `{old}`"),
@@ -59,8 +60,8 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             format!(
                 "field `{element}` was removed, but common libraries cannot use its old default"
             ),
-            "keep the field until all readers have a default that matches the first member \
-             of its union",
+            "keep the field until all readers have a default that matches its type \
+             (in a union, the first member)",
         ),
         // The only remaining case is a changed scale or unit.
         _ => Description::new(

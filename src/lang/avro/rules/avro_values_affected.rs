@@ -27,7 +27,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
                 "field `{old}` was replaced by `{element}`: if it was renamed, its values are lost"
             ),
             "",
-        ),
+        )
+        .in_changelog(format!(
+            "replaces `{old}`: if it was renamed, its values are lost"
+        )),
         // The only remaining case is a lossy promotion.
         _ => Description::new(
             format!(

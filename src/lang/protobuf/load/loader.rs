@@ -483,8 +483,7 @@ impl LoadedFiles {
         input: &Origin,
         resolver: &ImportResolver<'_>,
     ) -> FileSet {
-        // Memory use peaks during linking, so free unneeded tables first.
-        drop(self.names_by_place);
+        // Memory use peaks during linking, so free an unneeded table first.
         drop(self.taken_names);
 
         // Files with syntax errors are not linked, so mark any imports of them as missing.
@@ -505,7 +504,9 @@ impl LoadedFiles {
         files.prefix = self.prefix;
         let by_file = link_errors.chunk_by_mut(|one, next| one.file == next.file);
         for errors in by_file.take(MAX_ERRORS) {
-            suggest_namesakes(errors, &files, resolver);
+            let mut places = self.names_by_place.iter();
+            let place = places.find_map(|(place, name)| (*name == errors[0].file).then_some(place));
+            suggest_namesakes(errors, place, &files, resolver);
         }
         files.add_errors(self.broken_files, link_errors, input);
         files
@@ -514,7 +515,12 @@ impl LoadedFiles {
 
 /// Sets the help for the types that one file lacks because an import matches several files. The linker only
 /// knows the one that was taken.
-fn suggest_namesakes(errors: &mut [LinkError], files: &FileSet, resolver: &ImportResolver<'_>) {
+fn suggest_namesakes(
+    errors: &mut [LinkError],
+    place: Option<&TreePlace>,
+    files: &FileSet,
+    resolver: &ImportResolver<'_>,
+) {
     const MAX_NESTING: usize = 4;
 
     let mut linked = files.pool().files.iter();
@@ -524,7 +530,7 @@ fn suggest_namesakes(errors: &mut [LinkError], files: &FileSet, resolver: &Impor
     let mut namesakes = Vec::new();
     for import in &file.imports {
         if let Some(taken) = files.texts.get(&import.path) {
-            namesakes.extend(resolver.namesakes(&import.written, &taken.origin));
+            namesakes.extend(resolver.namesakes(&import.written, place, &taken.origin));
         }
     }
     let by_type: HashMap<_, _> = namesakes

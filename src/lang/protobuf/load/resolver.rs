@@ -39,6 +39,8 @@ pub struct ImportResolver<'a> {
     import_directories: Vec<ImportDirectory>,
     /// The location of the input's [`VersionRoot`], if it has one.
     root: Option<TreePlace>,
+    /// See [`VersionRoot::compared`].
+    compared_roots: Arc<[PathBuf]>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -97,6 +99,7 @@ impl<'a> ImportResolver<'a> {
             loader,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
+            compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
@@ -194,15 +197,32 @@ impl<'a> ImportResolver<'a> {
     }
 
     /// Returns the first few readable files besides the `taken` one whose paths end with `import`.
-    pub fn namesakes(&self, import: &str, taken: &Origin) -> Vec<Namesake> {
+    ///
+    /// Leaves out other versions of the schema, including directories with their own copy of the `importer`. A
+    /// saved release still has a deleted type, so `-I released` would hide the error.
+    pub fn namesakes(
+        &self,
+        import: &str,
+        importer: Option<&TreePlace>,
+        taken: &Origin,
+    ) -> Vec<Namesake> {
         const MAX_CANDIDATES: usize = 50;
 
         let Ok(Some(TreeIndex { top, files, .. })) = self.file_index() else {
             return Vec::new();
         };
-        let namesake = |root| {
+        let namesake = |root: &str| {
             let top = self.place_of(&top.path).ok()?;
-            let file = self.look_up(&top.join(&[root, import].concat())).ok()??;
+            let in_root = |name: &str| top.join(&[root, name].concat());
+            let file = self.look_up(&in_root(import)).ok()??;
+            let copies = importer.into_iter().flat_map(TreePlace::import_names);
+            let has_own_importer = self
+                .first_file(copies.map(in_root), importer)
+                .ok()?
+                .is_some();
+            if has_own_importer || self.is_in_other_version(&file) {
+                return None;
+            }
             let text = self
                 .source_text(&file)
                 .ok()
@@ -218,6 +238,20 @@ impl<'a> ImportResolver<'a> {
         };
         let roots = files.import_roots(import).take(MAX_CANDIDATES);
         roots.filter_map(namesake).collect()
+    }
+
+    /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.
+    fn is_in_other_version(&self, file: &TreePlace) -> bool {
+        let ImportTree { files, top, .. } = self.input_tree();
+        let innermost_root = |place: &TreePlace| {
+            let location = files.location(&top.join(&*place.path));
+            let roots = self.compared_roots.iter();
+            roots.filter(|root| location.starts_with(root)).max()
+        };
+        let own_root = self.root.as_ref().and_then(innermost_root);
+        let exclusions = &self.loader.options.exclusions;
+        exclusions.is_saved_copy(Path::new(&*file.path))
+            || innermost_root(file).is_some_and(|root| Some(root) != own_root)
     }
 
     /// Returns a handle to a file's text.

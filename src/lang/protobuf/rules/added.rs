@@ -8,7 +8,7 @@ use foldhash::HashSet;
 
 use super::prelude::*;
 pub use crate::model::rules::added::RULE;
-use crate::model::rules::added::{describe, describe_copy};
+use crate::model::rules::added::{self, describe_copy};
 
 /// Reports the additions that no other rule reports.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
@@ -33,13 +33,24 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
                     describe_copy(context.node.noun(), context.element, context.values().new)
                 })
             } else {
-                Violation::about(&RULE, diff.pools, node, edit.changes.clone(), |context| {
-                    describe(context.node.noun(), context.element)
-                })
+                Violation::about(&RULE, diff.pools, node, edit.changes.clone(), describe)
             };
             violations.add_explaining(violation, edit.located_changes());
         }
     }
+}
+
+/// Names the oneof of a new field, because that can be why readers must be upgraded first.
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let element = context.element;
+    if let Some(ElementId::Field(id, index, _)) = context.node.declarations.new
+        && let message = &context.pools.new[id]
+        && let Some(oneof) = message.declared_oneof_of(&message.fields[index as usize])
+    {
+        let name = &message.oneofs[oneof as usize].name;
+        return Description::new(format!("field `{element}` was added to oneof `{name}`"), "");
+    }
+    added::describe(context.node.noun(), element)
 }
 
 fn declared_names(pool: &Pool) -> HashSet<&str> {

@@ -20,9 +20,28 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 
 /// Describes a renamed field or enum value.
 pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
-    let noun = context.node.noun();
+    let (noun, element) = (context.node.noun(), context.element);
     let old_name = context.values().old;
-    let message = format!("{noun} `{old_name}` was renamed to `{}`", context.element);
+    let relation = relation_to(old_name, context);
+    let message = if context.has_other_type() {
+        format!("{noun} `{element}` {relation}")
+    } else {
+        format!("{noun} `{old_name}` was renamed to `{element}`")
+    };
+    with_help(message, context).in_changelog(relation)
+}
+
+/// Says how the element relates to the member that had its number. If `double depth = 1` becomes
+/// `Owner owner = 1`, nothing suggests a rename.
+pub(super) fn relation_to(old_name: &str, context: &Context<'_, '_>) -> String {
+    if context.has_other_type() {
+        format!("takes the number of `{old_name}`")
+    } else {
+        format!("renamed from `{old_name}`")
+    }
+}
+
+fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {
     if let Some(help) = context.undo_retirement() {
         return Description::new(message, help);
     }

@@ -246,7 +246,6 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
         Property::Option(name) => format!("option `{name}`"),
         Property::Parent => "outer message".to_owned(),
         Property::PublicImports => "public imports".to_owned(),
-        Property::Oneof => "fields".to_owned(),
         other => other.to_string(),
     };
     let labels = change.values.as_ref().map(|value| match value {
@@ -257,6 +256,9 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     let is_file = matches!(context.node.declarations.new, Some(ElementId::File(_)));
     let message = match change.property {
         Property::Name if is_file => format!("{old} was renamed to {new}"),
+        Property::Oneof => {
+            format!("the existing fields of oneof {subject} changed from {old} to {new}")
+        }
         // The subject already names that part of the method.
         Property::Request | Property::Response => format!("{subject} changed from {old} to {new}"),
         _ => format!("the {what} of {subject} changed from {old} to {new}"),

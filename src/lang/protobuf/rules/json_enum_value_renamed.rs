@@ -150,6 +150,7 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
         format!(
             "{keep} `{old}` and add `{new}` after it as an alias (`option allow_alias = true;`)"
         ),
-    );
+    )
+    .in_changelog(format!("renamed from `{old}`"));
     with_json_names(context.or_if_meaning_changed(description), context)
 }

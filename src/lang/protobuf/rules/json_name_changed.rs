@@ -4,6 +4,7 @@
 
 use super::field_renamed;
 use super::prelude::*;
+use crate::compiler::descriptor::default_json_name;
 
 pub static RULE: Rule = rule!(
     JSON_NAME_CHANGED,
@@ -48,8 +49,22 @@ fn accepts_name_of(reader: &Field, writer: &Field) -> bool {
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     let element = context.element;
-    let message = format!("the JSON name of `{element}` changed from `{old}` to `{new}`");
-    with_json_names(with_help(message, context), context)
+    let mut message = format!("the JSON name of `{element}` changed from `{old}` to `{new}`");
+    let fields = context.fields().both();
+    let Some(fields) = fields.filter(|fields| fields.old.name != fields.new.name) else {
+        return with_json_names(with_help(message, context), context);
+    };
+
+    let mut relation = field_renamed::relation_to(&fields.old.name, context);
+    if context.has_other_type() {
+        message = format!("field `{element}` {relation}, but not its JSON name");
+    }
+    let is_custom =
+        fields.map(|field| default_json_name(&field.name).ne(field.json_name().chars()));
+    if is_custom.old || is_custom.new {
+        relation = format!("{relation}; JSON has `{new}` instead of `{old}`");
+    }
+    with_json_names(with_help(message, context), context).in_changelog(relation)
 }
 
 fn with_help(message: String, context: &mut Context<'_, '_>) -> Description {

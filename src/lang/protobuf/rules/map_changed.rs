@@ -48,10 +48,19 @@ fn changes_in_entries(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Vec<Change
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let subject = context.subject();
     let help = context.add_field_instead();
-    if context.fields().new.is_some_and(|field| field.is_map) {
+    let description = if context.fields().new.is_some_and(|field| field.is_map) {
         Description::new(format!("{subject} became a map"), help).labels("not a map", "a map now")
     } else {
         Description::new(format!("{subject} is no longer a map"), help)
             .labels("a map", "not a map now")
+    };
+
+    // A changelog only lists the types by itself if the field kept its name.
+    let OldNew { old, new } = context.values();
+    match context.fields().both() {
+        Some(fields) if fields.old.name != fields.new.name => {
+            description.in_changelog(format!("{subject} changed from `{old}` to `{new}`"))
+        }
+        _ => description,
     }
 }

@@ -13,9 +13,12 @@ use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::TypeId;
-use crate::lang::avro::readability::{AvroReading, ChangeKey, Problem, ProblemKind, Trigger};
+use crate::lang::avro::readability::{
+    AvroReading, ChangeKey, Obstacle, Problem, ProblemKind, Trigger,
+};
 use crate::model::rules::generated_code_changed;
 use crate::model::{Change, Direction, OldNew, Property, Rule, Violation, WriterReader};
+use crate::wording::short_hash;
 
 /// Creates violations and tracks which changes they cover.
 pub struct AvroCollector<'a> {
@@ -126,22 +129,30 @@ impl<'a> AvroCollector<'a> {
             problem.element = change.texts().new.into();
             problem.change = change;
         }
-        let default = self.default_change(&problem);
+        let precondition = self.precondition(&problem);
         let mut violation = problem.into_violation(rename);
-        violation.changes.extend(default);
+        violation.changes.extend(precondition);
         violation
     }
 
-    /// Returns the default that a removed symbol is read as, even if it is unchanged. Accepting the removal
-    /// must not accept any other default.
-    fn default_change(&self, problem: &Problem) -> Option<Change> {
-        let enums = self
-            .matching
-            .schemas
-            .types(problem.owners?.versions(problem.direction));
-        let defaults = enums.map(|owner| owner.kind.default_symbol());
-        (problem.kind == ProblemKind::ReplacedSymbol)
-            .then(|| Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
+    /// Returns what an accepted break must also match, even if it is unchanged.
+    fn precondition(&self, problem: &Problem) -> Option<Change> {
+        let schemas = self.matching.schemas;
+        match problem.kind {
+            // Accepting that a removed symbol is read as one default must not accept any other.
+            ProblemKind::ReplacedSymbol => {
+                let enums = schemas.types(problem.owners?.versions(problem.direction));
+                let defaults = enums.map(|owner| owner.kind.default_symbol());
+                Some(Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
+            }
+            // The comparison ended here, so any later break of the schema would yield this same problem.
+            ProblemKind::Unresolvable(reason) if reason != Obstacle::Endless => {
+                let hash = short_hash(&schemas.new.to_json());
+                let content = Change::new(Property::Content, OldNew::from([&hash, &hash]));
+                Some(content.inside(schemas.top_level_name()))
+            }
+            _ => None,
+        }
     }
 
     /// Records in a violation that its `owners` are two different types, if they are, and which fields

@@ -140,8 +140,11 @@ pub(super) fn violation(edit: &AvroEdit, change: &Change) -> Violation<AvroNode>
         _ => "class",
     };
 
-    let message = format!("{what}: code that uses its generated {code} may break");
-    let description = description(message).label_values(change.texts());
+    let effect = format!("code that uses its generated {code} may break");
+    let mut description = description(format!("{what}: {effect}")).label_values(change.texts());
+    if change.property == Property::Name {
+        description = description.in_changelog(format!("renamed from `{old}`: {effect}"));
+    }
     let node = AvroNode::described(edit.offsets, description);
     Violation::new(&RULE, element.clone(), vec![change.clone()], node)
 }

@@ -56,6 +56,7 @@ impl AvroNode {
         match substitution::message(&violation.element, &violation.changes) {
             Some(message) if violation.confluent_rejection.is_none() => Description {
                 message,
+                changelog_text: None,
                 ..description.labels("", "")
             },
             _ => description,

@@ -355,8 +355,8 @@ fn swapped_alias(members: &OldNew<Members<'_>>, value: &EnumValue) -> Option<Cha
     Some(Change::new(Property::JsonName, names))
 }
 
-/// Returns a change if existing fields joined or left a oneof. Added and removed fields do not
-/// count for that, but the change lists all fields.
+/// Returns a change if existing fields joined or left a oneof. It leaves out added and removed fields, so
+/// that an accepted break still matches if the oneof later gains a new field.
 pub fn oneof_membership(
     messages: OldNew<&Message>,
     oneofs: OldNew<Option<&Oneof>>,
@@ -370,8 +370,8 @@ pub fn oneof_membership(
     }
 
     let names = messages
-        .zip(oneofs)
-        .map(|(message, oneof)| field_names(message, oneof?));
+        .zip(numbers)
+        .map(|(message, numbers)| field_names(message, &numbers));
     Some(Change::optional(Property::Oneof, names))
 }
 
@@ -386,9 +386,7 @@ fn shared_numbers(oneof: Option<&Oneof>, message: &Message, other_version: &Mess
         .collect()
 }
 
-fn field_names(message: &Message, oneof: &Oneof) -> Option<String> {
-    let fields = message
-        .numbers_in(oneof)
-        .filter_map(|number| message.field(number));
+fn field_names(message: &Message, numbers: &[i32]) -> Option<String> {
+    let fields = numbers.iter().filter_map(|number| message.field(*number));
     values::list(fields.map(|field| &field.name))
 }

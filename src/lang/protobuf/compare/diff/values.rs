@@ -18,7 +18,14 @@ pub fn type_texts(
     fields: OldNew<&Field>,
 ) -> OldNew<String> {
     let sides = pools.zip(fields).zip(pools.file_ids(ids));
-    let written = sides.map(|((pool, field), file)| pool.type_name(file, field));
+    let written = sides.map(|((pool, field), file)| {
+        let name = pool.type_name(file, field);
+        // A map is `repeated` too, so no change of the label would tell that the other field is a list.
+        if field.is_repeated && !field.is_map && fields.old.is_map != fields.new.is_map {
+            return format!("repeated {name}");
+        }
+        name
+    });
     if written.old != written.new {
         return written;
     }

@@ -1,5 +1,7 @@
 //! The Protobuf-specific parts of a violation.
 
+use std::iter;
+
 use super::context::Context;
 use super::suggester::Suggester;
 use crate::compiler::schema::{Pool, Reserved};
@@ -148,7 +150,10 @@ impl ProtobufNode {
             description = description.with_only_help(help);
         }
         if violation.class == RuleClass::Route {
-            description.message += ", and clients of an HTTP route use JSON";
+            for text in iter::once(&mut description.message).chain(&mut description.changelog_text)
+            {
+                *text += ", and clients of an HTTP route use JSON";
+            }
         }
         description
     }
