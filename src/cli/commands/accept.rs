@@ -34,7 +34,7 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     // If there are no findings because the inputs are invalid, report the input errors instead of
     // rejecting the element names as unknown.
     if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
-        return check::finish(&args, run);
+        return check::finish(&args, run, &[]);
     }
     let directory = only_directory(&run.accept_directories)?;
     ensure_known(&elements, &run.report)?;
@@ -47,14 +47,14 @@ pub fn run(args: AcceptArgs) -> anyhow::Result<Verdict> {
     );
     if breaks.is_empty() {
         print_note(&why_nothing_is_accepted(&run.report, &args));
-        return check::finish(&args, run);
+        return check::finish(&args, run, &[]);
     }
 
     write_accept_file(&directory, &reason.0, &breaks, &args)?;
     let run = check::check_again(&mut args, Purpose::Accept)?;
     // A value of a closed enum only has a fix once its removal is accepted.
     let run = check::fix(&mut args, run, Purpose::Accept)?;
-    check::finish(&args, run)
+    check::finish(&args, run, &[])
 }
 
 /// Explains why no finding was accepted, and how to select the remaining findings.

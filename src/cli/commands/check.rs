@@ -46,19 +46,22 @@ pub fn run(mut args: CheckArgs) -> anyhow::Result<Verdict> {
     };
     let run = run::check(&args, purpose)?;
     let mut run = fix(&mut args, run, purpose)?;
+    let mut untracked_imports = Vec::new();
     if let Some(commit) = &commit
         && args.staged
     {
-        for note in notes_on_unstaged(commit, &args, run.report.verdict())? {
+        untracked_imports = commit.untracked_imports()?;
+        for note in notes_on_unstaged(commit, &untracked_imports, &args, run.report.verdict())? {
             run.report.diagnostics.note(note);
         }
     }
-    finish(&args, run)
+    finish(&args, run, &untracked_imports)
 }
 
 /// Names the files that the user may have forgotten to stage. A check that passes only names imports.
 fn notes_on_unstaged(
     commit: &NextCommit<'_>,
+    imported: &[Origin],
     args: &CheckArgs,
     verdict: Verdict,
 ) -> anyhow::Result<Vec<String>> {
@@ -73,9 +76,8 @@ fn notes_on_unstaged(
         format!("run `git add {}`{also}", shell_quote(file.path()))
     };
 
-    let imported = commit.untracked_imports()?;
     let mut notes = Vec::new();
-    for file in &imported {
+    for file in imported {
         let help = help(file);
         notes.push(format!(
             "`{file}` is imported, but is not part of this commit: {help}"
@@ -158,8 +160,8 @@ fn writable_paths(args: &CheckArgs, run: &Run) -> Vec<PathBuf> {
     paths
 }
 
-/// Writes the reports for the final run and returns its verdict.
-pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
+/// Writes the reports for the final run and returns its verdict. The `untracked_imports` already have a note.
+pub fn finish(args: &CheckArgs, run: Run, untracked_imports: &[Origin]) -> anyhow::Result<Verdict> {
     // `accept` writes to a single project, and cannot overrule `--deny SETTINGS_CHANGED`.
     let is_denied = run
         .report
@@ -175,18 +177,20 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         bail!("the `broker` format requires a topic: add `--profile pulsar --root MESSAGE`");
     }
 
-    if let Some(note) = note_on_missing_imports(&report) {
+    if let Some(note) = note_on_missing_imports(&report, untracked_imports) {
         report.diagnostics.note(note);
     }
     reports::write_check(report, args)
 }
 
-/// Names the new imports of all subjects that were not found.
-fn note_on_missing_imports(report: &CheckReport) -> Option<String> {
+/// Names the new imports of all subjects that were not found, except for those that are merely `untracked`.
+fn note_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Option<String> {
+    let paths = || untracked.iter().map(|file| Path::new(file.path()));
     let imports = report
         .subjects
         .iter()
-        .flat_map(|result| &result.missing_imports);
+        .flat_map(|result| &result.missing_imports)
+        .filter(|import| !paths().any(|path| path.ends_with(import)));
     let names = wording::list(imports.sorted().dedup());
     let note = format!(
         "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"

@@ -14,7 +14,7 @@
 use std::ops::Range;
 use std::sync::{Arc, LazyLock, Mutex};
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use node::SchemaPair;
 pub use node::TopLevelSchema;
 pub use plan::AvroPlan;
@@ -325,19 +325,21 @@ struct Comparer<'a> {
 }
 
 impl Comparer<'_> {
-    /// Returns the wanted violations of the plan. If a compared record uses a new type, the `results` already
-    /// have that addition.
+    /// Returns the wanted violations of the plan, without the new types that the `results` already list.
+    ///
+    /// If a new record also breaks a union, that finding absorbs its addition, so the plan's is still needed.
     fn file_violations(&self, results: &[ComparisonResult]) -> Vec<AnyViolation> {
-        let added: HashSet<_> = results
-            .iter()
-            .flat_map(|result| &result.violations)
-            .filter(|violation| *violation.rule == added::RULE)
-            .map(|violation| &violation.element)
-            .collect();
+        let mut is_only_added = HashMap::default();
+        for violation in results.iter().flat_map(|result| &result.violations) {
+            *is_only_added.entry(&violation.element).or_insert(true) &=
+                *violation.rule == added::RULE;
+        }
 
         let mut violations = Vec::new();
         for violation in &self.plan.violations {
-            if *violation.rule == added::RULE && added.contains(&violation.element) {
+            if *violation.rule == added::RULE
+                && is_only_added.get(&violation.element) == Some(&true)
+            {
                 continue;
             }
             if violation.class.is_about_reading() || self.request.is_wanted(violation.rule) {

@@ -256,6 +256,9 @@ fn describe(context: &Context<'_, '_>, affected: &str) -> Description {
     let is_file = matches!(context.node.declarations.new, Some(ElementId::File(_)));
     let message = match change.property {
         Property::Name if is_file => format!("{old} was renamed to {new}"),
+        Property::Oneof if context.node.declarations.new.is_none() => {
+            format!("oneof {subject} around {old} was removed")
+        }
         Property::Oneof => {
             format!("the existing fields of oneof {subject} changed from {old} to {new}")
         }
