@@ -98,7 +98,7 @@ struct WalkStep<'a> {
     /// The field through which these messages were first reached. `None` for the root messages.
     origin: Option<StepOrigin<'a>>,
     depth: u32,
-    /// The fields whose type was replaced, if the two messages are unrelated.
+    /// The fields that switched to another type, if the two messages are unrelated.
     user: Option<FieldPair<'a>>,
 }
 
@@ -127,7 +127,7 @@ struct WalkPosition<'a> {
     name: &'a str,
     /// The field number that the broker logs.
     number: i32,
-    /// Inside a replaced type, the fields to attribute violations to.
+    /// Inside a switched type, the fields to attribute violations to.
     user: Option<FieldPair<'a>>,
 }
 
@@ -181,7 +181,7 @@ impl<'a> Walk<'a> {
         // Skip messages from missing imports. They only occur in `.proto` sources, which the broker
         // never sees.
         if self.reading.pools.has_incomplete(ids) {
-            // If one message replaces the other, report the field as not compared.
+            // If the field switched between the two messages, report it as not compared.
             if let Some(user) = user {
                 let violation = not_compared::messages_violation(&self.reading, ids);
                 let violation = self.for_user(violation, &user);
@@ -332,7 +332,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Returns the fields to attribute violations inside `types` to: the outermost fields whose
-    /// type was replaced, or `None` if `types` are versions of the same type.
+    /// type was switched, or `None` if `types` are versions of the same type.
     fn user_inside(
         &self,
         position: WalkPosition<'a>,
@@ -442,7 +442,7 @@ impl<'a> Walk<'a> {
         self.violations.push(violation.rejected(facts));
     }
 
-    /// Attributes a violation inside a replaced type to the fields that use the type.
+    /// Attributes a violation inside a switched type to the fields that use the type.
     fn for_user(
         &mut self,
         violation: ProtobufViolation,

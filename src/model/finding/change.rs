@@ -154,8 +154,8 @@ pub enum Property {
     Package,
     /// The type of a field, or of a whole Avro schema.
     Type,
-    /// The full name of a type that is used instead of another one, and is not known to be a rename. The
-    /// finding's other changes then compare these two types.
+    /// The full names of the two types of a switch: one is used instead of the other, and is not known to be a
+    /// rename. The finding's other changes then compare these two types.
     UsedType,
     /// The full name of a record that joined or left an Avro union.
     UnionMember,

@@ -138,7 +138,7 @@ fn message_names(file: &FileDescriptor<'_>) -> BTreeSet<String> {
     names.collect()
 }
 
-/// The rules and elements of findings that both comparisons report. For a replaced type, the element depends on the root
+/// The rules and elements of findings that both comparisons report. For a switch, the element depends on the root
 /// message. Comparisons of files report unsupported constructs only in changed messages, and they include map entries that no map
 /// uses (edits can leave them behind, `protoc` cannot).
 fn findings(subject: &Subject) -> BTreeSet<(&'static str, String)> {

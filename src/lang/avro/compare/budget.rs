@@ -1,6 +1,6 @@
 //! Bounds the time and memory spent on matching and diffing two versions.
 //!
-//! One type can replace many others, so there can be far more pairs than types.
+//! Fields can switch to one type from many others, so there can be far more pairs than types.
 
 /// The total budget, measured in bytes of generated text.
 const MAX_COST: usize = 200_000_000;

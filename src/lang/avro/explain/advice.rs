@@ -48,9 +48,7 @@ impl<'a> AvroAdvice<'a> {
             ProblemKind::RenamedRecord if self.changes_several_names() => {
                 Some("restore the union as it was".to_owned())
             }
-            ProblemKind::RenamedRecord
-                if self.is_substitution() || self.renamed_type().is_none() =>
-            {
+            ProblemKind::RenamedRecord if self.is_switch() || self.renamed_type().is_none() => {
                 let OldNew { old, new } = self.problem.change.texts();
                 let add_field = format!(", and add a new field of type `{new}` with a default");
                 let rest = if is_top_level { "" } else { &add_field };
@@ -106,7 +104,7 @@ impl<'a> AvroAdvice<'a> {
         }
     }
 
-    fn is_substitution(&self) -> bool {
+    fn is_switch(&self) -> bool {
         self.problem.change.property == Property::UsedType
     }
 
@@ -186,7 +184,7 @@ impl<'a> AvroAdvice<'a> {
         }
         let Some(rename) = self.rename else {
             let edit = add_type_alias(self.renamed_type()?)?;
-            if self.is_substitution() {
+            if self.is_switch() {
                 return Some(format!("if both mean the same, {edit}"));
             }
             return Some(format!("if the type was only renamed, {edit}"));

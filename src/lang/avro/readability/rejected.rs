@@ -13,8 +13,8 @@ use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, TypeId
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::shorten;
 
-/// The number of faults up to which a record that replaces several others gets a problem for each of them.
-/// Bounds memory when one large record replaces many small ones.
+/// The number of faults up to which switches from several records to the same one get separate problems.
+/// Bounds memory when fields switch from many small records to one large one.
 const MAX_SEPARATE_FAULTS: usize = 10_000;
 
 /// Returns a problem for each declaration that fails Avro's own check, in the new version's source
@@ -97,7 +97,7 @@ struct FaultyDeclaration {
 #[derive(PartialEq, Eq, Hash)]
 struct FaultPlace<'a> {
     new_type: TypeId,
-    /// If one record replaces two others, accepting one break must not hide the other. `None` beyond
+    /// If two switches lead to one record, accepting one break must not hide the other. `None` beyond
     /// [`MAX_SEPARATE_FAULTS`].
     old_type: Option<TypeId>,
     field_name: Option<&'a str>,

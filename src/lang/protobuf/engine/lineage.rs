@@ -10,7 +10,7 @@ use foldhash::{HashMap, HashSet};
 use super::ProtobufEngine;
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
-use crate::lang::protobuf::compare::diff::{Diff, Substitute};
+use crate::lang::protobuf::compare::diff::{Diff, SwitchDiff};
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::{Earlier, Matching, Occasion};
 use crate::model::OldNew;
@@ -19,8 +19,8 @@ use crate::vfs::{Cache, memoized};
 /// Maps each type to its counterpart in the previous version.
 type Predecessors = HashMap<Target, Target>;
 
-/// Maps each type to the types of the previous version that it replaced in a field or a method.
-type Substitutes = HashMap<Target, Vec<Target>>;
+/// Maps each type to the types of the previous version from which a field or a method switched to it.
+type FormerTypes = HashMap<Target, Vec<Target>>;
 
 /// The types of a version, by [`ProtobufEngine::lookup_key`].
 type TypeIndex = HashMap<TypeAddress, Target>;
@@ -34,7 +34,7 @@ type Step = OldNew<usize>;
 #[derive(Default)]
 pub(super) struct Lineage {
     predecessors: Cache<Step, Arc<Predecessors>>,
-    substitutes: Cache<Step, Arc<Substitutes>>,
+    former_types: Cache<Step, Arc<FormerTypes>>,
     types: Cache<usize, Arc<TypeIndex>>,
 }
 
@@ -144,20 +144,20 @@ impl ProtobufEngine {
             && former_users.is_disjoint(&users(later_pool, later))
     }
 
-    /// Returns the old types that the `new` type replaced in a field or a method. They are too
+    /// Returns the old types from which a field or a method switched to `new`. They are too
     /// different from `new` to be matched with it, but one of them may still be the same type under
     /// another name.
-    pub(super) fn types_replaced_with(&self, step: Step, new: Target) -> Vec<Target> {
-        let substitutes = memoized(&self.lineage.substitutes, step, || {
+    pub(super) fn types_before_switch(&self, step: Step, new: Target) -> Vec<Target> {
+        let former_types = memoized(&self.lineage.former_types, step, || {
             let mut by_new: HashMap<_, Vec<_>> = HashMap::default();
             self.with_matching(step, |matching| {
-                for Substitute { diff, .. } in Diff::new(matching).substitutes {
+                for SwitchDiff { diff, .. } in Diff::new(matching).switch_diffs {
                     by_new.entry(diff.ids.new).or_default().push(diff.ids.old);
                 }
             });
             Arc::new(by_new)
         });
-        substitutes.get(&new).cloned().unwrap_or_default()
+        former_types.get(&new).cloned().unwrap_or_default()
     }
 
     fn pools_before(&self, index: usize) -> impl Iterator<Item = (usize, Arc<Pool>)> {

@@ -141,7 +141,7 @@ impl ProtobufEngine {
             old: previous.version,
             new: taker.version,
         };
-        let replaced = self.types_replaced_with(step, taker.owner).into_iter();
+        let replaced = self.types_before_switch(step, taker.owner).into_iter();
         let mut members = replaced.filter_map(|former| Members::of(&previous.pool, former));
         members.any(|members| members.numbered(taker.number).is_some())
     }

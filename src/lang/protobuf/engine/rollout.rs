@@ -13,7 +13,7 @@ use crate::model::{Direction, OldNew, Property};
 /// Returns the restrictions on the upgrade order for a strategy that checks `directions`.
 pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direction]) -> Rollout {
     let extended = || {
-        diff.types_and_substitutes()
+        diff.all_type_diffs()
             .filter(|types| extends_oneof(diff, types))
     };
     Rollout {
@@ -32,7 +32,7 @@ pub fn from_diff(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Directi
 }
 
 fn has_removals(diff: &Diff<'_>) -> bool {
-    let in_types = diff.types_and_substitutes().flat_map(|types| &types.edits);
+    let in_types = diff.all_type_diffs().flat_map(|types| &types.edits);
     let mut removed = in_types.chain(&diff.other_edits).filter_map(Edit::removed);
 
     // Ignore removed files and oneofs. They only group other declarations, whose removal is listed
@@ -41,7 +41,7 @@ fn has_removals(diff: &Diff<'_>) -> bool {
 }
 
 fn replaces_field(diff: &Diff<'_>) -> bool {
-    let edits = diff.types_and_substitutes().flat_map(|types| &types.edits);
+    let edits = diff.all_type_diffs().flat_map(|types| &types.edits);
     let mut renamed = edits.filter(|edit| edit.kept().is_some() && edit.has(&Property::Name));
     renamed.any(|edit| edit.has(&Property::Type) || edit.has(&Property::Label))
 }
@@ -67,7 +67,7 @@ fn adds_json_names(diff: &Diff<'_>, audience: &Audience<'_>, directions: &[Direc
     // Old readers exist under a forward strategy. Responses always have old readers, because old
     // clients read them even if servers are upgraded first.
     let has_old_readers = directions.contains(&Direction::Forward);
-    diff.types_and_substitutes().any(|types| {
+    diff.all_type_diffs().any(|types| {
         types.edits.iter().any(adds_member)
             && audience.reads_as_json(types.ids.old)
             && (has_old_readers || audience.reads_in_response(types.ids))

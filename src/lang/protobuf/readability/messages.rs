@@ -106,7 +106,7 @@ pub(super) enum EnumUse<'u> {
     /// The enum is read through this pair of fields.
     Field(&'u FieldPair<'u>),
     /// The enum is read through a field that is unsuitable for an example, such as a field inside a
-    /// replaced type.
+    /// switched type.
     Elsewhere,
     /// No field uses the enum, but its values may be sent as plain integers. Unknown values are
     /// never dropped, so the enum is treated as open.

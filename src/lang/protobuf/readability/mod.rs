@@ -5,7 +5,7 @@
 //! they are otherwise unrelated.
 //!
 //! `fields` applies the rules to two fields, and `messages` to two messages. If a field's type was
-//! replaced, `replaced` compares the two types structurally. `audience` accounts for RPC and HTTP
+//! switched, `switches` compares the two types structurally. `audience` accounts for RPC and HTTP
 //! clients. Start with `reader`, which ties everything together.
 //!
 //! The Pulsar broker has its own traversal order and limits. [`pip246`](crate::pip246) implements
@@ -14,10 +14,10 @@
 mod fields;
 mod audience;
 mod messages;
-mod replaced;
+mod switches;
 mod reader;
 
 pub use audience::Audience;
 pub use fields::compare_fields;
 pub use reader::violations;
-pub use replaced::{InnerViolations, TypeUser};
+pub use switches::{InnerViolations, TypeUser};

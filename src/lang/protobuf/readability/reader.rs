@@ -9,9 +9,9 @@ use itertools::Itertools;
 
 use super::audience::Audience;
 use super::messages::{EnumUse, MessageViolations, TypeUse, compare_enums, compare_messages};
-use super::replaced::{InnerViolations, TypeUser};
+use super::switches::{InnerViolations, TypeUser};
 use crate::compiler::schema::{EnumId, Field, MessageId, Pool, Target};
-use crate::lang::protobuf::compare::diff::{Diff, Edit, Replacement, TypeDiff};
+use crate::lang::protobuf::compare::diff::{Diff, Edit, Switch, TypeDiff};
 use crate::lang::protobuf::compare::impact::ImpactDepth;
 use crate::lang::protobuf::compare::matching::{Coverage, Members};
 use crate::lang::protobuf::rules::violation::{
@@ -23,11 +23,11 @@ use crate::lang::protobuf::rules::{
 };
 use crate::model::{Direction, OldNew, WriterReader};
 
-/// The work budget for comparing replaced types, where each field or enum value costs 1. Recursive
+/// The work budget for comparing switched types, where each field or enum value costs 1. Recursive
 /// messages can produce a very large number of pairs.
 const MAX_WORK: usize = 20_000_000;
 
-/// The cost of each pair of replaced types, and of each violation found in them.
+/// The cost of each pair of switched types, and of each violation found in them.
 const WORK_PER_STEP: usize = 100;
 
 /// Returns the violations of the reading rules in both directions, requested directions first.
@@ -66,8 +66,8 @@ struct DiffReader<'a> {
     violations: Vec<ProtobufViolation>,
     /// The changed enums that have not yet been reached through a field.
     unvisited_enums: HashSet<WriterReader<EnumId>>,
-    /// Caches the violations for each pair of replaced types, since many fields can share a pair.
-    replaced: HashMap<WriterReader<Target>, Rc<[InnerViolations]>>,
+    /// Caches the violations for each pair of switched types, since many fields can share a pair.
+    by_switch: HashMap<WriterReader<Target>, Rc<[InnerViolations]>>,
     /// The remaining [`MAX_WORK`] budget.
     work_left: usize,
 }
@@ -79,7 +79,7 @@ impl<'a> DiffReader<'a> {
             unvisited_enums: edited_enums(diff).map(|ids| reading.roles(ids)).collect(),
             reading,
             violations: Vec::new(),
-            replaced: HashMap::default(),
+            by_switch: HashMap::default(),
             work_left: MAX_WORK,
         }
     }
@@ -92,8 +92,8 @@ impl<'a> DiffReader<'a> {
             self.read_versions(self.reading.roles(ids));
         }
 
-        for replacement in &diff.replacements {
-            self.read_replacement_in_method(replacement);
+        for switch in &diff.switches {
+            self.read_switch_in_method(switch);
         }
         self.read_remaining_enums(diff);
         for edit in &diff.other_edits {
@@ -101,13 +101,13 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Checks a replaced request or response type. Replaced field types are checked with the
+    /// Checks a switch of a request or response. The switches of fields are checked with the
     /// enclosing message.
-    fn read_replacement_in_method(&mut self, replacement: &Replacement) {
-        let Some(user) = TypeUser::of_method(&mut self.reading, replacement) else {
+    fn read_switch_in_method(&mut self, switch: &Switch) {
+        let Some(user) = TypeUser::of_method(&mut self.reading, switch) else {
             return;
         };
-        let types = self.reading.roles(replacement.types);
+        let types = self.reading.roles(switch.types);
         for inner in self.inner_violations(types).iter() {
             self.violations.push(user.violation(&self.reading, inner));
         }
@@ -152,13 +152,13 @@ impl<'a> DiffReader<'a> {
             if self.reading.matching.are_versions(versions) {
                 self.read_enums_of(&fields, types);
             } else {
-                self.read_replacement_in_field(&fields, types);
+                self.read_switch_in_field(&fields, types);
             }
         }
     }
 
-    /// Checks a field whose type was replaced by a different type.
-    fn read_replacement_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+    /// Checks a field that switched to a different type.
+    fn read_switch_in_field(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
         let inner_violations = self.inner_violations(types);
         if inner_violations.is_empty() {
             return;
@@ -189,9 +189,9 @@ impl<'a> DiffReader<'a> {
         }
     }
 
-    /// Returns the violations between a type and its replacement, grouped by rule, worst first.
+    /// Returns the violations between the two types of a switch, grouped by rule, worst first.
     fn inner_violations(&mut self, types: WriterReader<Target>) -> Rc<[InnerViolations]> {
-        if let Some(known) = self.replaced.get(&types) {
+        if let Some(known) = self.by_switch.get(&types) {
             return Rc::clone(known);
         }
 
@@ -202,7 +202,7 @@ impl<'a> DiffReader<'a> {
         inner.sort_by_key(|inner| Reverse(inner.impact()));
 
         let inner: Rc<[InnerViolations]> = inner.into();
-        self.replaced.insert(types, Rc::clone(&inner));
+        self.by_switch.insert(types, Rc::clone(&inner));
         inner
     }
 
@@ -235,7 +235,7 @@ impl<'a> DiffReader<'a> {
         violations
     }
 
-    /// Compares a message or enum with its replacement.
+    /// Compares the two messages or enums of a switch.
     fn compare_types(&mut self, types: WriterReader<Target>) -> MessageViolations<'a> {
         let reading = &mut self.reading;
         let mut found = MessageViolations::default();

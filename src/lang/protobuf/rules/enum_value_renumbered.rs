@@ -15,7 +15,7 @@ pub static RULE: Rule = rule!(
 /// equivalent, like `SENT` and `STATUS_SENT`. `ENUM_VALUE_NOT_READABLE` handles values that keep
 /// their name.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    let all_types = diff.types_and_substitutes();
+    let all_types = diff.all_type_diffs();
     for types in all_types.filter(|types| types.members.new.is_enum()) {
         for edit in &types.edits {
             if let Some(OldNew { old, new }) = diff.members_of(edit).both()

@@ -47,7 +47,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
     let only_in_responses = LazyCell::new(|| types_only_in_responses(diff.pools.old));
 
-    for types in diff.types_and_substitutes() {
+    for types in diff.all_type_diffs() {
         let role = || {
             if in_requests.contains(&types.ids.old) {
                 MessageRole::Requests

@@ -11,7 +11,7 @@ use super::prelude::*;
 use crate::compiler::descriptor::Visibility;
 use crate::compiler::schema::FileId;
 use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
-use crate::lang::protobuf::compare::diff::{Replacement, changed_types};
+use crate::lang::protobuf::compare::diff::{Switch, changed_types};
 pub use crate::model::rules::generated_code_changed::RULE;
 use crate::model::rules::generated_code_changed::description;
 use crate::wording;
@@ -25,7 +25,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_dissolved_files(diff, violations);
     check_declarations(diff, violations);
     check_unknown_types(diff, violations);
-    check_replacements(diff, violations);
+    check_switches(diff, violations);
 }
 
 /// Reports files that were split or merged, with one violation per file instead of one per moved
@@ -97,11 +97,11 @@ fn is_left_to_other_rule(edit: &Edit, change: &Change, violations: &Collector<'_
     change.property == Property::EnumType && violations.understands(edit.node, change)
 }
 
-/// Reports fields and methods whose message or enum type was replaced.
-fn check_replacements(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    for Replacement { node, change, .. } in &diff.replacements {
+/// Reports fields and methods that switched to another message or enum.
+fn check_switches(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for Switch { node, change, .. } in &diff.switches {
         // If the old type was removed or the two types have different members, a more specific rule
-        // has already reported the replacement.
+        // has already reported the switch.
         if !violations.reports(*node, change) {
             let changes = vec![change.clone()];
             violations.add(Violation::about(

@@ -17,7 +17,7 @@ pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Pr
 /// Reports messages that were removed or whose simple name changed.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
-    let replacements = replacements_by_types(diff);
+    let switches = switches_by_types(diff);
 
     for (edit, _) in diff.changes_of(Property::Name) {
         let Some(ElementId::Message(old)) = edit.node.declarations.old else {
@@ -30,7 +30,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         if let Some(lookalike) = shape.and_then(|shape| added_by_shape.get(&shape).copied()) {
             let mut node = edit.node;
             node.containers.new = lookalike.added();
-            let explained = changes_of_rename(old, lookalike, &replacements);
+            let explained = changes_of_rename(old, lookalike, &switches);
             violations.add_explaining(violation(diff, edit, old, node), explained);
         } else {
             violations.add(violation(diff, edit, old, edit.node));
@@ -50,13 +50,13 @@ fn violation(diff: &Diff<'_>, edit: &Edit, old: MessageId, node: NodePair) -> Pr
 }
 
 /// The type changes of fields and methods, keyed by the old and new type.
-type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<LocatedChange<'d>>>;
+type SwitchesByTypes<'d> = HashMap<OldNew<Target>, Vec<LocatedChange<'d>>>;
 
-fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
-    let mut by_types = ReplacementsByTypes::default();
-    for replacement in &diff.replacements {
-        let changes = by_types.entry(replacement.types).or_default();
-        changes.push((replacement.node, &replacement.change));
+fn switches_by_types<'d>(diff: &'d Diff<'_>) -> SwitchesByTypes<'d> {
+    let mut by_types = SwitchesByTypes::default();
+    for switch in &diff.switches {
+        let changes = by_types.entry(switch.types).or_default();
+        changes.push((switch.node, &switch.change));
     }
     by_types
 }
@@ -66,11 +66,11 @@ fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
 fn changes_of_rename<'d>(
     old: MessageId,
     addition: &'d Edit,
-    replacements: &ReplacementsByTypes<'d>,
+    switches: &SwitchesByTypes<'d>,
 ) -> Vec<LocatedChange<'d>> {
     let mut changes: Vec<LocatedChange<'d>> = addition.located_changes().collect();
     if let Some(ElementId::Message(new)) = addition.added()
-        && let Some(uses) = replacements.get(&OldNew { old, new }.map(Target::Message))
+        && let Some(uses) = switches.get(&OldNew { old, new }.map(Target::Message))
     {
         changes.extend(uses);
     }

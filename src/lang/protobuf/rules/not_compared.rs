@@ -83,7 +83,7 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
     Some(pair.adjust_dedup_key(violation))
 }
 
-/// Reports a message and its replacement when at least one of them is unresolved.
+/// Reports a switch between two messages when at least one of them is unresolved.
 pub fn messages_violation(
     reading: &Reading<'_>,
     ids: WriterReader<MessageId>,

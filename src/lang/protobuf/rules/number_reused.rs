@@ -39,7 +39,7 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
 /// This is a break between the two versions, unlike the warnings of [`check`], which compares with the
 /// version that left the number free.
 pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    for types in diff.types_and_substitutes() {
+    for types in diff.all_type_diffs() {
         for (edit, member) in diff.added_members(types) {
             // The aliases of an enum value count as one member, which has all of their names.
             let (OldNew { old, new }, number) = (&types.members, member.number);

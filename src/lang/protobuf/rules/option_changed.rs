@@ -16,7 +16,7 @@ pub use crate::model::rules::option_changed::RULE;
 use crate::wording;
 
 /// Reports option changes that no other rule handles, whether on the declaration itself, on the
-/// file it moved to, or inside a replacement type.
+/// file it moved to, or inside a switched type.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_client_libraries(diff, violations);
 
@@ -33,16 +33,16 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         }
     }
 
-    for edit in &diff.file_substitutes {
+    for edit in &diff.move_diffs {
         for change in unknown_options(edit) {
             violations.add(diff.violation(&RULE, edit, change, describe_move));
         }
     }
 
-    let inner_changes = changes_inside_substitutes(diff);
-    for replacement in &diff.replacements {
-        for change in inner_changes.get(&replacement.types).into_iter().flatten() {
-            violations.add(violation(diff.pools, replacement.node, change.clone()));
+    let inner_changes = changes_inside_switches(diff);
+    for switch in &diff.switches {
+        for change in inner_changes.get(&switch.types).into_iter().flatten() {
+            violations.add(violation(diff.pools, switch.node, change.clone()));
         }
     }
 }
@@ -95,12 +95,12 @@ fn list_promises(promises: &[Promise]) -> String {
     phrases.join(" and ")
 }
 
-/// Returns the changes to unknown options inside replacement types, keyed by the old and new type.
-fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Change>> {
+/// Returns the changes to unknown options inside switched types, keyed by the old and new type.
+fn changes_inside_switches(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Change>> {
     let mut by_types: HashMap<OldNew<Target>, Vec<Change>> = HashMap::default();
-    for substitute in &diff.substitutes {
-        let changes = by_types.entry(substitute.outermost).or_default();
-        for edit in &substitute.diff.edits {
+    for switch in &diff.switch_diffs {
+        let changes = by_types.entry(switch.outermost).or_default();
+        for edit in &switch.diff.edits {
             for change in unknown_options(edit) {
                 changes.push(change.inside(edit.node.element(diff.pools)));
             }
@@ -112,7 +112,7 @@ fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Ch
         .collect()
 }
 
-/// Returns the changes to options that no rule interprets in a replacement type or file.
+/// Returns the changes to options that no rule interprets in a switched type, or in the file that a declaration moved to.
 fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
     edit.option_changes()
         .filter(|(_, meaning)| {

@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(PRESENCE_CHANGED, Risk, "a field gained or lost pr
 
 /// Reports fields that distinguish zero from unset in only one version.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    for edit in diff.types_and_substitutes().flat_map(|types| &types.edits) {
+    for edit in diff.all_type_diffs().flat_map(|types| &types.edits) {
         if let Some(change) = edit.change(&Property::Presence) {
             violations.add(diff.violation(&RULE, edit, change, describe));
         }

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed::message_forms;
 use super::prelude::*;
-use crate::lang::protobuf::compare::diff::Replacement;
+use crate::lang::protobuf::compare::diff::Switch;
 use crate::lang::protobuf::compare::matching::without_name_of;
 use crate::wording;
 
@@ -16,46 +16,46 @@ pub static RULE: Rule = rule!(
     "a replacement type is missing members of the old type"
 );
 
-/// The maximum number of missing members to list. A large type can be replaced by many small types.
+/// The maximum number of missing members to list. Fields can switch from one large type to many small ones.
 const MAX_NAMES: usize = 5;
 
-/// A field or enum value that is missing from the replacement type.
+/// A field or enum value that is missing from the new type.
 #[derive(Clone)]
 struct LackingMember {
     name: String,
     number: i32,
 }
 
-/// Reports fields and methods whose replacement type is missing members or has a different JSON
+/// Reports fields and methods whose new type is missing members or has a different JSON
 /// representation.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     // Cache the missing members for each pair of types, because many fields can share the same
     // large types.
     let mut lacking_by_types = HashMap::default();
 
-    for replacement in &diff.replacements {
-        let types = replacement.types;
+    for switch in &diff.switches {
+        let types = switch.types;
         let lacking = lacking_by_types
             .entry(types)
             .or_insert_with(|| first_lacking_members(diff.pools, types));
 
         if !lacking.is_empty() || has_other_meaning(diff.pools, types) {
-            violations.add(violation(diff.pools, replacement, lacking.clone()));
+            violations.add(violation(diff.pools, switch, lacking.clone()));
         }
     }
 }
 
-/// Reports a replacement. The `lacking` members are recorded as changes, so that accepting it does
+/// Reports a switch. The `lacking` members are recorded as changes, so that accepting it does
 /// not also accept a type with different members missing.
 fn violation(
     pools: OldNew<&Pool>,
-    replacement: &Replacement,
+    switch: &Switch,
     lacking: Vec<LackingMember>,
 ) -> ProtobufViolation {
-    let types = replacement.types;
+    let types = switch.types;
     let type_names = pools.type_names(types).unwrap_or_default();
 
-    let mut changes = vec![replacement.change.clone()];
+    let mut changes = vec![switch.change.clone()];
     for LackingMember { name, number } in &lacking {
         let full_name = format!("{}.{name}", type_names.old);
         changes.push(Change::removed(Property::Number, number).inside(full_name));
@@ -70,7 +70,7 @@ fn violation(
         changes.push(sizes.inside(type_names.new.to_owned()));
     }
 
-    Violation::about(&RULE, pools, replacement.node, changes, move |context| {
+    Violation::about(&RULE, pools, switch.node, changes, move |context| {
         describe(context, types, &lacking)
     })
 }

@@ -34,7 +34,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         validator: Validator::new(diff.pools),
         in_requests: OnceCell::new(),
     };
-    for types in diff.types_and_substitutes() {
+    for types in diff.all_type_diffs() {
         let owners = types.members.as_ref().map(|members| members.owner);
         if let Some(messages) = owners.map(ElementId::message).both() {
             for edit in &types.edits {

@@ -93,8 +93,8 @@ fn declared_name_changes(
             old: &**full,
             new: &names.new.full,
         };
-        let substitution = matching.substitution(ids);
-        changes.push(substitution.unwrap_or_else(|| name_change(full_names)));
+        let switch = matching.switch(ids);
+        changes.push(switch.unwrap_or_else(|| name_change(full_names)));
     }
     changes.extend(aliases_change(OldNew {
         old: aliases,
@@ -231,7 +231,7 @@ fn is_same_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> bool {
         | AvroKind::Fixed(_)
         | AvroKind::Reference(_) => {
             old.full_name() == new.full_name()
-                || (matching.is_rename(ids) && matching.substitution(ids).is_none())
+                || (matching.is_rename(ids) && matching.switch(ids).is_none())
         }
     }
 }

@@ -93,7 +93,7 @@ impl<'a> AvroMatching<'a> {
     ///
     /// If a field switches from `Gas` to `Wood`, its schema alone suggests a [rename](Self::is_rename). But
     /// other files can still declare `Gas`.
-    pub fn substitution(&self, ids: OldNew<TypeId>) -> Option<Change> {
+    pub fn switch(&self, ids: OldNew<TypeId>) -> Option<Change> {
         let types = self.schemas.types(ids);
         let names = types.map(AvroType::full_name).both()?;
         let is_related =

@@ -25,7 +25,7 @@ pub struct AvroCollector<'a> {
     matching: &'a AvroMatching<'a>,
     diff: &'a AvroDiff,
     /// Unhandled changes to declarations that exist in both versions. A key maps to several changes
-    /// if one type replaced several others.
+    /// if fields switched to one type from several others.
     by_key: HashMap<ChangeKey, Vec<AvroChangeId>>,
     handled: HashSet<AvroChangeId>,
     is_enforced: &'a dyn Fn(&Rule) -> bool,
@@ -124,7 +124,7 @@ impl<'a> AvroCollector<'a> {
     ) -> Violation<AvroNode> {
         use ProblemKind::{RenamedNamespace, RenamedRecord};
         if let (RenamedRecord | RenamedNamespace, Some(ids)) = (problem.kind, problem.owners)
-            && let Some(change) = self.matching.substitution(ids.versions(problem.direction))
+            && let Some(change) = self.matching.switch(ids.versions(problem.direction))
         {
             problem.element = change.texts().new.into();
             problem.change = change;
@@ -162,7 +162,7 @@ impl<'a> AvroCollector<'a> {
         owners: Option<OldNew<TypeId>>,
         mut violation: Violation<AvroNode>,
     ) -> Violation<AvroNode> {
-        if let Some(change) = owners.and_then(|ids| self.matching.substitution(ids))
+        if let Some(change) = owners.and_then(|ids| self.matching.switch(ids))
             && !violation.changes.contains(&change)
         {
             violation.changes.push(change);
@@ -175,7 +175,7 @@ impl<'a> AvroCollector<'a> {
         {
             violation.node.switch = Some(Switch {
                 types,
-                is_rename: self.matching.substitution(types).is_none(),
+                is_rename: self.matching.switch(types).is_none(),
                 fields: Arc::clone(&self.switched_fields),
             });
         }

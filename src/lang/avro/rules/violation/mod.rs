@@ -2,11 +2,11 @@
 //!
 //! `problems` maps each kind of read problem to a rule. `collector` attaches the changes that
 //! caused each violation, `generated_code` finds those that alter a getter or class, and `leftovers`
-//! classifies the remaining changes. `substitution` has the messages for a field that switched to another type,
+//! classifies the remaining changes. `switch_message` has the messages for a field that switched to another type,
 //! and `switches` finds those fields.
 
 mod problems;
-mod substitution;
+mod switch_message;
 mod switches;
 mod node;
 mod unneeded_defaults;

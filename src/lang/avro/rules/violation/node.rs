@@ -1,7 +1,7 @@
 //! The data that an Avro violation stores so that it can be located and described later.
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
-use super::substitution;
+use super::switch_message;
 use super::switches::Switch;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
@@ -53,7 +53,7 @@ impl AvroNode {
     /// Describes the violation that owns this node.
     pub fn describe<S>(&self, violation: &Violation<S>) -> Description {
         let description = self.describe_as_edit(violation);
-        match substitution::message(&violation.element, &violation.changes) {
+        match switch_message::describe(&violation.element, &violation.changes) {
             Some(message) if violation.confluent_rejection.is_none() => Description {
                 message,
                 changelog_text: None,

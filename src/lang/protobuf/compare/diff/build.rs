@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::edit::{Edit, NodePair};
 use super::files::{file_changes, method_changes, service_changes};
 use super::types::TypeComparer;
-use super::{Diff, Replacement, Substitute, TypeDiff};
+use super::{Diff, Switch, SwitchDiff, TypeDiff};
 use crate::compiler::schema::{Aspect, ElementId, Field, MessageId, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Coverage, Matching, Member, Members};
 use crate::model::{Change, OldNew, Property};
@@ -17,9 +17,9 @@ use crate::parallel;
 /// The number of types compared in each parallel task.
 const TYPES_PER_TASK: usize = 1_000;
 
-/// The maximum number of members compared across replaced types, since one type can appear in many
-/// pairs. Past this limit, the replacement and its impact on readers are still reported.
-const MAX_SUBSTITUTED_MEMBERS: usize = 100_000;
+/// The maximum number of members compared across switched types, since one type can appear in many
+/// pairs. Past this limit, the switch and its impact on readers are still reported.
+const MAX_SWITCHED_MEMBERS: usize = 100_000;
 
 impl<'a> Diff<'a> {
     /// Compares all declarations in `matching`.
@@ -33,16 +33,16 @@ impl<'a> Diff<'a> {
 
         let in_types = types.iter().flat_map(|types| &types.edits);
         let all_edits = other_edits.iter().chain(in_types);
-        let replacements = replacements(matching, all_edits.clone());
+        let switches = switches(matching, all_edits.clone());
         Self {
             matching,
             pools: matching.pools,
             enum_users: enum_users(matching, &types),
-            substitutes: substitutes(matching, &comparer, &replacements),
-            file_substitutes: file_substitutes(matching, all_edits),
+            switch_diffs: switch_diffs(matching, &comparer, &switches),
+            move_diffs: move_diffs(matching, all_edits),
             types,
             other_edits,
-            replacements,
+            switches,
         }
     }
 }
@@ -152,19 +152,16 @@ fn existence_change(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>
     Change::optional(Property::Name, names)
 }
 
-/// Finds the edits that replace a message or enum with an unrelated type of the same kind.
-fn replacements<'e>(
-    matching: &Matching<'_>,
-    edits: impl Iterator<Item = &'e Edit>,
-) -> Vec<Replacement> {
-    let mut replacements = Vec::new();
+/// Finds the edits that switch from a message or enum to an unrelated type of the same kind.
+fn switches<'e>(matching: &Matching<'_>, edits: impl Iterator<Item = &'e Edit>) -> Vec<Switch> {
+    let mut switches = Vec::new();
     for edit in edits {
         for change in &edit.changes {
             let Some(types) = changed_types(matching.pools, edit, change) else {
                 continue;
             };
             if types.are_same_kind() && !matching.are_versions(types) {
-                replacements.push(Replacement {
+                switches.push(Switch {
                     node: edit.node.with_aspect(Aspect::Type),
                     change: change.clone(),
                     types,
@@ -172,7 +169,7 @@ fn replacements<'e>(
             }
         }
     }
-    replacements
+    switches
 }
 
 /// Returns the old and new types if `change` affects a field, request or response type.
@@ -199,70 +196,67 @@ fn entry_value_types(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> Option<Old
     entries.map(|entry| Some(entry.field(2)?.target)).both()
 }
 
-/// A pair of types queued to be compared as a [`Substitute`].
-struct PendingSubstitute {
+/// A pair of types queued to be compared as a [`SwitchDiff`].
+struct PendingSwitch {
     types: OldNew<Target>,
     outermost: OldNew<Target>,
 }
 
-/// Compares the old and new types of each replacement, including nested replacements. Each pair is
-/// compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
-fn substitutes<'a>(
+/// Compares the old and new types of each switch, including nested switches. Each pair is
+/// compared once, up to [`MAX_SWITCHED_MEMBERS`].
+fn switch_diffs<'a>(
     matching: &'a Matching<'a>,
     comparer: &TypeComparer<'a>,
-    outer_replacements: &[Replacement],
-) -> Vec<Substitute<'a>> {
+    outer_switches: &[Switch],
+) -> Vec<SwitchDiff<'a>> {
     let mut seen = HashSet::default();
     let mut pending = VecDeque::new();
-    for &Replacement { types, .. } in outer_replacements {
+    for &Switch { types, .. } in outer_switches {
         if seen.insert(types) {
-            pending.push_back(PendingSubstitute {
+            pending.push_back(PendingSwitch {
                 types,
                 outermost: types,
             });
         }
     }
 
-    let mut substitutes = Vec::new();
+    let mut switch_diffs = Vec::new();
     let mut member_count = 0;
-    while let Some(PendingSubstitute { types, outermost }) = pending.pop_front() {
+    while let Some(PendingSwitch { types, outermost }) = pending.pop_front() {
         if let Some(OldNew { old, new }) = Members::of_both(matching.pools, types) {
             member_count += old.len() + new.len();
         }
-        if member_count > MAX_SUBSTITUTED_MEMBERS {
+        if member_count > MAX_SWITCHED_MEMBERS {
             break;
         }
         let Some(diff) = type_diff(matching, comparer, types, Vec::new()) else {
             continue;
         };
 
-        for inner in replacements(matching, diff.edits.iter()) {
+        for inner in switches(matching, diff.edits.iter()) {
             if seen.insert(inner.types) {
-                pending.push_back(PendingSubstitute {
+                pending.push_back(PendingSwitch {
                     types: inner.types,
                     outermost,
                 });
             }
         }
-        substitutes.push(Substitute { outermost, diff });
+        switch_diffs.push(SwitchDiff { outermost, diff });
     }
-    substitutes
+    switch_diffs
 }
 
 /// Compares the source and destination files of moved declarations.
-fn file_substitutes<'e>(
-    matching: &Matching<'_>,
-    edits: impl Iterator<Item = &'e Edit>,
-) -> Vec<Edit> {
+fn move_diffs<'e>(matching: &Matching<'_>, edits: impl Iterator<Item = &'e Edit>) -> Vec<Edit> {
     let relocated = edits.filter(|edit| edit.has(&Property::File));
     let moves = relocated.filter_map(|edit| Some(matching.pools.file_ids(edit.kept()?)));
 
-    let mut substitutes = Vec::new();
+    let mut diffs = Vec::new();
     for ids in moves.unique() {
         let node = NodePair::of(ids.map(ElementId::File));
-        substitutes.extend(Edit::new(node, file_changes(matching, ids)));
+        diffs.extend(Edit::new(node, file_changes(matching, ids)));
     }
-    substitutes
+    diffs
 }
 
 /// Returns the messages that use a changed enum.

@@ -43,18 +43,18 @@ pub struct Diff<'a> {
     /// Messages that use a changed enum, whether or not they changed themselves.
     pub enum_users: Vec<OldNew<MessageId>>,
     /// Fields and methods that switched to an unrelated type.
-    pub replacements: Vec<Replacement>,
-    /// Diffs between the old and new types in [`Self::replacements`].
-    pub substitutes: Vec<Substitute<'a>>,
+    pub switches: Vec<Switch>,
+    /// Diffs between the old and new types in [`Self::switches`].
+    pub switch_diffs: Vec<SwitchDiff<'a>>,
     /// Diffs between the source and destination files of moved declarations. File options often
     /// apply to everything in the file.
-    pub file_substitutes: Vec<Edit>,
+    pub move_diffs: Vec<Edit>,
 }
 
-/// A type that replaces an unrelated type.
+/// The differences between the two types of a [`Switch`].
 #[derive(Debug)]
-pub struct Substitute<'a> {
-    /// The old and new types of the first [`Replacement`] from which this substitute is reachable,
+pub struct SwitchDiff<'a> {
+    /// The old and new types of the first [`Switch`] from which these types are reachable,
     /// directly or through fields.
     pub outermost: OldNew<Target>,
     pub diff: TypeDiff<'a>,
@@ -72,7 +72,7 @@ pub struct TypeDiff<'a> {
 
 /// A field or method that now uses a different message or enum.
 #[derive(Debug)]
-pub struct Replacement {
+pub struct Switch {
     /// The field or method.
     pub node: NodePair,
     /// The change to `type`, `request` or `response`.
@@ -101,10 +101,10 @@ impl<'a> Diff<'a> {
             .filter_map(move |edit| Some((edit, edit.change(&property)?)))
     }
 
-    /// Returns the diffs of both matched and replaced types.
-    pub fn types_and_substitutes(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
-        let substitutes = self.substitutes.iter().map(|substitute| &substitute.diff);
-        self.types.iter().chain(substitutes)
+    /// Returns the diffs of both matched and switched types.
+    pub fn all_type_diffs(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
+        let switch_diffs = self.switch_diffs.iter().map(|switch| &switch.diff);
+        self.types.iter().chain(switch_diffs)
     }
 
     /// Returns the edited field or enum value in each version where it exists.

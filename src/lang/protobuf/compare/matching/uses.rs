@@ -13,7 +13,7 @@ use crate::model::OldNew;
 use crate::wording::simple_name;
 
 /// The maximum number of members examined to detect renamed types. Past this limit, types are
-/// treated as replaced and compared structurally.
+/// treated as switched and compared structurally.
 const MAX_MEMBERS: usize = 2_000_000;
 
 /// Grows a set of type pairs by following fields until it reaches a fixed point.

@@ -1,18 +1,18 @@
-//! Handles fields and methods whose type was replaced. The two types are compared structurally, and
+//! Handles fields and methods that switched to another type. The two types are compared structurally, and
 //! differences are reported on the field or method, since that is where the edit was made.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::compiler::schema::{Aspect, ElementId, Target};
-use crate::lang::protobuf::compare::diff::{NodePair, Replacement};
+use crate::lang::protobuf::compare::diff::{NodePair, Switch};
 use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::lang::protobuf::rules::not_compared;
 use crate::lang::protobuf::rules::violation::{Context, FieldPair, ProtobufViolation, Reading};
 use crate::model::{Change, Description, Impact, OldNew, Property, Rule, RuleClass};
 use crate::wording::simple_name;
 
-/// The field or method whose type was replaced.
+/// The field or method that switched to another type.
 #[derive(Clone)]
 pub struct TypeUser {
     node: NodePair,
@@ -25,7 +25,7 @@ pub struct TypeUser {
 }
 
 impl TypeUser {
-    /// Creates a `TypeUser` for a field whose type was replaced.
+    /// Creates a `TypeUser` for a field that switched to another type.
     pub fn of_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Self {
         let types = reading.versions(pair.fields.map(|field| field.target));
         let change = reading.changes_of(pair, &[Property::Type]).pop();
@@ -39,18 +39,18 @@ impl TypeUser {
         }
     }
 
-    /// Creates a `TypeUser` if `replacement` applies to a method's request or response.
-    pub(super) fn of_method(reading: &mut Reading<'_>, replacement: &Replacement) -> Option<Self> {
-        let declarations = replacement.node.declarations.both()?;
+    /// Creates a `TypeUser` if `switch` applies to a method's request or response.
+    pub(super) fn of_method(reading: &mut Reading<'_>, switch: &Switch) -> Option<Self> {
+        let declarations = switch.node.declarations.both()?;
         if !matches!(declarations.new, ElementId::Method(..)) {
             return None;
         }
 
-        let messages = replacement.types.map(Target::message).both()?;
+        let messages = switch.types.map(Target::message).both()?;
         Some(Self {
-            node: replacement.node,
-            change: replacement.change.clone(),
-            types: replacement.types,
+            node: switch.node,
+            change: switch.change.clone(),
+            types: switch.types,
             impact: reading.impacts.of_message(reading.roles(messages)),
             evidence: None,
         })
@@ -86,11 +86,11 @@ impl TypeUser {
     }
 }
 
-/// All violations of one rule between a type and its replacement.
+/// All violations of one rule between the two types of a switch.
 pub struct InnerViolations {
     /// The first violation with the worst impact, used for the description.
     worst: Arc<ProtobufViolation>,
-    /// The changes from all violations, so that accepting the replacement does not also accept
+    /// The changes from all violations, so that accepting the switch does not also accept
     /// later changes.
     changes: Vec<Change>,
 }

@@ -7,11 +7,11 @@ use crate::model::{Change, ChangeKind, OldNew, Property};
 use crate::wording::{cut, list, simple_name};
 
 /// Returns the message for a violation with these `changes`, if it compares two different types.
-pub(super) fn message(element: &str, changes: &[Change]) -> Option<String> {
-    let substitution = changes
+pub(super) fn describe(element: &str, changes: &[Change]) -> Option<String> {
+    let types = changes
         .iter()
         .find(|change| change.property == Property::UsedType)?;
-    let OldNew { old, new } = substitution.texts();
+    let OldNew { old, new } = types.texts();
     let switch = format!("`{new}` is used instead of `{old}`");
 
     let first = changes.first()?;
