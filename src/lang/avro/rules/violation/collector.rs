@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashSet};
 use super::generated_code::{self, GeneratedCode};
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
-use super::switches::{self, FieldsByTypes, Switch};
+use super::switches::{self, FieldsByTypes, SwitchedFields};
 use super::{displaced_fields, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
@@ -103,6 +103,8 @@ impl<'a> AvroCollector<'a> {
         for (mut problem, rename) in problems {
             let causes = mem::take(&mut problem.causes);
             let owners = problem.owners.map(|ids| ids.versions(direction));
+            // A record that is confused with another member of its union has no owners, but the union's field does.
+            let types = owners.or(problem.enclosing_records());
             let mut violation = self.problem_violation(problem, rename);
             for key in &causes {
                 self.give_changes(key, &mut violation);
@@ -110,7 +112,9 @@ impl<'a> AvroCollector<'a> {
             if let Some(rename) = rename {
                 self.give_code_change(name_changes(rename).new, &mut violation);
             }
-            violations.push(self.within(owners, violation));
+            self.give_switch(owners, &mut violation);
+            violation.node.switch = types.and_then(|ids| self.fields_leading_to(ids));
+            violations.push(violation);
         }
         violations
     }
@@ -155,31 +159,23 @@ impl<'a> AvroCollector<'a> {
         }
     }
 
-    /// Records in a violation that its `owners` are two different types, if they are, and which fields
-    /// lead to them.
-    fn within(
-        &self,
-        owners: Option<OldNew<TypeId>>,
-        mut violation: Violation<AvroNode>,
-    ) -> Violation<AvroNode> {
+    /// Adds the change that says that a violation's `owners` are two different types, if they are.
+    fn give_switch(&self, owners: Option<OldNew<TypeId>>, violation: &mut Violation<AvroNode>) {
         if let Some(change) = owners.and_then(|ids| self.matching.switch(ids))
             && !violation.changes.contains(&change)
         {
             violation.changes.push(change);
         }
+    }
 
-        // A record that is confused with another member of its union has no owners, but the union's field does.
-        let enclosing = || violation.node.problem()?.enclosing_records();
-        if let Some(types) = owners.or_else(enclosing)
-            && self.switched_fields.contains_key(&types)
-        {
-            violation.node.switch = Some(Switch {
-                types,
-                is_rename: self.matching.switch(types).is_none(),
-                fields: Arc::clone(&self.switched_fields),
-            });
-        }
-        violation
+    /// Returns the fields that lead to two `types` with different names, if there are any.
+    fn fields_leading_to(&self, types: OldNew<TypeId>) -> Option<SwitchedFields> {
+        let fields = &self.switched_fields;
+        fields.contains_key(&types).then(|| SwitchedFields {
+            types,
+            is_rename: self.matching.switch(types).is_none(),
+            fields: Arc::clone(fields),
+        })
     }
 
     /// Returns all read problems, including lost values, each with the rename that caused it, if
@@ -248,14 +244,17 @@ impl<'a> AvroCollector<'a> {
                     edit: edit_index,
                     change: change_index,
                 };
-                if self.code_changes.contains(&id) {
-                    violations.push(self.within(owners, generated_code::violation(edit, change)));
-                } else if !self.handled.contains(&id) {
+                let mut violation = if self.code_changes.contains(&id) {
+                    generated_code::violation(edit, change)
+                } else if self.handled.contains(&id) {
+                    continue;
+                } else {
                     let cause = leftovers.cause(edit, change);
-                    let changes = vec![change.clone()];
-                    let violation = cause.violation(edit.element.clone(), changes, edit.offsets);
-                    violations.push(self.within(owners, violation));
-                }
+                    cause.violation(edit.element.clone(), vec![change.clone()], edit.offsets)
+                };
+                self.give_switch(owners, &mut violation);
+                violation.node.switch = owners.and_then(|ids| self.fields_leading_to(ids));
+                violations.push(violation);
             }
         }
         violations

@@ -2,7 +2,7 @@
 
 use super::problems::{dedup_key_for, impact_for, rule_for};
 use super::switch_message;
-use super::switches::Switch;
+use super::switches::SwitchedFields;
 use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
@@ -23,7 +23,7 @@ pub struct AvroNode {
     words: AvroWords,
     /// The field rename that causes the violation. All of its violations get the same help.
     pub(in crate::lang::avro) rename: Option<Box<AvroFieldRename>>,
-    pub(in crate::lang::avro) switch: Option<Switch>,
+    pub(in crate::lang::avro) switch: Option<SwitchedFields>,
     /// Whether the violation takes the place of a `GENERATED_CODE_CHANGED` error.
     pub(in crate::lang::avro) fails_for_generated_code: bool,
 }

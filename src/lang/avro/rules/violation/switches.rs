@@ -19,16 +19,16 @@ const MAX_FIELDS: usize = 100;
 /// The fields in which two types with different names meet, keyed by those types.
 pub(super) type FieldsByTypes = HashMap<OldNew<TypeId>, Vec<FieldUse>>;
 
-/// The two types that contain a violation, if they have different names.
+/// The fields that lead to the two types that contain a violation, if those have different names.
 #[derive(Clone, Debug)]
-pub struct Switch {
+pub struct SwitchedFields {
     pub(super) types: OldNew<TypeId>,
     /// Whether the old name is gone and the new one is new.
     pub is_rename: bool,
     pub(super) fields: Arc<FieldsByTypes>,
 }
 
-impl Switch {
+impl SwitchedFields {
     /// Returns a change for each field that leads to the two types, under its old and its new name. If
     /// `v2.Price` contains `v2.Money`, that includes the fields that switched to `v2.Price`.
     pub fn changes(&self, schemas: OldNew<&AvroSchema>) -> Vec<OldNew<Change>> {
