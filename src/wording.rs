@@ -76,13 +76,14 @@ pub fn wrong_case(import: &str, file: &str) -> String {
     format!("the import `{import}` differs only in case from `{file}`")
 }
 
+/// The number of names that [`list`] shows.
+pub const MAX_LISTED: usize = 8;
+
 /// Quotes the first few names, and counts the rest: "`a`, `b` and 7 more".
 pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
-    const MAX_SHOWN: usize = 8;
-
     let mut names = names.into_iter().fuse();
     let mut items = Vec::new();
-    for name in names.by_ref().take(MAX_SHOWN) {
+    for name in names.by_ref().take(MAX_LISTED) {
         items.push(format!("`{}`", cut(name.as_ref())));
     }
 

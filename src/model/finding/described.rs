@@ -166,6 +166,8 @@ pub struct Description {
     /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
     /// tell whether two names are a rename or a guess.
     pub(crate) changelog_text: Option<String>,
+    /// Full names in the message, other than the values of the first change. A changelog does not repeat them.
+    pub(crate) mentioned: Vec<String>,
 }
 
 impl Description {

@@ -163,6 +163,8 @@ impl<'a> Item<'a> {
         let is_about_use = changes.first().is_some_and(|first| {
             matches!(first.property, Property::UnionMember | Property::UsedType)
         });
+        let first_old = changes.first().and_then(|first| first.values.old.as_ref());
+        let named = || description.mentioned.iter().chain(first_old);
         let mut parts = vec![message.clone()];
         for change in changes {
             let (words, name) = match (change.property.element(), &change.values.old) {
@@ -172,7 +174,8 @@ impl<'a> Item<'a> {
                 }
                 _ => continue,
             };
-            if !name.is_empty() && !message.contains(&format!("`{name}`")) {
+            // The name is empty for types that had no package.
+            if !name.is_empty() && named().all(|known| known != name) {
                 parts.push(format!("{words} `{name}`"));
             }
         }

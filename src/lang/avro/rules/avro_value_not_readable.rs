@@ -33,10 +33,10 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
             format!("`{old}` was removed from a union, so it is read as `{read_as}`"),
             format!("restore `{old}`, and keep it in the union as long as old data contains it"),
         ),
-        (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
+        (ProblemKind::ConfusedMember, Direction::Forward) => Description { mentioned: vec![read_as.to_owned()], ..Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{read_as}`"),
             "keep the union and add a new field with a default",
-        ),
+        )},
         (ProblemKind::AliasedField, _) => Description::new(
             format!("field `{old}` was renamed to `{element}`, so its values are lost"),
             "",

@@ -498,34 +498,36 @@ impl LoadedFiles {
         }
 
         let root_file = None;
-        let (pool, mut link_errors) = link(self.declarations, root_file);
+        let (pool, link_errors) = link(self.declarations, root_file);
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
         files.prefix = self.prefix;
-        let by_file = link_errors.chunk_by_mut(|one, next| one.file == next.file);
+
+        let mut import_help = Vec::new();
+        let by_file = link_errors.chunk_by(|one, next| one.file == next.file);
         for errors in by_file.take(MAX_ERRORS) {
             let mut places = self.names_by_place.iter();
             let place = places.find_map(|(place, name)| (*name == errors[0].file).then_some(place));
-            suggest_namesakes(errors, place, &files, resolver);
+            import_help.extend(suggest_namesakes(errors, place, &files, resolver));
         }
-        files.add_errors(self.broken_files, link_errors, input);
+        files.add_errors(self.broken_files, link_errors, import_help, input);
         files
     }
 }
 
-/// Sets the help for the types that one file lacks because an import matches several files. The linker only
-/// knows the one that was taken.
+/// Returns help for each of the `errors` of one file, if it lacks a type because an import matches several files.
+/// The linker only knows the one that was taken.
 fn suggest_namesakes(
-    errors: &mut [LinkError],
+    errors: &[LinkError],
     place: Option<&TreePlace>,
     files: &FileSet,
     resolver: &ImportResolver<'_>,
-) {
+) -> Vec<Option<String>> {
     const MAX_NESTING: usize = 4;
 
     let mut linked = files.pool().files.iter();
     let Some(file) = linked.find(|file| file.name == errors[0].file) else {
-        return;
+        return vec![None; errors.len()];
     };
     let mut namesakes = Vec::new();
     for import in &file.imports {
@@ -538,7 +540,7 @@ fn suggest_namesakes(
         .flat_map(|other| other.types.iter().map(move |name| (&**name, other)))
         .collect();
 
-    for error in errors {
+    let help_for = |error: &LinkError| {
         // The type can be nested, like `ferry.Trip.Leg`.
         let outer_names = error
             .undeclared_type
@@ -546,11 +548,10 @@ fn suggest_namesakes(
             .flat_map(|name| scopes(name.trim_start_matches('.')).take(MAX_NESTING));
         let namesake = outer_names
             .flat_map(|name| possible_full_names(name, &file.package))
-            .find_map(|name| by_type.get(&*name));
-        if let Some(namesake) = namesake {
-            error.help = Some(namesake.help.clone());
-        }
-    }
+            .find_map(|name| by_type.get(&*name))?;
+        Some(namesake.help.clone())
+    };
+    errors.iter().map(help_for).collect()
 }
 
 /// Reads and parses files in parallel, and returns each with its result.

@@ -54,10 +54,10 @@ impl AvroNode {
     pub fn describe<S>(&self, violation: &Violation<S>) -> Description {
         let description = self.describe_as_edit(violation);
         match switch_message::describe(&violation.element, &violation.changes) {
-            Some(message) if violation.confluent_rejection.is_none() => Description {
-                message,
-                changelog_text: None,
-                ..description.labels("", "")
+            Some(switch) if violation.confluent_rejection.is_none() => Description {
+                help: description.help,
+                alternatives: description.alternatives,
+                ..switch
             },
             _ => description,
         }

@@ -56,7 +56,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
 
     // Descriptor sets cannot have syntax errors.
     let unparsed_files = Vec::new();
-    files.add_errors(unparsed_files, link_errors, input);
+    files.add_errors(unparsed_files, link_errors, Vec::new(), input);
     Ok(files)
 }
 

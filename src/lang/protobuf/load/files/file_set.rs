@@ -386,10 +386,13 @@ impl FileSet {
 impl FileSet {
     /// Records parse and link errors. Call this after setting `texts` or `source_info`, which are
     /// needed to locate the errors.
+    ///
+    /// `import_help` has an item for each of the first `link_errors`. It takes precedence over the linker's help.
     pub fn add_errors(
         &mut self,
         unparsed: Vec<BrokenFile>,
         link_errors: Vec<LinkError>,
+        import_help: Vec<Option<String>>,
         input: &Origin,
     ) {
         let mut errors_by_file: BTreeMap<Arc<str>, Vec<InputError>> = unparsed
@@ -398,7 +401,8 @@ impl FileSet {
             .collect();
 
         let users_of_dependencies = LazyCell::new(|| self.users_of_dependencies());
-        for error in link_errors {
+        let import_help = import_help.into_iter().chain(std::iter::repeat(None));
+        for (error, help) in link_errors.into_iter().zip(import_help) {
             // Past the reporting limit, keep only one error per file. Dropping all of them would
             // make the file look valid.
             let has_many_files = errors_by_file.len() > MAX_ERRORS;
@@ -407,6 +411,7 @@ impl FileSet {
                 errors.push(InputError {
                     may_be_from_dependency: error.undeclared_type.is_some()
                         && users_of_dependencies.contains(&*error.file),
+                    help: help.or_else(|| error.help.clone()),
                     ..self.to_input_error(error, input)
                 });
             }
@@ -429,7 +434,6 @@ impl FileSet {
             file,
             path,
             mut message,
-            help,
             ..
         } = error;
 
@@ -443,7 +447,6 @@ impl FileSet {
         }
 
         InputError {
-            help,
             location,
             ..InputError::new(ErrorKind::InvalidSchema, input, message)
         }
