@@ -6,7 +6,7 @@
 use std::mem;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashMapExt};
+use foldhash::{HashMap, HashMapExt, HashSet};
 
 use super::declarations::{
     Declarations, IdOffset, MapField, TypeReference, UnresolvedExtension, UnresolvedMethod,
@@ -353,7 +353,18 @@ impl<'a> TypeResolver<'a> {
     /// Suggests a fix for an unresolved name: either adding an import or correcting a misspelled
     /// scalar type.
     fn help_for_undeclared(&self, file_id: FileId, reference: TypeReference<'_>) -> Option<String> {
-        let import = match self.symbols.declaring_file(reference) {
+        const MAX_FILES: usize = 100;
+
+        // Skip copies of imported files. Beside `shop/item.proto`, an import of `released/shop/item.proto` would
+        // only bring back a deleted type.
+        let identity = |id: &FileId| {
+            let FileIdentity { name, package } = &self.files[id.index()];
+            (package, name.rsplit('/').next())
+        };
+        let visible = &self.symbols.visible_files[file_id.index()];
+        let imported: HashSet<_> = visible.iter().take(MAX_FILES).map(identity).collect();
+        let mut candidates = self.symbols.declaring_files(reference).take(MAX_FILES);
+        let import = match candidates.find(|id| !imported.contains(&identity(id))) {
             Some(declaring) => Some(self.import_path(file_id, declaring).to_owned()),
             None => syntax::bundled_path_of_type(reference.name),
         };

@@ -30,7 +30,7 @@ pub(super) struct SymbolTable<'a> {
     /// visible files, and all their prefixes.
     visible_packages: Vec<Vec<PackageId>>,
     /// The other files visible to each file, sorted by ID.
-    visible_files: &'a [Vec<FileId>],
+    pub(super) visible_files: &'a [Vec<FileId>],
     formats: Vec<FileFormat>,
 }
 
@@ -157,17 +157,17 @@ impl<'a> SymbolTable<'a> {
         self.find_type(file, name)
     }
 
-    /// Finds a file that declares a type matching `reference`, whether or not it is imported.
-    pub(super) fn declaring_file(&self, reference: TypeReference<'_>) -> Option<FileId> {
+    /// Returns the files that declare a type matching `reference`, whether or not they are imported.
+    pub(super) fn declaring_files(
+        &self,
+        reference: TypeReference<'_>,
+    ) -> impl Iterator<Item = FileId> {
         let name = reference.name.trim_start_matches('.');
         prefixes(reference.scope)
-            .find_map(|scope| self.first_file_with_type(&format!("{scope}.{name}")))
-            .or_else(|| self.first_file_with_type(name))
-    }
-
-    fn first_file_with_type(&self, full_name: &str) -> Option<FileId> {
-        self.declarations_of(full_name)
-            .find(|declaration| declaration.symbol.is_type())
+            .map(move |scope| format!("{scope}.{name}"))
+            .chain([name.to_owned()])
+            .flat_map(|full_name| self.declarations_of(&full_name))
+            .filter(|declaration| declaration.symbol.is_type())
             .map(|declaration| declaration.file)
     }
 
@@ -224,7 +224,7 @@ impl<'a> SymbolTable<'a> {
     }
 
     /// Iterates over all declarations of `full_name`, in file order.
-    fn declarations_of(&self, full_name: &str) -> impl Iterator<Item = &DeclaredSymbol> {
+    fn declarations_of(&self, full_name: &str) -> impl Iterator<Item = &DeclaredSymbol> + use<'_> {
         let first = self.first_declarations.get(full_name);
 
         // Duplicate names are rare, so avoid the second lookup when possible.

@@ -6,7 +6,9 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use super::change::Change;
+use foldhash::HashSet;
+
+use super::change::{Change, Property};
 use crate::model::origin::with_slashes;
 use crate::model::{Choice, Origin, Rule, parse_by_name};
 
@@ -93,7 +95,9 @@ impl AcceptedBreak {
     /// Whether `change` is one of the accepted changes.
     pub fn covers(&self, change: &Change) -> bool {
         let (property, to) = (change.property.to_string(), change.values.new.as_deref());
-        self.changes.iter().any(|known| known.covers(&property, to))
+        self.changes
+            .iter()
+            .any(|known| known.covers(&property, to) || known.covers_smaller_oneof(change))
     }
 }
 
@@ -101,7 +105,7 @@ impl AcceptedBreak {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct AcceptedChange {
-    /// The display name of the [`Property`](crate::model::Property).
+    /// The display name of the [`Property`].
     pub property: String,
     /// The old value. This is informational only, since it can differ between older releases.
     pub from: Option<String>,
@@ -123,6 +127,18 @@ impl AcceptedChange {
     /// break with such a change is only accepted for the fields that it lists.
     pub fn names_switch(&self) -> bool {
         self.property.ends_with(".used_type")
+    }
+
+    /// Whether `change` only moves accepted fields into a oneof. If `a, b, c` was accepted, a release that predates
+    /// `c` sees `a, b`.
+    fn covers_smaller_oneof(&self, change: &Change) -> bool {
+        if change.property != Property::Oneof || self.property != change.property.to_string() {
+            return false;
+        }
+        let [old, new, accepted]: [HashSet<_>; 3] =
+            [&change.values.old, &change.values.new, &self.to]
+                .map(|list| list.iter().flat_map(|names| names.split(", ")).collect());
+        old.is_subset(&new) && new.is_subset(&accepted)
     }
 
     /// Whether this accepts the new value `to` for a property.

@@ -29,6 +29,8 @@ const LARGE_BYTES: u64 = 100_000;
 
 /// Identifies a version, including where its imports are found.
 type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
+
+/// A version root without the list of compared roots, which differs between jobs that can share a version.
 type RootKey = (PathBuf, Vec<ImportPathOwner>);
 
 /// Loads the jobs of one subject.

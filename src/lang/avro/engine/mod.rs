@@ -15,6 +15,7 @@ use std::ops::Range;
 use std::sync::{Arc, LazyLock, Mutex};
 
 use foldhash::HashMap;
+use itertools::Itertools;
 use node::SchemaPair;
 pub use node::TopLevelSchema;
 pub use plan::AvroPlan;
@@ -329,16 +330,16 @@ impl Comparer<'_> {
     ///
     /// If a new record also breaks a union, that finding absorbs its addition, so the plan's is still needed.
     fn file_violations(&self, results: &[ComparisonResult]) -> Vec<AnyViolation> {
-        let mut is_only_added = HashMap::default();
-        for violation in results.iter().flat_map(|result| &result.violations) {
-            *is_only_added.entry(&violation.element).or_insert(true) &=
-                *violation.rule == added::RULE;
-        }
+        let by_element = results
+            .iter()
+            .flat_map(|result| &result.violations)
+            .into_group_map_by(|violation| &violation.element);
 
         let mut violations = Vec::new();
         for violation in &self.plan.violations {
             if *violation.rule == added::RULE
-                && is_only_added.get(&violation.element) == Some(&true)
+                && let Some(others) = by_element.get(&violation.element)
+                && others.iter().all(|other| *other.rule == added::RULE)
             {
                 continue;
             }

@@ -52,7 +52,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(
                 "the default of the new field `{element}` does not match its type \
-                 or the first member of its union"
+                 (in a union, the first member)"
             ),
             "use a `default` of that type (`null` must be unquoted)",
         ),

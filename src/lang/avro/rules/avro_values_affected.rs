@@ -46,7 +46,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
 pub(in crate::lang::avro) fn describe_unneeded_default(element: &str) -> Description {
     Description::new(
         format!(
-            "the default of `{element}` does not match its type or the first member of its union"
+            "the default of `{element}` does not match its type (in a union, the first member)"
         ),
         "fix the default before a reader needs it",
     )

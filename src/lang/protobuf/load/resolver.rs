@@ -198,8 +198,8 @@ impl<'a> ImportResolver<'a> {
 
     /// Returns the first few readable files besides the `taken` one whose paths end with `import`.
     ///
-    /// Leaves out other versions of the schema, including directories with their own copy of the `importer`. A
-    /// saved release still has a deleted type, so `-I released` would hide the error.
+    /// Leaves out other versions of the schema. A saved release still has a deleted type, so `-I released` would
+    /// hide the error.
     pub fn namesakes(
         &self,
         import: &str,
@@ -215,12 +215,11 @@ impl<'a> ImportResolver<'a> {
             let top = self.place_of(&top.path).ok()?;
             let in_root = |name: &str| top.join(&[root, name].concat());
             let file = self.look_up(&in_root(import)).ok()??;
-            let copies = importer.into_iter().flat_map(TreePlace::import_names);
-            let has_own_importer = self
-                .first_file(copies.map(in_root), importer)
-                .ok()?
-                .is_some();
-            if has_own_importer || self.is_in_other_version(&file) {
+            let is_copy = |importer| {
+                self.has_copy_of(importer, in_root)
+                    || self.repeats_own_file(&file, import, importer)
+            };
+            if self.is_in_other_version(&file) || importer.is_some_and(is_copy) {
                 return None;
             }
             let text = self
@@ -238,6 +237,37 @@ impl<'a> ImportResolver<'a> {
         };
         let roots = files.import_roots(import).take(MAX_CANDIDATES);
         roots.filter_map(namesake).collect()
+    }
+
+    /// Whether a directory has its own version of `file`, as `released/shop/a.proto` is of `proto/shop/a.proto`.
+    fn has_copy_of(&self, file: &TreePlace, in_directory: impl Fn(&str) -> TreePlace) -> bool {
+        let names =
+            directories(&file.path).map(|root| file.path[root.len()..].trim_start_matches('/'));
+        let package = |file| self.scan(file, |text| compiler::FileHeader::scan(text).package);
+        let other = self.first_file(names.map(in_directory), Some(file));
+        matches!(other, Ok(Some(other)) if package(&other) == package(file))
+    }
+
+    /// Whether `file` shares a type with the file that `import` names in the directories around `importer`. This
+    /// reveals a release that is neither compared nor has the `importer` yet.
+    fn repeats_own_file(&self, file: &TreePlace, import: &str, importer: &TreePlace) -> bool {
+        let around =
+            directories(&importer.path).map(|root| TreePlace::new(importer.tree, root, import));
+        let Ok(Some(nearest)) = self.first_file(around, Some(importer)) else {
+            return false;
+        };
+        let types = |file| {
+            HashSet::from_iter(
+                self.scan(file, compiler::scan_type_names)
+                    .unwrap_or_default(),
+            )
+        };
+        nearest != *file && !types(&nearest).is_disjoint(&types(file))
+    }
+
+    /// Applies `scanner` to the text of `file`. Returns `None` if the file is unreadable.
+    fn scan<T>(&self, file: &TreePlace, scanner: fn(&[u8]) -> T) -> Option<T> {
+        Some(scanner(&self.source_text(file).ok()?.read().ok()?))
     }
 
     /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::vfs::{FileTree, directories};
+use crate::vfs::FileTree;
 
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
 pub(super) const INPUT_TREE: usize = 0;
@@ -53,11 +53,6 @@ impl TreePlace {
     /// Whether this location is in the input's tree rather than an external `-I` directory.
     pub fn is_in_input_tree(&self) -> bool {
         self.tree == INPUT_TREE
-    }
-
-    /// Returns the names under which this file could be imported: `a.proto` and `shop/a.proto` for `shop/a.proto`.
-    pub(super) fn import_names(&self) -> impl Iterator<Item = &str> {
-        directories(&self.path).map(|root| self.path[root.len()..].trim_start_matches('/'))
     }
 
     /// Returns this path relative to `directory`, or `None` if it is outside `directory`.

@@ -59,7 +59,10 @@ fn describe(context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = context.values();
     match context.fields().both() {
         Some(fields) if fields.old.name != fields.new.name => {
-            description.in_changelog(format!("{subject} changed from `{old}` to `{new}`"))
+            let name = &fields.old.name;
+            description.in_changelog(format!(
+                "type changed from `{old}` to `{new}` (was `{name}`)"
+            ))
         }
         _ => description,
     }

@@ -13,7 +13,7 @@ use crate::wording;
 pub static RULE: Rule = rule!(
     TYPE_REPLACED,
     Risk,
-    "a replacement type is missing members of the old type"
+    "a field or method switched to a type that lacks some members"
 );
 
 /// The maximum number of missing members to list. Fields can switch from one large type to many small ones.

@@ -427,7 +427,7 @@ impl FileSet {
         }
     }
 
-    /// Converts and locates a link error. If no location is available, prefixes the message with
+    /// Converts and locates a link error, without help. If no location is available, prefixes the message with
     /// the file name.
     fn to_input_error(&self, error: LinkError, input: &Origin) -> InputError {
         let LinkError {
