@@ -36,7 +36,7 @@ pub struct VersionRoot {
     pub path: PathBuf,
     /// One for each of the [`FileOptions::import_paths`].
     pub import_path_owners: Vec<ImportPathOwner>,
-    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect help.
+    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect notes and help.
     pub compared: Arc<[PathBuf]>,
 }
 

@@ -1,6 +1,6 @@
 //! Expands a baseline to versions: files, history directories, commits and registries.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::directories::baseline_directory::BaselineDirectory;
@@ -8,13 +8,14 @@ use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
+use crate::lang::is_schema;
 use crate::model::{Diagnostic, GitBaseline, Result};
-use crate::source::arguments::{LoadOptions, NameResolver, Source};
+use crate::source::arguments::{LoadOptions, NameResolver, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot,
-    TrackedPath, TreePath, is_commit_id, name_or_head, shell_quote,
+    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, NamedCommits, Revision,
+    Snapshot, TrackedPath, TreePath, is_commit_id, name_or_head, shell_quote,
 };
 
 /// Adds the existing versions to a job.
@@ -166,10 +167,18 @@ impl BaselinePlanner<'_> {
             return Ok(());
         }
         if let Some(latest) = snapshots.last()
-            && path.is_none()
-            && self.proposed.is_some()
+            && let Some(proposed) = self.proposed
         {
-            self.explain_baseline(revision, latest)?;
+            let note = self.note_on_checked_commit(proposed, revision, &tracked, latest);
+            let compares_others =
+                self.options.is_transitive() && self.context.inputs.against.len() > 1;
+            if path.is_none() {
+                self.job.notes.diagnostics.extend(note?);
+                self.explain_baseline(revision, latest)?;
+            } else if !compares_others {
+                // With a path, only the note needs a diff of the checkout, so its errors stop nothing.
+                self.job.notes.diagnostics.extend(note.unwrap_or(None));
+            }
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
@@ -190,21 +199,23 @@ impl BaselinePlanner<'_> {
         tracked: &TrackedPath,
         snapshots: &[Snapshot],
     ) -> Result<()> {
-        // A proposed schema outside git has no history.
-        let is_same_path = |proposed: TrackedPath| {
-            Arc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
-        };
-        let is_checked_path = self
-            .proposed
-            .is_none_or(|proposed| self.context.track(proposed).is_ok_and(is_same_path));
         let planner = CommitPlanner {
             context: self.context,
             source,
             tracked,
-            is_checked_path,
+            is_checked_path: self.is_checked_path(tracked),
             job: self.job,
         };
         planner.add(snapshots)
+    }
+
+    /// Whether the commits of `tracked` are the history of the checked schema. One outside git has none.
+    fn is_checked_path(&self, tracked: &TrackedPath) -> bool {
+        let is_same_path = |proposed: TrackedPath| {
+            Arc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
+        };
+        self.proposed
+            .is_none_or(|proposed| self.context.track(proposed).is_ok_and(is_same_path))
     }
 
     /// Resolves the `PATH` in `git:REF:PATH`. Defaults to the proposed schema's path, then to the
@@ -220,8 +231,8 @@ impl BaselinePlanner<'_> {
         }
     }
 
-    /// Tells the user where `revision` may not be the baseline that they expect: if it is the checked commit
-    /// itself, a merge base, or a branch that has moved ahead.
+    /// Tells the user where `revision` may not be the baseline that they expect: if it is a merge base, or
+    /// a branch that has moved ahead.
     fn explain_baseline(&mut self, revision: &Revision, latest: &Snapshot) -> Result<()> {
         let Snapshot {
             repository,
@@ -232,20 +243,6 @@ impl BaselinePlanner<'_> {
         else {
             return Ok(());
         };
-        if self.may_name_checked_commit_by_accident(revision) {
-            // The latest version of a range is its last change to a schema, which can precede its end.
-            let end = match revision {
-                Revision::Range(_, end) => &repository.snapshot(name_or_head(end))?,
-                _ => latest,
-            };
-            if self.is_checked_commit(end)? {
-                self.job.notes.diagnostics.note(format!(
-                    "`{}` is the checked commit, so it is compared with itself: specify an earlier \
-                     commit or release, or omit `--against` in CI",
-                    end.name
-                ));
-            }
-        }
 
         let checked = self.proposed.and_then(Source::commit);
         match revision {
@@ -272,15 +269,59 @@ impl BaselinePlanner<'_> {
         Ok(())
     }
 
-    /// Whether the proposed schemas are those of `snapshot`, without any edits.
-    fn is_checked_commit(&self, snapshot: &Snapshot) -> Result<bool> {
-        let Some(Ok(proposed)) = self.proposed.map(|source| self.context.track(source)) else {
-            return Ok(false);
+    /// Returns a note if the `baseline` path is read from the checked commit, and so cannot differ from the
+    /// `proposed` schema. Another path of that commit, such as a saved release, is a real baseline.
+    fn note_on_checked_commit(
+        &self,
+        proposed: &Source,
+        revision: &Revision,
+        baseline: &TrackedPath,
+        latest: &Snapshot,
+    ) -> Result<Option<Diagnostic>> {
+        if !self.may_name_checked_commit_by_accident(revision) {
+            return Ok(None);
+        }
+        // The latest version of a range is its last change to a schema, which can precede its end.
+        let end = match revision {
+            Revision::Range(_, end) => &latest.repository.snapshot(name_or_head(end))?,
+            _ => latest,
         };
-        Ok(
-            proposed.commit_id()?.as_deref() == snapshot.commit.as_deref()
-                && !proposed.diff_since(snapshot)?.changes_schemas(),
-        )
+        let name = &end.name;
+
+        let note = if self.is_checked_path(baseline) {
+            if !is_unchanged_since(&self.context.track(proposed)?, end)? {
+                return Ok(None);
+            }
+            format!(
+                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
+                 commit or release, or omit `--against` in CI"
+            )
+        } else if has_sources_of(baseline, end)? && self.may_be_built(proposed)? {
+            let sources = baseline.place().origin();
+            format!(
+                "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
+                 compared with itself: specify an earlier commit or release"
+            )
+        } else {
+            return Ok(None);
+        };
+        Ok(Some(Diagnostic::note(note)))
+    }
+
+    /// Whether CI checks an input that git does not track. Outside CI, such a file may be a draft.
+    fn may_be_built(&self, proposed: &Source) -> Result<bool> {
+        if !self.context.inputs.environment.is_ci() {
+            return Ok(false);
+        }
+        let Some(path) = proposed.path() else {
+            return Ok(*proposed == Source::Stdin);
+        };
+        let Some(input) = self.context.workspace().disk().track(path)? else {
+            return Ok(true);
+        };
+        // An output directory can have a tracked `.gitignore`.
+        let is_input = |file: &Path| file.starts_with(&input.path) && is_input_name(file);
+        Ok(!input.all_files()?.tracked().map(Path::new).any(is_input))
     }
 
     /// Whether `revision` could be the checked commit without the user noticing.
@@ -300,4 +341,31 @@ impl BaselinePlanner<'_> {
             Revision::Index => false,
         }
     }
+}
+
+/// Whether the `proposed` schemas are those of `commit`, without any edits.
+fn is_unchanged_since(proposed: &TrackedPath, commit: &Snapshot) -> Result<bool> {
+    if proposed.commit_id()?.as_deref() != commit.commit.as_deref() {
+        return Ok(false);
+    }
+    let diff = proposed.diff_since(commit)?;
+    // A tracked descriptor set is no source file, but the job may have rebuilt it.
+    let mut changed = diff.differing_below(&proposed.path);
+    Ok(!diff.changes_schemas() && !changed.any(|(file, _)| file == proposed.path))
+}
+
+/// Whether `commit` is checked out, and has source files at `path` that are unedited. New files do not count
+/// as edits, because a build can write its output there.
+fn has_sources_of(path: &TrackedPath, commit: &Snapshot) -> Result<bool> {
+    if path.commit_id()?.as_deref() != commit.commit.as_deref() {
+        return Ok(false);
+    }
+    let has_sources = commit
+        .all_files()?
+        .below(&path.path)
+        .map(Path::new)
+        .any(is_schema);
+    let is_edit = |(file, change)| is_schema(file) && change != FileChange::Added;
+    let diff = path.diff_since(commit)?;
+    Ok(has_sources && !diff.differing_below(&path.path).any(is_edit))
 }

@@ -518,17 +518,27 @@ impl Planner<'_> {
     }
 }
 
-/// The help keeps the user's revision, unless that is `HEAD`, whose sources already have the break.
+/// The help keeps the user's revision, unless that is `HEAD`, whose sources already have the break. So do
+/// those of a branch once the break is merged, which is why a release needs another baseline.
 fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputError> {
+    let repository = context.track(source)?.repository;
     let revision = match context.inputs.against.last().and_then(Source::revision) {
         Some(named) if *named != Revision::parse("HEAD") => named.clone(),
-        _ => context.track(source)?.repository.suggested_baseline()?,
+        _ => repository.suggested_baseline()?,
     };
+    let is_branch = matches!(revision, Revision::MergeBase(..))
+        || repository.is_branch(&revision.to_string())?;
+    let scope = if is_branch {
+        " for a pull request, `--against 'git:v*:SOURCES'` for a release"
+    } else {
+        ""
+    };
+
     let message = format!(
         "git does not track the schemas in `{source}`, so they would be new in every build"
     );
     let help = format!(
-        "compare them with their sources (`--against {}`) or a saved version (`--against OLD`), or \
+        "compare them with their sources (`--against {}`{scope}) or a saved version (`--against OLD`), or \
          `git add` and commit them",
         shell_quote(&format!("git:{revision}:SOURCES"))
     );

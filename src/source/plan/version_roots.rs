@@ -29,7 +29,10 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
     }
 
     let roots = choose_roots(&versions, directories);
-    let locations: Arc<[_]> = roots.iter().map(TreePath::location).collect();
+    let locations = roots.iter().map(TreePath::location).collect_vec();
+    // An earlier version can be a symlink, such as `latest`, and imports resolve to the files of its target.
+    let earlier = roots.iter().dropping_back(1).flat_map(TreePath::locations);
+    let compared: Arc<[_]> = earlier.chain(locations.last().cloned()).collect();
     let enclosing = import_paths.iter().map(|path| innermost(&locations, path));
     let import_paths = import_paths.iter().zip(enclosing).collect_vec();
     for (version, root) in versions.into_iter().zip(roots) {
@@ -40,7 +43,7 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         version.root = Some(VersionRoot {
             path: root.path,
             import_path_owners: owners.collect(),
-            compared: Arc::clone(&locations),
+            compared: Arc::clone(&compared),
         });
     }
 }

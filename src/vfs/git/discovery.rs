@@ -18,6 +18,7 @@ use crate::vfs::paths::{
     FileTypes, absolute_path, is_in_git_directory, relative_to_here, repository_top,
 };
 use crate::vfs::revision::GitPath;
+use crate::wording::NAME_A_BASELINE;
 
 /// A cache of open repositories.
 #[derive(Debug)]
@@ -100,7 +101,16 @@ impl Repositories {
 
         // Git has to run in a directory that exists, but the path may have been deleted.
         let nearest_directory = absolute.ancestors().find(|ancestor| ancestor.is_dir());
-        let repository = self.open(nearest_directory.unwrap_or(Path::new(".")))?;
+        let directory = nearest_directory.unwrap_or(Path::new("."));
+        let repository = match self.open(directory) {
+            Err(error) if leaves_repository(directory) => {
+                let origin = Origin::from(path);
+                let message =
+                    format!("`{origin}` is outside a git repository, so it has no baseline");
+                return Err(InputError::new(error.kind, &origin, message).help(NAME_A_BASELINE));
+            }
+            opened => opened?,
+        };
 
         let Some(from_top) = repository.path_from_top(&absolute) else {
             let message = "is not in a working tree";
@@ -209,6 +219,12 @@ impl Repositories {
         }
         command
     }
+}
+
+/// Whether the working directory is in a repository, but `directory` is in none. Bazel's `bazel-bin` is a
+/// symlink to such a directory.
+fn leaves_repository(directory: &Path) -> bool {
+    repository_top(Path::new(".")).is_some() && repository_top(&canonical(directory)).is_none()
 }
 
 fn discovery_error(directory: &Path, reply: &Reply) -> InputError {

@@ -106,6 +106,7 @@ pub fn load(
     let mut files = loader.loaded.link(&own_names, input, resolver);
     files.is_tree = is_tree;
     files.selection = selection;
+    files.stale_imports = resolver.stale_imports();
 
     Ok(files)
 }

@@ -113,6 +113,9 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         &resolver,
         &directory.version.origin,
     )?;
+    if let Some(chosen) = chosen {
+        files.stale_imports.extend_from_slice(&chosen.stale_imports);
+    }
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);
     }

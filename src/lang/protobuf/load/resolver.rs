@@ -10,7 +10,7 @@
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use memchr::memchr2;
 
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
-use crate::compiler;
+use crate::compiler::{self, OPTION_FILES};
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
@@ -51,6 +51,8 @@ pub struct ImportResolver<'a> {
     lookups: Cache<TreePlace, Option<TreePlace>>,
     /// Caches the packages and simple type names for [`Self::have_related_types`].
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
+    /// The files of other versions that the fallback has found so far.
+    stale_imports: RefCell<HashSet<TreePlace>>,
 }
 
 struct ImportDirectory {
@@ -106,6 +108,7 @@ impl<'a> ImportResolver<'a> {
             own_files: HashSet::default(),
             lookups: Cache::default(),
             name_parts: Cache::default(),
+            stale_imports: RefCell::default(),
         };
         resolver.add_import_directories(root.map_or(&[], |root| &root.import_path_owners))?;
         Ok(resolver)
@@ -190,6 +193,25 @@ impl<'a> ImportResolver<'a> {
         Ok(Some(file))
     }
 
+    /// Returns the paths of the files that imports have resolved to, although they belong to another version.
+    ///
+    /// After `buf export proto -o released`, the fallback can find `released/units/heat.proto` instead of
+    /// `shared/units/heat.proto`, and both versions then read the same file. Files that only define options
+    /// are left out: most exports have the only copy of some, and no comparison needs them.
+    pub fn stale_imports(&self) -> Vec<String> {
+        let mut paths = Vec::new();
+        for file in self.stale_imports.borrow().iter() {
+            let path = self.input_tree().path_to_read(&file.path);
+            let types = self
+                .scan(file, compiler::scan_type_names)
+                .unwrap_or_default();
+            if !types.is_empty() && !OPTION_FILES.iter().any(|known| path.ends_with(known.path)) {
+                paths.push(with_slashes(&path));
+            }
+        }
+        paths
+    }
+
     /// Returns the path of a file that differs only in case from an unresolved `import`.
     pub fn find_in_other_case(&self, import: &str) -> Option<&str> {
         let index = self.file_index.get()?.as_ref()?;
@@ -272,9 +294,8 @@ impl<'a> ImportResolver<'a> {
 
     /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.
     fn is_in_other_version(&self, file: &TreePlace) -> bool {
-        let ImportTree { files, top, .. } = self.input_tree();
         let innermost_root = |place: &TreePlace| {
-            let location = files.location(&top.join(&*place.path));
+            let location = self.location(place);
             let roots = self.compared_roots.iter();
             roots.filter(|root| location.starts_with(root)).max()
         };
@@ -528,7 +549,24 @@ impl<'a> ImportResolver<'a> {
             return Ok(Some(file));
         }
 
-        self.find_in_index(import, importer)
+        let found = self.find_in_index(import, importer)?;
+        // If an `-I` directory has the import, the caller only looks for this version's own copy.
+        if let Some(file) = &found
+            && self.is_stale(file, importer)
+            && self.find_in_import_directories(import)?.is_none()
+        {
+            self.stale_imports.borrow_mut().insert(file.clone());
+        }
+        Ok(found)
+    }
+
+    /// Whether `file` is in the root of a compared version that contains neither `importer` nor this version.
+    /// The root of an `old.proto` at the top of a repository contains the live files, too.
+    fn is_stale(&self, file: &TreePlace, importer: &TreePlace) -> bool {
+        self.compared_roots.iter().any(|root| {
+            let contains = |place| self.location(place).starts_with(root);
+            contains(file) && !contains(importer) && !self.root.iter().any(contains)
+        })
     }
 
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
@@ -569,8 +607,7 @@ impl<'a> ImportResolver<'a> {
         let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner) else {
             return false;
         };
-        let ImportTree { files, top, .. } = self.input_tree();
-        let location = files.location(&top.join(&*root.path));
+        let location = self.location(root);
         let are_nested = location.starts_with(other_root) || other_root.starts_with(&location);
         self.is_file_in_root && are_nested && file.path_from(root) != Some(import)
     }
@@ -680,6 +717,12 @@ impl<'a> ImportResolver<'a> {
         }
         let path = files.path_below(&input.top.join(&*root.path), real_path)?;
         Some(root.join(&with_slashes(&path)))
+    }
+
+    /// See [`FileTree::location`].
+    fn location(&self, place: &TreePlace) -> PathBuf {
+        let ImportTree { files, top, .. } = &self.trees[place.tree];
+        files.location(&top.join(&*place.path))
     }
 
     fn input_tree(&self) -> &ImportTree {

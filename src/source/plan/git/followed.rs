@@ -12,6 +12,7 @@ use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
+use crate::wording::NAME_A_BASELINE;
 
 /// A proposed path and its baseline commits.
 pub struct FollowedPath {
@@ -159,8 +160,7 @@ impl FollowedPath {
 
         let origin = self.new.repository.origin_on_disk(&self.new.path);
         let message = format!("git ignores the schemas in `{origin}`, so they have no baseline");
-        let help = "specify the previous version: `--against OLD`, or `--against git:REF:SOURCES` for built files";
-        Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
+        Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(NAME_A_BASELINE))
     }
 
     /// Whether the path has untracked inputs, but none in the index or the latest baseline commit. Beside

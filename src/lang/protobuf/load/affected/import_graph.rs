@@ -28,6 +28,8 @@ pub(super) struct ImportGraph {
     /// The location of the new directory.
     directory: TreePlace,
     pub(super) files: Vec<GraphFile>,
+    /// See [`ImportResolver::stale_imports`].
+    pub(super) stale_imports: OldNew<Vec<String>>,
 }
 
 /// The old and new versions of a source file.
@@ -127,6 +129,7 @@ impl ImportGraph {
         Ok(Some(Self {
             directory,
             files: builder.files,
+            stale_imports: builder.resolvers.map(|resolver| resolver.stale_imports()),
         }))
     }
 }

@@ -33,6 +33,8 @@ pub struct ChosenFiles {
     /// The approximate total size of `files`, in bytes.
     pub size: u64,
     pub selection: FileSelection,
+    /// The [stale imports](super::ImportResolver::stale_imports) of all files, chosen or not.
+    pub stale_imports: Vec<String>,
 }
 
 /// Selects the files to parse in two directories. Returns `None` if all must be parsed.
@@ -89,6 +91,7 @@ fn chosen_files(
         files: Vec::new(),
         size: 0,
         selection: FileSelection::default(),
+        stale_imports: age.of(&import_graph.stale_imports).clone(),
     };
 
     for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {
