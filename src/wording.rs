@@ -69,8 +69,9 @@ pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`
 pub const INCLUDE_IMPORTS: &str = "rebuild the descriptor set with `protoc --include_imports`";
 
 /// The help for an input that git ignores, or that is outside the repository.
-pub const NAME_A_BASELINE: &str = "pass `--against OLD`, or compare built files with their sources, as in \
-    `--against git:origin/main...:SOURCES` for a pull request, or `--against 'git:v*:SOURCES'` for a release";
+pub const NAME_A_BASELINE: &str = "pass a saved version (`--against OLD`), or for built files, add the directory \
+    of their sources to the revision, as in `--against git:origin/main...:SOURCES` for a pull request, \
+    or `--against 'git:v*:SOURCES'` for a release";
 
 /// The note for a changed Avro schema in the `json` profile.
 pub const NO_JSON_RULES_FOR_AVRO: &str = "the JSON rules only exist for Protobuf, so the `json` profile fails the same Avro changes as `standard`";

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
-use crate::history::{Baseline, HistoryGap, HistoryKind, LoadedVersion};
+use crate::history::{Baseline, HistoryGap, HistoryKind};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{
     file_skipped, name_reused, not_compared, number_reused, settings_changed,
@@ -77,8 +77,23 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             let help = "for a first version, omit `--against` or `against` to compare with git";
             diagnostics.push(error.help(help));
         }
-        Baseline::Versions([only]) if request.strategy.is_transitive() => {
-            diagnostics.extend(note_on_single_commit(context, only));
+        // A history directory at `git:REF:PATH` gets no note, because it will gain versions.
+        Baseline::Versions([only])
+            if request.strategy.is_transitive()
+                && (only.commit.is_some()
+                    || context.history.provenance.kind == HistoryKind::Commits)
+                && names_one_commit(context) =>
+        {
+            let name = only.version.name();
+            // An input that is compared with another path may be built, and then needs `--against`.
+            let remedy = match only.commit {
+                Some(_) => "omit `--against`",
+                None => "also check the tracked sources on their own,",
+            };
+            diagnostics.note(format!(
+                "`_TRANSITIVE` has no effect, because only {name} is compared: name all \
+                 versions, or {remedy} to compare with the commits before this branch"
+            ));
         }
         // The user named several versions, but the default strategy only compares the latest. No other
         // strategy is suggested for a deployment, where the registry's strategy is the one that counts, or
@@ -100,27 +115,9 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
     diagnostics
 }
 
-/// Returns a note if `--against` gives a transitive strategy a single commit. A range, a pattern of tags and
-/// a history need none, even while they have `only` one version.
-fn note_on_single_commit(context: &CheckContext<'_>, only: &LoadedVersion) -> Option<Diagnostic> {
-    let baseline = match &context.subject.inputs.against[..] {
-        [source @ Source::Git { revision, .. }] if !revision.is_list() => source,
-        _ => return None,
-    };
-    let advice = if only.commit.is_some() {
-        "name all versions, or omit `--against` to compare with the commits before this branch"
-            .to_owned()
-    } else if context.history.provenance.kind == HistoryKind::Commits {
-        // The checked path is another one, such as a built set, and may have no commits of its own.
-        let releases = shell_quote(&only.version.origin.at_releases());
-        let latest = shell_quote(&baseline.to_string());
-        format!("name all versions, as in `--against {releases} {latest}`")
-    } else {
-        return None;
-    };
-    let name = only.version.name();
-    let note = format!("`_TRANSITIVE` has no effect, because only {name} is compared: {advice}");
-    Some(Diagnostic::note(note))
+/// Whether `--against` is a single commit, rather than a range or a pattern of tags.
+fn names_one_commit(context: &CheckContext<'_>) -> bool {
+    matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
 }
 
 /// Returns the imports that the last version adds for its types, and that were not found.

@@ -36,8 +36,11 @@ pub struct VersionRoot {
     pub path: PathBuf,
     /// One for each of the [`FileOptions::import_paths`].
     pub import_path_owners: Vec<ImportPathOwner>,
-    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect notes and help.
+    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect help.
     pub compared: Arc<[PathBuf]>,
+    /// For the last version, the locations of the earlier roots, with and without symlinks. Empty for the
+    /// other versions. They only affect a note.
+    pub earlier: Vec<PathBuf>,
 }
 
 /// Whose files an `-I` directory holds, as one version sees it.

@@ -10,7 +10,7 @@ use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, GitBaseline, Result};
-use crate::source::arguments::{LoadOptions, NameResolver, Source, is_input_name};
+use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{
@@ -166,19 +166,8 @@ impl BaselinePlanner<'_> {
         {
             return Ok(());
         }
-        if let Some(latest) = snapshots.last()
-            && let Some(proposed) = self.proposed
-        {
-            let note = self.note_on_checked_commit(proposed, revision, &tracked, latest);
-            let compares_others =
-                self.options.is_transitive() && self.context.inputs.against.len() > 1;
-            if path.is_none() {
-                self.job.notes.diagnostics.extend(note?);
-                self.explain_baseline(revision, latest)?;
-            } else if !compares_others {
-                // With a path, only the note needs a diff of the checkout, so its errors stop nothing.
-                self.job.notes.diagnostics.extend(note.unwrap_or(None));
-            }
+        if let Some(latest) = snapshots.last() {
+            self.explain_baseline(revision, path, &tracked, latest)?;
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
@@ -231,20 +220,30 @@ impl BaselinePlanner<'_> {
         }
     }
 
-    /// Tells the user where `revision` may not be the baseline that they expect: if it is a merge base, or
-    /// a branch that has moved ahead.
-    fn explain_baseline(&mut self, revision: &Revision, latest: &Snapshot) -> Result<()> {
-        let Snapshot {
-            repository,
-            name,
-            commit: Some(id),
-            ..
-        } = latest
-        else {
+    /// Tells the user where `revision` may not be the baseline that they expect: if it is the checked commit
+    /// itself or, without a `path`, a merge base or a branch that has moved ahead.
+    fn explain_baseline(
+        &mut self,
+        revision: &Revision,
+        path: Option<&GitPath>,
+        tracked: &TrackedPath,
+        latest: &Snapshot,
+    ) -> Result<()> {
+        let (Some(proposed), Some(id)) = (self.proposed, &latest.commit) else {
             return Ok(());
         };
+        let note = self.note_on_checked_commit(proposed, revision, tracked, latest);
+        if path.is_some() {
+            // Here, only the note needs to diff the checkout, so a failure must not stop the check.
+            self.job.notes.diagnostics.extend(note.ok().flatten());
+            return Ok(());
+        }
+        self.job.notes.diagnostics.extend(note?);
 
-        let checked = self.proposed.and_then(Source::commit);
+        let Snapshot {
+            repository, name, ..
+        } = latest;
+        let checked = proposed.commit();
         match revision {
             Revision::MergeBase(_, other)
                 if other.is_empty() && self.context.inputs.against.len() == 1 =>
@@ -281,36 +280,54 @@ impl BaselinePlanner<'_> {
         if !self.may_name_checked_commit_by_accident(revision) {
             return Ok(None);
         }
+        let is_same_path = self.is_checked_path(baseline);
+        let checked = if is_same_path {
+            &self.context.track(proposed)?
+        } else if self.may_be_built_from(proposed, baseline)? {
+            baseline
+        } else {
+            return Ok(None);
+        };
+
         // The latest version of a range is its last change to a schema, which can precede its end.
         let end = match revision {
             Revision::Range(_, end) => &latest.repository.snapshot(name_or_head(end))?,
             _ => latest,
         };
-        let name = &end.name;
-
-        let note = if self.is_checked_path(baseline) {
-            if !is_unchanged_since(&self.context.track(proposed)?, end)? {
+        if checked.commit_id()?.as_deref() != end.commit.as_deref() {
+            return Ok(None);
+        }
+        let diff = checked.diff_since(end)?;
+        for (file, change) in diff.files.all() {
+            // The checked path can be a tracked descriptor set that the job has rebuilt.
+            let is_input = is_schema(file) || file == checked.path;
+            let may_be_build_output = !is_same_path && change == FileChange::Added;
+            if is_input && !may_be_build_output && diff.differs(file) {
                 return Ok(None);
             }
+        }
+
+        let name = &end.name;
+        let note = if is_same_path {
             format!(
                 "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
                  commit or release, or omit `--against` in CI"
             )
-        } else if has_sources_of(baseline, end)? && self.may_be_built(proposed)? {
+        } else {
             let sources = baseline.place().origin();
             format!(
                 "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
                  compared with itself: specify an earlier commit or release"
             )
-        } else {
-            return Ok(None);
         };
         Ok(Some(Diagnostic::note(note)))
     }
 
-    /// Whether CI checks an input that git does not track. Outside CI, such a file may be a draft.
-    fn may_be_built(&self, proposed: &Source) -> Result<bool> {
-        if !self.context.inputs.environment.is_ci() {
+    /// Whether CI compares an input that git does not track with source files, as opposed to a saved
+    /// descriptor set. Outside CI, an untracked file may be a draft.
+    fn may_be_built_from(&self, proposed: &Source, baseline: &TrackedPath) -> Result<bool> {
+        let has_sources = is_schema(&baseline.path) || baseline.place().is_dir()?;
+        if !has_sources || !self.context.inputs.environment.is_ci() {
             return Ok(false);
         }
         let Some(path) = proposed.path() else {
@@ -319,8 +336,9 @@ impl BaselinePlanner<'_> {
         let Some(input) = self.context.workspace().disk().track(path)? else {
             return Ok(true);
         };
-        // An output directory can have a tracked `.gitignore`.
-        let is_input = |file: &Path| file.starts_with(&input.path) && is_input_name(file);
+        // An output directory can have tracked files, such as `.gitignore` or `package.json`.
+        let is_input =
+            |file: &Path| file == input.path || (file.starts_with(&input.path) && is_schema(file));
         Ok(!input.all_files()?.tracked().map(Path::new).any(is_input))
     }
 
@@ -341,31 +359,4 @@ impl BaselinePlanner<'_> {
             Revision::Index => false,
         }
     }
-}
-
-/// Whether the `proposed` schemas are those of `commit`, without any edits.
-fn is_unchanged_since(proposed: &TrackedPath, commit: &Snapshot) -> Result<bool> {
-    if proposed.commit_id()?.as_deref() != commit.commit.as_deref() {
-        return Ok(false);
-    }
-    let diff = proposed.diff_since(commit)?;
-    // A tracked descriptor set is no source file, but the job may have rebuilt it.
-    let mut changed = diff.differing_below(&proposed.path);
-    Ok(!diff.changes_schemas() && !changed.any(|(file, _)| file == proposed.path))
-}
-
-/// Whether `commit` is checked out, and has source files at `path` that are unedited. New files do not count
-/// as edits, because a build can write its output there.
-fn has_sources_of(path: &TrackedPath, commit: &Snapshot) -> Result<bool> {
-    if path.commit_id()?.as_deref() != commit.commit.as_deref() {
-        return Ok(false);
-    }
-    let has_sources = commit
-        .all_files()?
-        .below(&path.path)
-        .map(Path::new)
-        .any(is_schema);
-    let is_edit = |(file, change)| is_schema(file) && change != FileChange::Added;
-    let diff = path.diff_since(commit)?;
-    Ok(has_sources && !diff.differing_below(&path.path).any(is_edit))
 }

@@ -518,8 +518,8 @@ impl Planner<'_> {
     }
 }
 
-/// The help keeps the user's revision, unless that is `HEAD`, whose sources already have the break. So do
-/// those of a branch once the break is merged, which is why a release needs another baseline.
+/// The help keeps the user's revision, unless that is `HEAD`, whose sources already have the break. A branch
+/// only suits pull requests, because it also has the break after the merge.
 fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputError> {
     let repository = context.track(source)?.repository;
     let revision = match context.inputs.against.last().and_then(Source::revision) {

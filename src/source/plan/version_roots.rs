@@ -16,6 +16,7 @@ use crate::vfs::{TreePath, path_below};
 
 /// Sets the roots of a job's versions, including its former state, unless all would be the same.
 pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
+    let last = job.versions.last().map(|last| Arc::clone(&last.version));
     let former = match &mut job.former_state {
         Some(FormerState::Unedited(version) | FormerState::Predecessor(version)) => Some(version),
         Some(FormerState::Baseline(_)) | None => None,
@@ -29,21 +30,21 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
     }
 
     let roots = choose_roots(&versions, directories);
-    let locations = roots.iter().map(TreePath::location).collect_vec();
-    // An earlier version can be a symlink, such as `latest`, and imports resolve to the files of its target.
-    let earlier = roots.iter().dropping_back(1).flat_map(TreePath::locations);
-    let compared: Arc<[_]> = earlier.chain(locations.last().cloned()).collect();
+    let locations: Arc<[_]> = roots.iter().map(TreePath::location).collect();
     let enclosing = import_paths.iter().map(|path| innermost(&locations, path));
     let import_paths = import_paths.iter().zip(enclosing).collect_vec();
-    for (version, root) in versions.into_iter().zip(roots) {
+    for (index, (version, root)) in versions.into_iter().zip(&roots).enumerate() {
         let location = root.location();
         let owners = import_paths
             .iter()
             .map(|&(path, enclosing)| owner_of(path, enclosing, version, &location));
+        let is_last = last.as_ref() == Some(&version.version);
+        let earlier = if is_last { &roots[..index] } else { &[] };
         version.root = Some(VersionRoot {
-            path: root.path,
+            path: root.path.clone(),
             import_path_owners: owners.collect(),
-            compared: Arc::clone(&compared),
+            compared: Arc::clone(&locations),
+            earlier: earlier.iter().flat_map(TreePath::locations).collect(),
         });
     }
 }

@@ -103,10 +103,9 @@ impl Repositories {
         let nearest_directory = absolute.ancestors().find(|ancestor| ancestor.is_dir());
         let directory = nearest_directory.unwrap_or(Path::new("."));
         let repository = match self.open(directory) {
-            Err(error) if leaves_repository(directory) => {
+            Err(error) if self.is_outside(directory) => {
                 let origin = Origin::from(path);
-                let message =
-                    format!("`{origin}` is outside a git repository, so it has no baseline");
+                let message = format!("`{origin}` is stored outside a git repository");
                 return Err(InputError::new(error.kind, &origin, message).help(NAME_A_BASELINE));
             }
             opened => opened?,
@@ -121,6 +120,12 @@ impl Repositories {
             repository,
             path: from_top,
         })
+    }
+
+    /// Whether the working directory is in a usable repository, but `directory` is in none. Bazel's
+    /// `bazel-bin` is a symlink to such a directory.
+    fn is_outside(&self, directory: &Path) -> bool {
+        repository_top(&canonical(directory)).is_none() && self.open(Path::new(".")).is_ok()
     }
 
     /// Runs git to find the repository containing `directory`.
@@ -219,12 +224,6 @@ impl Repositories {
         }
         command
     }
-}
-
-/// Whether the working directory is in a repository, but `directory` is in none. Bazel's `bazel-bin` is a
-/// symlink to such a directory.
-fn leaves_repository(directory: &Path) -> bool {
-    repository_top(Path::new(".")).is_some() && repository_top(&canonical(directory)).is_none()
 }
 
 fn discovery_error(directory: &Path, reply: &Reply) -> InputError {

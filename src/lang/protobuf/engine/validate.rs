@@ -10,7 +10,7 @@ use itertools::Itertools;
 use super::{ProtobufEngine, missing_types};
 use crate::compiler::FileHeader;
 use crate::compiler::schema::File;
-use crate::lang::engine::{InvalidFile, Mode, Validation};
+use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
 use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
@@ -106,11 +106,8 @@ fn validate_imports(
         validation.diagnostics.extend(note);
     }
 
-    // In an audit, the other version can be a later one.
-    if engine.options.mode == Mode::Check {
-        let note = engine.sources(proposed).and_then(note_on_stale_imports);
-        validation.diagnostics.extend(note);
-    }
+    let note = engine.sources(proposed).and_then(note_on_stale_imports);
+    validation.diagnostics.extend(note);
     validation
 }
 
@@ -119,7 +116,7 @@ fn note_on_stale_imports(proposed: &FileSet) -> Option<Diagnostic> {
     let names = wording::list(proposed.stale_imports.iter().sorted().dedup());
     let note = format!(
         "imports were read from an earlier version, so changes to them go unnoticed: {names}; \
-         restore the files if you deleted them, or pass their current directory with `-I DIR`"
+         pass the import root of the real files with `-I DIR`, or restore them if they were deleted"
     );
     (!names.is_empty()).then_some(Diagnostic::note(note))
 }

@@ -19,7 +19,7 @@ use memchr::memchr2;
 
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
-use crate::compiler::{self, OPTION_FILES};
+use crate::compiler::{self, Extends, OPTION_FILES};
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
@@ -41,6 +41,8 @@ pub struct ImportResolver<'a> {
     root: Option<TreePlace>,
     /// See [`VersionRoot::compared`].
     compared_roots: Arc<[PathBuf]>,
+    /// The [`VersionRoot::earlier`] roots, [without digits](without_digits).
+    earlier_roots: HashSet<String>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -51,7 +53,7 @@ pub struct ImportResolver<'a> {
     lookups: Cache<TreePlace, Option<TreePlace>>,
     /// Caches the packages and simple type names for [`Self::have_related_types`].
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
-    /// The files of other versions that the fallback has found so far.
+    /// The files of earlier versions that the fallback has found so far.
     stale_imports: RefCell<HashSet<TreePlace>>,
 }
 
@@ -96,12 +98,14 @@ impl<'a> ImportResolver<'a> {
         }
         let input_tree = ImportTree::new(files.clone(), top, directory);
         let root_from_top = root.and_then(|root| input_tree.path_from_top(&root.path));
+        let earlier_roots = root.iter().flat_map(|root| &root.earlier);
 
         let mut resolver = Self {
             loader,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
             compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
+            earlier_roots: earlier_roots.map(|root| without_digits(root)).collect(),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
@@ -193,7 +197,7 @@ impl<'a> ImportResolver<'a> {
         Ok(Some(file))
     }
 
-    /// Returns the paths of the files that imports have resolved to, although they belong to another version.
+    /// Returns the paths of the files that imports have resolved to, although they belong to an earlier version.
     ///
     /// After `buf export proto -o released`, the fallback can find `released/units/heat.proto` instead of
     /// `shared/units/heat.proto`, and both versions then read the same file. Files that only define options
@@ -202,10 +206,9 @@ impl<'a> ImportResolver<'a> {
         let mut paths = Vec::new();
         for file in self.stale_imports.borrow().iter() {
             let path = self.input_tree().path_to_read(&file.path);
-            let types = self
-                .scan(file, compiler::scan_type_names)
-                .unwrap_or_default();
-            if !types.is_empty() && !OPTION_FILES.iter().any(|known| path.ends_with(known.path)) {
+            let only_defines_options = OPTION_FILES.iter().any(|known| path.ends_with(known.path))
+                || self.scan(file, only_extends_options) == Some(true);
+            if !only_defines_options {
                 paths.push(with_slashes(&path));
             }
         }
@@ -560,13 +563,19 @@ impl<'a> ImportResolver<'a> {
         Ok(found)
     }
 
-    /// Whether `file` is in the root of a compared version that contains neither `importer` nor this version.
-    /// The root of an `old.proto` at the top of a repository contains the live files, too.
+    /// Whether `file` is in the root of an earlier version. A root that contains `importer` or this version
+    /// does not count: that of an `old.proto` at the top of a repository has the live files, too.
     fn is_stale(&self, file: &TreePlace, importer: &TreePlace) -> bool {
-        self.compared_roots.iter().any(|root| {
-            let contains = |place| self.location(place).starts_with(root);
-            contains(file) && !contains(importer) && !self.root.iter().any(contains)
-        })
+        let root = match &self.root {
+            Some(root) if !self.earlier_roots.is_empty() => root,
+            _ => return false,
+        };
+        let [file, importer, root] = [file, importer, root].map(|place| self.location(place));
+        file.ancestors()
+            .take_while(|directory| {
+                !importer.starts_with(directory) && !root.starts_with(directory)
+            })
+            .any(|directory| self.earlier_roots.contains(&without_digits(directory)))
     }
 
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
@@ -728,6 +737,17 @@ impl<'a> ImportResolver<'a> {
     fn input_tree(&self) -> &ImportTree {
         &self.trees[INPUT_TREE]
     }
+}
+
+fn only_extends_options(text: &[u8]) -> bool {
+    compiler::FileHeader::scan(text).extends == Extends::Options
+        && compiler::scan_type_names(text).is_empty()
+}
+
+/// Returns what the paths of a series of releases have in common. In a check against `release-1.1`, the
+/// fallback prefers the copy in `release-1.0`, which is not compared, but just as stale.
+fn without_digits(path: &Path) -> String {
+    with_slashes(path.components().as_path()).replace(char::is_numeric, "")
 }
 
 /// Whether `path` is a valid import path, which cannot escape its base directory.

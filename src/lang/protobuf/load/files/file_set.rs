@@ -62,8 +62,8 @@ pub struct FileSet {
     pub prefix: String,
     /// Set if only the files affected by a change were read.
     pub selection: Option<FileSelection>,
-    /// The paths of the imported files that belong to another compared version, even if their importers were
-    /// not selected. Unsorted, and with duplicates.
+    /// For the last version, the paths of the imported files that belong to an earlier one, even if their
+    /// importers were not selected. Unsorted, and with duplicates.
     pub stale_imports: Vec<String>,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
