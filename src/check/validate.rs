@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::context::CheckContext;
-use crate::history::{Baseline, HistoryGap, HistoryKind};
+use crate::history::{Baseline, HistoryGap, HistoryKind, LoadedVersion};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{
     file_skipped, name_reused, not_compared, number_reused, settings_changed,
@@ -77,12 +77,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             let help = "for a first version, omit `--against` or `against` to compare with git";
             diagnostics.push(error.help(help));
         }
-        // A history directory at `git:REF:PATH` gets no note, because it will gain versions.
         Baseline::Versions([only])
-            if request.strategy.is_transitive()
-                && (only.commit.is_some()
-                    || context.history.provenance.kind == HistoryKind::Commits)
-                && names_one_commit(context) =>
+            if request.strategy.is_transitive() && names_one_commit(context, only) =>
         {
             let name = only.version.name();
             // An input that is compared with another path may be built, and then needs `--against`.
@@ -115,9 +111,13 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
     diagnostics
 }
 
-/// Whether `--against` is a single commit, rather than a range or a pattern of tags.
-fn names_one_commit(context: &CheckContext<'_>) -> bool {
-    matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
+/// Whether `--against` is a single commit, rather than a range, a pattern of tags or a history directory,
+/// which can gain versions. `baseline` is its only version, and is unreadable if the revision is unknown.
+fn names_one_commit(context: &CheckContext<'_>, baseline: &LoadedVersion) -> bool {
+    let is_commit = baseline.commit.is_some()
+        || (context.history.provenance.kind == HistoryKind::Commits && baseline.content.is_ok());
+    is_commit
+        && matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
 }
 
 /// Returns the imports that the last version adds for its types, and that were not found.
