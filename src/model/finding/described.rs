@@ -224,6 +224,12 @@ impl Description {
         self
     }
 
+    /// Sets the full names that the message has [`mentioned`](Self::mentioned).
+    pub(crate) fn mentioning(mut self, names: Vec<String>) -> Self {
+        self.mentioned = names;
+        self
+    }
+
     /// Replaces the help and its alternatives.
     pub(crate) fn with_only_help(mut self, help: impl Into<String>) -> Self {
         self.help = help.into();

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::problem::Obstacle;
+use super::problem::ResolutionFailure;
 use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, DefaultChecker, DefaultCriterion,
     TypeId,
@@ -34,11 +34,11 @@ pub(super) struct RejectedDeclaration {
     pub(super) type_id: TypeId,
     /// The index of the field, or `None` if the type itself is rejected.
     pub(super) field_index: Option<usize>,
-    pub(super) reason: Obstacle,
+    pub(super) reason: ResolutionFailure,
 }
 
 impl AliasError {
-    fn in_type(type_id: TypeId, reason: Obstacle) -> Self {
+    fn in_type(type_id: TypeId, reason: ResolutionFailure) -> Self {
         Self::Refused(RejectedDeclaration {
             type_id,
             field_index: None,
@@ -46,7 +46,7 @@ impl AliasError {
         })
     }
 
-    fn in_field(record: TypeId, index: usize, reason: Obstacle) -> Self {
+    fn in_field(record: TypeId, index: usize, reason: ResolutionFailure) -> Self {
         Self::Refused(RejectedDeclaration {
             type_id: record,
             field_index: Some(index),
@@ -211,7 +211,7 @@ impl<'a> ReaderAliases<'a> {
         // types.
         let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
         if is_rebuilt && has_dollar(avro_type) {
-            return Err(AliasError::in_type(id, Obstacle::DollarInName));
+            return Err(AliasError::in_type(id, ResolutionFailure::DollarInName));
         }
 
         if let Some(name) = &avro_type.name
@@ -241,10 +241,11 @@ impl<'a> ReaderAliases<'a> {
             }
 
             if field.name.contains('$') {
-                return Err(AliasError::in_field(record, index, Obstacle::DollarInName));
+                let reason = ResolutionFailure::DollarInName;
+                return Err(AliasError::in_field(record, index, reason));
             }
             if !seen.insert(&*field.name) {
-                let reason = Obstacle::DuplicateField;
+                let reason = ResolutionFailure::DuplicateField;
                 return Err(AliasError::in_field(record, index, reason));
             }
         }
@@ -267,7 +268,7 @@ fn check_unions(renamed: &AvroSchema) -> Result<(), AliasError> {
             .iter()
             .filter_map(|&member| renamed.types[member].full_name());
         if !names.all_unique() {
-            return Err(AliasError::in_type(id, Obstacle::DuplicateMember));
+            return Err(AliasError::in_type(id, ResolutionFailure::DuplicateMember));
         }
     }
     Ok(())
@@ -317,7 +318,8 @@ impl Rebuild<'_> {
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;
             if !self.accepts_default(field) {
-                return Err(AliasError::in_field(id, index, Obstacle::InvalidDefault));
+                let reason = ResolutionFailure::InvalidDefault;
+                return Err(AliasError::in_field(id, index, reason));
             }
         }
         self.defaults.unfinished_records.remove(&id);

@@ -22,7 +22,7 @@ mod plan;
 
 pub(super) use aliases::refuses_default;
 pub(super) use plan::ReadPlan;
-pub(super) use problem::{ChangeKey, Obstacle, Problem, ProblemKind};
+pub(super) use problem::{ChangeKey, Problem, ProblemKind, ResolutionFailure};
 pub use reading::AvroEncoding;
 pub(super) use reading::AvroReading;
 pub(super) use resolution::FieldUse;

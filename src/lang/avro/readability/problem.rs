@@ -99,7 +99,7 @@ pub(in crate::lang::avro) enum ProblemKind {
     /// The reader cannot read a member of the writer's union.
     UnionMember,
     /// Avro cannot resolve the type at all, for the given reason.
-    Unresolvable(Obstacle),
+    Unresolvable(ResolutionFailure),
     /// The field is missing from the writer, and the reader has no default.
     MissingDefault,
     /// The field is missing from the writer, and the reader's default does not match its type.
@@ -128,7 +128,7 @@ pub(in crate::lang::avro) enum ProblemKind {
 
 /// Why Avro cannot resolve a type. All but `Endless` arise while it applies aliases, and end the comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::Display)]
-pub(in crate::lang::avro) enum Obstacle {
+pub(in crate::lang::avro) enum ResolutionFailure {
     #[strum(to_string = "a record always contains itself")]
     Endless,
     #[strum(to_string = "aliases do not work with `$` in names")]

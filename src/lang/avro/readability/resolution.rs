@@ -3,7 +3,7 @@
 //! [`super::read`] builds it, and later stages turn it into problems.
 
 use super::endless;
-use super::problem::{Obstacle, ProblemKind};
+use super::problem::{ProblemKind, ResolutionFailure};
 use super::trigger::{FieldPair, Trigger, TriggerValue};
 use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Change, Direction, OldNew, WriterReader};
@@ -16,7 +16,7 @@ pub(super) type RecordPairId = usize;
 pub(super) const TOP_LEVEL: RecordPairId = 0;
 
 /// The problem with a record that has no finite value.
-pub(super) const ENDLESS: ProblemKind = ProblemKind::Unresolvable(Obstacle::Endless);
+pub(super) const ENDLESS: ProblemKind = ProblemKind::Unresolvable(ResolutionFailure::Endless);
 
 /// The result of resolving a writer schema against a reader schema.
 pub(super) struct Resolution<'a> {

@@ -2,7 +2,7 @@
 //!
 //! See `AVRO_TYPE_NOT_READABLE.md` for the user documentation.
 
-use crate::lang::avro::readability::{Obstacle, Problem, ProblemKind};
+use crate::lang::avro::readability::{Problem, ProblemKind, ResolutionFailure};
 use crate::model::{Description, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
@@ -24,7 +24,7 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ProblemKind::Unresolvable(reason) => {
             let message = format!("`{element}` cannot be read ({reason})");
             let description = Description::new(message, "fix its definition or aliases");
-            if reason != Obstacle::InvalidDefault {
+            if reason != ResolutionFailure::InvalidDefault {
                 return description;
             }
             description

@@ -27,27 +27,32 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         ),
         (ProblemKind::UnknownSymbol, Direction::Forward) => Description::new(
             format!("symbol `{element}` was added, and old readers fail on it"),
-            "do not add the symbol until all readers have a neutral `default` for the enum, such as `UNKNOWN`",
+            "do not add the symbol until all readers have a neutral `default` for the enum, \
+             such as `UNKNOWN`",
         ),
         (ProblemKind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{read_as}`"),
             format!("restore `{old}`, and keep it in the union as long as old data contains it"),
         ),
-        (ProblemKind::ConfusedMember, Direction::Forward) => Description { mentioned: vec![read_as.to_owned()], ..Description::new(
+        (ProblemKind::ConfusedMember, Direction::Forward) => Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{read_as}`"),
             "keep the union and add a new field with a default",
-        )},
+        )
+        .mentioning(vec![read_as.to_owned()]),
         (ProblemKind::AliasedField, _) => Description::new(
             format!("field `{old}` was renamed to `{element}`, so its values are lost"),
             "",
         )
-        .in_changelog(format!("renamed from `{old}`, so readers that do not apply the alias lose its values")),
+        .in_changelog(format!(
+            "renamed from `{old}`, so readers that do not apply the alias lose its values"
+        )),
         (ProblemKind::RenamedRecord, _) => Description::new(
             format!("record `{old}` was renamed to `{new}`"),
             format!("restore the name `{old}`"),
         )
         .or(format!(
-            "if the meaning changed, keep `{old}`, and use `{new}` in a new schema, or in a new field with a default"
+            "if the meaning changed, keep `{old}`, and use `{new}` in a new schema, \
+             or in a new field with a default"
         )),
         (ProblemKind::UnusableDefault, Direction::Backward) => Description::new(
             format!(

@@ -11,7 +11,6 @@ use foldhash::{HashMap, HashSet};
 use super::resolver::{ImportResolver, NamedFile};
 use super::tree::TreePlace;
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
-use crate::compiler::schema::{LinkError, possible_full_names, scopes};
 use crate::compiler::{self, Declarations, Span, SyntaxError, import_root, link};
 use crate::lang::protobuf::{BrokenFile, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
@@ -504,55 +503,10 @@ impl LoadedFiles {
         files.texts = self.texts;
         files.prefix = self.prefix;
 
-        let mut import_help = Vec::new();
-        let by_file = link_errors.chunk_by(|one, next| one.file == next.file);
-        for errors in by_file.take(MAX_ERRORS) {
-            let mut places = self.names_by_place.iter();
-            let place = places.find_map(|(place, name)| (*name == errors[0].file).then_some(place));
-            import_help.extend(suggest_namesakes(errors, place, &files, resolver));
-        }
-        files.add_errors(self.broken_files, link_errors, import_help, input);
+        let link_errors = resolver.pair_with_help(&link_errors, &files, &self.names_by_place);
+        files.add_errors(self.broken_files, link_errors, input);
         files
     }
-}
-
-/// Returns help for each of the `errors` of one file, if it lacks a type because an import matches several files.
-/// The linker only knows the one that was taken.
-fn suggest_namesakes(
-    errors: &[LinkError],
-    place: Option<&TreePlace>,
-    files: &FileSet,
-    resolver: &ImportResolver<'_>,
-) -> Vec<Option<String>> {
-    const MAX_NESTING: usize = 4;
-
-    let mut linked = files.pool().files.iter();
-    let Some(file) = linked.find(|file| file.name == errors[0].file) else {
-        return vec![None; errors.len()];
-    };
-    let mut namesakes = Vec::new();
-    for import in &file.imports {
-        if let Some(taken) = files.texts.get(&import.path) {
-            namesakes.extend(resolver.namesakes(&import.written, place, &taken.origin));
-        }
-    }
-    let by_type: HashMap<_, _> = namesakes
-        .iter()
-        .flat_map(|other| other.types.iter().map(move |name| (&**name, other)))
-        .collect();
-
-    let help_for = |error: &LinkError| {
-        // The type can be nested, like `ferry.Trip.Leg`.
-        let outer_names = error
-            .undeclared_type
-            .iter()
-            .flat_map(|name| scopes(name.trim_start_matches('.')).take(MAX_NESTING));
-        let namesake = outer_names
-            .flat_map(|name| possible_full_names(name, &file.package))
-            .find_map(|name| by_type.get(&*name))?;
-        Some(namesake.help.clone())
-    };
-    errors.iter().map(help_for).collect()
 }
 
 /// Reads and parses files in parallel, and returns each with its result.

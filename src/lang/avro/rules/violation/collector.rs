@@ -14,7 +14,7 @@ use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::TypeId;
 use crate::lang::avro::readability::{
-    AvroReading, ChangeKey, Obstacle, Problem, ProblemKind, Trigger,
+    AvroReading, ChangeKey, Problem, ProblemKind, ResolutionFailure, Trigger,
 };
 use crate::model::rules::generated_code_changed;
 use crate::model::{Change, Direction, OldNew, Property, Rule, Violation, WriterReader};
@@ -150,7 +150,7 @@ impl<'a> AvroCollector<'a> {
                 Some(Change::optional(Property::Default, defaults).inside(enums.new.label().into()))
             }
             // The comparison ended here, so any later break of the schema would yield this same problem.
-            ProblemKind::Unresolvable(reason) if reason != Obstacle::Endless => {
+            ProblemKind::Unresolvable(reason) if reason != ResolutionFailure::Endless => {
                 let hash = short_hash(&schemas.new.to_json());
                 let content = Change::new(Property::Content, OldNew::from([&hash, &hash]));
                 Some(content.inside(schemas.top_level_name()))

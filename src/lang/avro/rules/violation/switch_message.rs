@@ -32,8 +32,5 @@ pub(super) fn describe(element: &str, changes: &[Change]) -> Option<Description>
         },
         _ => format!("{switch}, and `{member}` differs in `{property}`: {new} instead of {old}"),
     };
-    Some(Description {
-        mentioned,
-        ..Description::new(message, "")
-    })
+    Some(Description::new(message, "").mentioning(mentioned))
 }

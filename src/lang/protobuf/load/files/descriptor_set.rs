@@ -56,7 +56,8 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
 
     // Descriptor sets cannot have syntax errors.
     let unparsed_files = Vec::new();
-    files.add_errors(unparsed_files, link_errors, Vec::new(), input);
+    let link_errors = link_errors.iter().map(|error| (error, None)).collect();
+    files.add_errors(unparsed_files, link_errors, input);
     Ok(files)
 }
 

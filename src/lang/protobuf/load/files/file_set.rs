@@ -390,12 +390,11 @@ impl FileSet {
     /// Records parse and link errors. Call this after setting `texts` or `source_info`, which are
     /// needed to locate the errors.
     ///
-    /// `import_help` has an item for each of the first `link_errors`. It takes precedence over the linker's help.
+    /// Each link error is paired with any help about its imports, which takes precedence over the linker's.
     pub fn add_errors(
         &mut self,
         unparsed: Vec<BrokenFile>,
-        link_errors: Vec<LinkError>,
-        import_help: Vec<Option<String>>,
+        link_errors: Vec<(&LinkError, Option<String>)>,
         input: &Origin,
     ) {
         let mut errors_by_file: BTreeMap<Arc<str>, Vec<InputError>> = unparsed
@@ -404,8 +403,7 @@ impl FileSet {
             .collect();
 
         let users_of_dependencies = LazyCell::new(|| self.users_of_dependencies());
-        let import_help = import_help.into_iter().chain(std::iter::repeat(None));
-        for (error, help) in link_errors.into_iter().zip(import_help) {
+        for (error, help) in link_errors {
             // Past the reporting limit, keep only one error per file. Dropping all of them would
             // make the file look valid.
             let has_many_files = errors_by_file.len() > MAX_ERRORS;
@@ -432,22 +430,16 @@ impl FileSet {
 
     /// Converts and locates a link error, without help. If no location is available, prefixes the message with
     /// the file name.
-    fn to_input_error(&self, error: LinkError, input: &Origin) -> InputError {
-        let LinkError {
-            file,
-            path,
-            mut message,
-            ..
-        } = error;
-
+    fn to_input_error(&self, error: &LinkError, input: &Origin) -> InputError {
         let location = self.locate_path(&DescriptorPath {
-            file: Arc::clone(&file),
-            path,
+            file: Arc::clone(&error.file),
+            path: error.path.clone(),
             map_field: None,
         });
-        if location.is_none() {
-            message = format!("{file}: {message}");
-        }
+        let message = match location {
+            Some(_) => error.message.clone(),
+            None => error.to_string(),
+        };
 
         InputError {
             location,

@@ -10,6 +10,8 @@
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
+mod namesakes;
+
 use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -23,11 +25,11 @@ use crate::compiler::{self, Extends, OPTION_FILES};
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
 use crate::lang::{is_importable, is_schema};
-use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
+use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::parallel::lock;
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
-    is_in_git_directory, path_below, relative_to_here, shell_quote,
+    is_in_git_directory, path_below,
 };
 
 /// Resolves imports for a single input.
@@ -60,14 +62,6 @@ pub struct ImportResolver<'a> {
 struct ImportDirectory {
     place: TreePlace,
     owner: ImportPathOwner,
-}
-
-/// Another file that an import could mean.
-pub struct Namesake {
-    /// The full names of its top-level types.
-    pub types: Vec<String>,
-    /// How to select it.
-    pub help: String,
 }
 
 /// A file within a directory input.
@@ -221,91 +215,9 @@ impl<'a> ImportResolver<'a> {
         index.files.find_in_other_case(import)
     }
 
-    /// Returns the first few readable files besides the `taken` one whose paths end with `import`.
-    ///
-    /// Leaves out other versions of the schema. A saved release still has a deleted type, so `-I released` would
-    /// hide the error.
-    pub fn namesakes(
-        &self,
-        import: &str,
-        importer: Option<&TreePlace>,
-        taken: &Origin,
-    ) -> Vec<Namesake> {
-        const MAX_CANDIDATES: usize = 50;
-
-        let Ok(Some(TreeIndex { top, files, .. })) = self.file_index() else {
-            return Vec::new();
-        };
-        let namesake = |root: &str| {
-            let top = self.place_of(&top.path).ok()?;
-            let in_root = |name: &str| top.join(&[root, name].concat());
-            let file = self.look_up(&in_root(import)).ok()??;
-            let is_copy = |importer| {
-                self.has_copy_of(importer, in_root)
-                    || self.repeats_own_file(&file, import, importer)
-            };
-            if self.is_in_other_version(&file) || importer.is_some_and(is_copy) {
-                return None;
-            }
-            let text = self
-                .source_text(&file)
-                .ok()
-                .filter(|text| text.origin != *taken)?;
-            let root = Path::new(".").join(self.input_tree().path_to_read(&top.join(root).path));
-            let root = shell_quote(&with_slashes(&relative_to_here(&root)));
-            let help = format!(
-                "the import `{import}` was resolved to `{taken}`; to use `{}`, pass `-I {root}` before any other `-I`",
-                text.origin
-            );
-            let types = compiler::scan_type_names(&text.read().ok()?);
-            Some(Namesake { types, help })
-        };
-        let roots = files.import_roots(import).take(MAX_CANDIDATES);
-        roots.filter_map(namesake).collect()
-    }
-
-    /// Whether a directory has its own version of `file`, as `released/shop/a.proto` is of `proto/shop/a.proto`.
-    fn has_copy_of(&self, file: &TreePlace, in_directory: impl Fn(&str) -> TreePlace) -> bool {
-        let names =
-            directories(&file.path).map(|root| file.path[root.len()..].trim_start_matches('/'));
-        let package = |file| self.scan(file, |text| compiler::FileHeader::scan(text).package);
-        let other = self.first_file(names.map(in_directory), Some(file));
-        matches!(other, Ok(Some(other)) if package(&other) == package(file))
-    }
-
-    /// Whether `file` shares a type with the file that `import` names in the directories around `importer`. This
-    /// reveals a release that is neither compared nor has the `importer` yet.
-    fn repeats_own_file(&self, file: &TreePlace, import: &str, importer: &TreePlace) -> bool {
-        let around =
-            directories(&importer.path).map(|root| TreePlace::new(importer.tree, root, import));
-        let Ok(Some(nearest)) = self.first_file(around, Some(importer)) else {
-            return false;
-        };
-        let types = |file| {
-            HashSet::from_iter(
-                self.scan(file, compiler::scan_type_names)
-                    .unwrap_or_default(),
-            )
-        };
-        nearest != *file && !types(&nearest).is_disjoint(&types(file))
-    }
-
     /// Applies `scanner` to the text of `file`. Returns `None` if the file is unreadable.
     fn scan<T>(&self, file: &TreePlace, scanner: fn(&[u8]) -> T) -> Option<T> {
         Some(scanner(&self.source_text(file).ok()?.read().ok()?))
-    }
-
-    /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.
-    fn is_in_other_version(&self, file: &TreePlace) -> bool {
-        let innermost_root = |place: &TreePlace| {
-            let location = self.location(place);
-            let roots = self.compared_roots.iter();
-            roots.filter(|root| location.starts_with(root)).max()
-        };
-        let own_root = self.root.as_ref().and_then(innermost_root);
-        let exclusions = &self.loader.options.exclusions;
-        exclusions.is_saved_copy(Path::new(&*file.path))
-            || innermost_root(file).is_some_and(|root| Some(root) != own_root)
     }
 
     /// Returns a handle to a file's text.
