@@ -56,6 +56,7 @@ jobs:
         with:
           persist-credentials: false
       - run: .ci/test-wheel
+      - run: .ci/test-crate
       - uses: ./ # zizmor: ignore[self-repository] actionlint only checks the action with this syntax
         with:
           args: check examples/pulsar/safe.proto --against examples/pulsar/history --root shop.Order --format github

@@ -7,7 +7,22 @@ permissions:
   contents: read
 
 jobs:
+  licenses:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # The script reads the targets and the version of Zig from this file.
+      - run: .ci/third-party-licenses
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: licenses
+          path: THIRD-PARTY-LICENSES
+          if-no-files-found: error
+
   build:
+    needs: licenses
     strategy:
       matrix:
         include:
@@ -30,6 +45,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: licenses
       - name: Compare Cargo.toml with the tag and the repository
         run: |
           grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -47,9 +65,11 @@ jobs:
           # shellcheck disable=SC2086
           pipx run uv==0.13.15 tool run --from 'maturin[zig]==1.16.0' --with ziglang==0.16.0 \
             maturin build --profile dist --target "$TARGET" --out dist $OPTIONS
+          # pyproject.toml does not require the notices, so look for them among the wheel's file names.
+          grep -F .dist-info/licenses/THIRD-PARTY-LICENSES dist/*.whl
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
-          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE NOTICE -C "target/$TARGET/dist" "$program"
+          tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE NOTICE THIRD-PARTY-LICENSES -C "target/$TARGET/dist" "$program"
       - name: Run the binary in a git repository
         # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
         if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}

@@ -13,6 +13,7 @@ mod determinism;
 mod docs;
 mod explain;
 mod fixes;
+mod fuzz_targets;
 mod git;
 mod hostile;
 mod library;

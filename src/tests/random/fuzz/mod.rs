@@ -100,7 +100,7 @@ fn mutate_envelope(input: &mut Vec<u8>, random: &mut Random) {
 /// The committed seeds of a target. The source target also uses the `protoc` comparison corpus.
 fn seeds(name: &str) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut directories = vec![root.join("fuzz/corpus").join(name)];
+    let mut directories = vec![root.join("tests/data/fuzz").join(name)];
     directories.extend((name == "proto").then(|| root.join("tests/data/proto/micro")));
     let entries = directories
         .iter()
@@ -205,15 +205,8 @@ fn assert_seeds_get_through(name: &str, target: fn(&[u8]) -> bool) {
 }
 
 #[test]
-fn every_target_is_a_libfuzzer_target() {
-    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz");
-    let manifest = fs::read_to_string(directory.join("Cargo.toml")).expect("a manifest");
+fn every_target_has_seeds() {
     for (name, _) in targets::TARGETS {
-        let file =
-            fs::read_to_string(directory.join(format!("fuzz_targets/{name}.rs"))).expect("a file");
-        assert!(
-            file.contains(&format!("\"{name}\""))
-                && manifest.contains(&format!("name = \"{name}\""))
-        );
+        assert!(!seeds(name).is_empty(), "{name}");
     }
 }
