@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-/// A unit test checks that every target has seeds.
+/// The list of targets is private, so their seeds stand in for it. A unit test checks that each has some.
 #[test]
 fn every_target_with_seeds_is_a_libfuzzer_target() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));

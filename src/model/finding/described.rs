@@ -224,7 +224,7 @@ impl Description {
         self
     }
 
-    /// Sets the full names that the message has [`mentioned`](Self::mentioned).
+    /// Records full names that occur in the message, so that a changelog does not repeat them.
     pub(crate) fn mentioning(mut self, names: Vec<String>) -> Self {
         self.mentioned = names;
         self
