@@ -4,6 +4,7 @@
 use std::fs::{self, FileType};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::max_size::MaxSize;
@@ -43,7 +44,7 @@ pub(super) fn read_with_metadata(
     Ok(bytes)
 }
 
-fn is_from_shell(path: &Path) -> bool {
+pub(super) fn is_from_shell(path: &Path) -> bool {
     let directory = path.parent().and_then(Path::to_str);
     matches!(directory, Some("/dev/fd" | "/proc/self/fd"))
 }
@@ -52,12 +53,21 @@ fn is_from_shell(path: &Path) -> bool {
 pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     static IS_READ: AtomicBool = AtomicBool::new(false);
 
-    let origin = &Origin::Stdin;
     if IS_READ.swap(true, Ordering::Relaxed) {
         let message = "`-` can be used for one input only";
-        return Err(InputError::new(ErrorKind::Usage, origin, message));
+        return Err(InputError::new(ErrorKind::Usage, &Origin::Stdin, message));
     }
+    peek_stdin(max_size)
+}
 
+/// Like [`read_stdin`], but leaves the input to be read again. It stays in memory until the process ends.
+pub fn peek_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
+    static CONTENTS: OnceLock<Result<Vec<u8>>> = OnceLock::new();
+    CONTENTS.get_or_init(|| drain_stdin(max_size)).clone()
+}
+
+fn drain_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
+    let origin = &Origin::Stdin;
     let mut bytes = Vec::new();
     let mut stdin = io::stdin().take(max_size.bytes() + 1);
     if let Err(why) = stdin.read_to_end(&mut bytes) {

@@ -358,6 +358,11 @@ pub fn directories(path: &str) -> impl Iterator<Item = &str> {
     slashes.map(|(slash, _)| &path[..slash]).chain([""])
 }
 
+/// Returns `path` as seen from each of its [`directories`]: `c.proto`, `b/c.proto` and `a/b/c.proto`.
+pub fn trailing_paths(path: &str) -> impl Iterator<Item = &str> {
+    directories(path).map(|root| path[root.len()..].trim_start_matches('/'))
+}
+
 #[cfg(test)]
 mod tests {
     use super::{FileIndex, IndexedSymlink};

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use super::cache::{Cache, cached};
+use super::cache::{Cache, cached, memoized};
 use super::git::{LocatedPath, Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::paths::{Child, working_directory};
@@ -24,6 +24,9 @@ pub(super) struct FileSystem {
     pub(super) repositories: Repositories,
     pub(super) working_directory: PathBuf,
     directories: Cache<PathBuf, Arc<DirectoryFacts>>,
+    /// The contents of the pipes that the shell opened. Planning and loading both need them, but a pipe can
+    /// only be read once.
+    pipes: Cache<PathBuf, Result<Vec<u8>>>,
 }
 
 /// What all files in an existing directory have in common.
@@ -56,6 +59,7 @@ impl FileSystem {
             repositories,
             working_directory: working_directory().unwrap_or_default(),
             directories: Cache::default(),
+            pipes: Cache::default(),
         }
     }
 
@@ -72,7 +76,9 @@ impl FileSystem {
             self.repositories.reject_escaping_symlinks(path)?;
             self.repositories.reject_symlinks_to_secrets(path)?;
         }
-        let bytes = if metadata.is_symlink() {
+        let bytes = if disk::is_from_shell(path) {
+            memoized(&self.pipes, path.to_owned(), || disk::read(path, max_size))?
+        } else if metadata.is_symlink() {
             disk::read(path, max_size)?
         } else {
             disk::read_with_metadata(path, &metadata, max_size)?

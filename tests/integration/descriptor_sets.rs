@@ -1,4 +1,4 @@
-//! Descriptor set inputs. They are binary, so they are built here rather than in scenarios.
+//! Descriptor set inputs that no compiler would write, and what reports say about sets.
 
 use std::fs;
 

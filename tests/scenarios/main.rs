@@ -237,7 +237,7 @@ struct Sandbox {
     home: PathBuf,
     /// The scenario's working directory.
     work: PathBuf,
-    /// The value of `PATH`, which includes the binary under test.
+    /// The value of `PATH`, which includes the binary under test and `protoc`.
     search_path: String,
     registry: Option<Server>,
 }
@@ -259,10 +259,13 @@ impl Sandbox {
         let program_directory = Path::new(PROGRAM)
             .parent()
             .ok_or("the program has no directory")?;
+        let protoc = protoc_bin_vendored::protoc_bin_path()?;
+        let protoc_directory = protoc.parent().ok_or("`protoc` has no directory")?;
         let separator = if cfg!(windows) { ';' } else { ':' };
         let search_path = format!(
-            "{}{separator}{}",
+            "{}{separator}{}{separator}{}",
             program_directory.display(),
+            protoc_directory.display(),
             std::env::var("PATH")?
         );
 

@@ -1,9 +1,10 @@
 //! Builds findings from groups of violations: their locations, messages, fixes and status.
 //!
 //! This is expensive, so it only runs for findings that are reported. `advice` adds a safe upgrade
-//! order to the help, where there is one.
+//! order to the help, where there is one. `set_sources` finds the source files of a descriptor set.
 
 mod advice;
+mod set_sources;
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
@@ -12,6 +13,7 @@ use std::sync::Arc;
 use advice::Advice;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
+use set_sources::SetSources;
 
 use super::allowed_paths::AllowedPaths;
 use super::compare::compare_with_rejections;
@@ -35,6 +37,7 @@ pub struct Describer<'a> {
     suppressor: Suppressor<'a>,
     /// The violations between two existing versions, for the pairs that were needed so far.
     earlier_breaks: HashMap<OldNew<usize>, HashSet<ViolationKey>>,
+    set_sources: SetSources,
 }
 
 /// Whether a finding's occurrences include example values.
@@ -50,6 +53,7 @@ impl<'a> Describer<'a> {
             context,
             suppressor: Suppressor::new(context, allowed_paths),
             earlier_breaks: HashMap::default(),
+            set_sources: SetSources::default(),
         }
     }
 
@@ -145,11 +149,19 @@ impl<'a> Describer<'a> {
             suppression_key,
             fix: fix.map(Box::new),
             copies: files_of_copies(group, location.as_ref()),
-            location,
+            location: location.map(|location| self.in_sources(main, location)),
             used_by: usage.map(|usage| usage.used_by.clone()),
             checked_user: main.violation.node.checked_user(),
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,
+        }
+    }
+
+    /// Moves a location in a descriptor set to its source file, if that is known.
+    fn in_sources(&self, main: LeveledViolation<'_>, location: Location) -> Location {
+        match self.set_sources.find(self.context, main, &location) {
+            Some(file) => Location { file, ..location },
+            None => location,
         }
     }
 

@@ -1,9 +1,10 @@
 //! Parses a file or directory in any format. Start at [`Reader`].
 //!
-//! `detect` identifies file formats, and `accept_file` implements the format of the files in
-//! `.protoward/`.
+//! `detect` identifies file formats, `encoding` explains those of descriptor sets that are not read, and
+//! `accept_file` implements the format of the files in `.protoward/`.
 
 mod detect;
+mod encoding;
 mod reader;
 pub mod accept_file;
 

@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use super::encoding;
 use crate::client;
 use crate::history::{Content, History, LoadedVersion};
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
@@ -72,6 +73,10 @@ impl<'a> Reader<'a> {
 
     fn input_type(&self, bytes: &[u8], origin: &Origin) -> Result<InputType> {
         match self.context.inputs.input_type {
+            Some(InputType::DescriptorSet) => {
+                encoding::reject_unread(bytes, origin)?;
+                Ok(InputType::DescriptorSet)
+            }
             Some(input_type) => Ok(input_type),
             None => InputType::detect(bytes, origin),
         }

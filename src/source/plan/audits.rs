@@ -232,10 +232,11 @@ fn is_first_version(
     Ok(!only.latest().is_package_dir(context))
 }
 
-/// Plans the commits that changed a source file, followed by its uncommitted edits, if any.
+/// Plans the commits that changed a source file or descriptor set, followed by its uncommitted edits, if any.
 fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<Job>> {
     let disk = context.workspace().disk();
-    let Some(path) = source.path().filter(|path| is_schema(path)) else {
+    let is_set = || PlannedVersion::of_source(context, source).is_set(context);
+    let Some(path) = source.path().filter(|path| is_schema(path) || is_set()) else {
         return Ok(None);
     };
     let Some(tracked) = disk.track(path)? else {

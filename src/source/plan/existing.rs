@@ -1,5 +1,6 @@
 //! Expands a baseline to versions: files, history directories, commits and registries.
 
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -104,10 +105,13 @@ impl BaselinePlanner<'_> {
         let proposed = self
             .proposed
             .and_then(|source| self.context.locate(source).ok()?);
+        let context = self.context;
+        let read_set = || PlannedVersion::of_source(context, self.proposed?).read_set(context);
         BaselineDirectory {
-            context: &named_versions::context_within(self.context, place),
+            context: &named_versions::context_within(context, place),
             directory: place,
             proposed,
+            proposed_set: LazyCell::new(&read_set),
         }
         .add_versions(self.job)
     }

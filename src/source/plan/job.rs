@@ -7,12 +7,13 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
+use crate::lang::protobuf::{FileSet, descriptor_set, is_descriptor_set};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{BaseCommit, Snapshot, TreeDiff, TreePath};
+use crate::vfs::{BaseCommit, Snapshot, TreeDiff, TreePath, disk};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -26,8 +27,8 @@ pub struct Job {
     /// Whether loading must add the commits before the baseline as versions. The plan cannot list those
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
-    /// Whether CI compares untracked schemas with their path in git. The build must have created them, so
-    /// they will never have a baseline.
+    /// Whether untracked schemas are compared with their path in git, either in CI or as a descriptor set.
+    /// A build must have created them, so they will never have a baseline.
     pub is_always_new: bool,
     /// The files that this job leaves out on each side, relative to the compared directory. They are
     /// versions in a history directory, so another job or a violation accounts for them.
@@ -263,6 +264,29 @@ impl PlannedVersion {
         Self {
             version: Arc::new(Version::new(origin.clone(), number)),
             ..Self::new(origin, source)
+        }
+    }
+
+    /// Whether this version is a descriptor set, whatever its name.
+    pub fn is_set(&self, context: &LoadContext<'_>) -> bool {
+        self.read_file(context)
+            .is_some_and(|bytes| is_descriptor_set(&bytes))
+    }
+
+    /// Decodes this version if it is a valid descriptor set. Loading reports any errors.
+    pub fn read_set(&self, context: &LoadContext<'_>) -> Option<FileSet> {
+        let bytes = self
+            .read_file(context)
+            .filter(|bytes| is_descriptor_set(bytes))?;
+        let set = descriptor_set::read(bytes, &self.version.origin).ok()?;
+        Some(set.excluding(context.exclusions()))
+    }
+
+    fn read_file(&self, context: &LoadContext<'_>) -> Option<Vec<u8>> {
+        match &self.source {
+            VersionSource::File(file) => file.read(context.inputs.max_size).ok(),
+            VersionSource::Stdin => disk::peek_stdin(context.inputs.max_size).ok(),
+            _ => None,
         }
     }
 

@@ -447,9 +447,9 @@ impl Planner<'_> {
             };
             job.saved_copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
         }
-        // Outside CI, untracked schemas are probably about to be added.
-        if self.context.inputs.environment.is_ci()
-            && let (Some(followed), Some(proposed)) = (followed, job.proposed())
+        // Outside CI, untracked sources are probably about to be added.
+        if let (Some(followed), Some(proposed)) = (followed, job.proposed())
+            && (self.context.inputs.environment.is_ci() || proposed.is_set(self.context))
         {
             job.is_always_new = followed.has_only_untracked_inputs()?
                 && proposed.missing_error(self.context).is_none();

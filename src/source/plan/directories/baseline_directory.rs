@@ -1,24 +1,33 @@
 //! Decides whether a directory in `--against` is one version, or holds the history of the proposed schema.
 
+use std::cell::LazyCell;
+
 use foldhash::HashSet;
 use itertools::{Itertools, iproduct};
 
-use super::entries::{note_on_other_files, notes_on_unnumbered, plan_entry};
+use super::entries::{note_on_other_files, notes_on_unnumbered, other_entries, plan_entry};
 use super::layout::{
-    DeclaredTypes, Intent, NAMING_HELP, Series, is_hidden_or_document, naming_error,
+    DeclaredTypes, Intent, NAMING_HELP, Series, is_hidden_or_document, is_within, naming_error,
+    share_name,
 };
 use crate::lang::is_schema;
+use crate::lang::protobuf::FileSet;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Job;
-use crate::vfs::{Child, TreePath};
+use crate::vfs::{Child, TreePath, trailing_paths};
 use crate::wording;
+
+/// The most components of a path that are matched with a name in a descriptor set, which can be very long.
+const MAX_DEPTH: usize = 32;
 
 pub struct BaselineDirectory<'a> {
     pub context: &'a LoadContext<'a>,
     pub directory: &'a TreePath,
     /// `None` for standard input, and in an audit.
     pub proposed: Option<TreePath>,
+    /// The proposed schema, if that is a descriptor set. It is only decoded if the directory has numbered entries.
+    pub proposed_set: LazyCell<Option<FileSet>, &'a dyn Fn() -> Option<FileSet>>,
 }
 
 impl BaselineDirectory<'_> {
@@ -47,6 +56,12 @@ impl BaselineDirectory<'_> {
         } else {
             Series::in_directory(context, directory, Intent::Versions, |_| true)?
         };
+        if !series.is_empty()
+            && let Some(set) = &*self.proposed_set
+            && self.has_sources_of(set, &series)?
+        {
+            return Ok(false);
+        }
         let Some(history) = self.select(&series, &children)? else {
             if proposes_source_file
                 && series.is_empty()
@@ -122,6 +137,47 @@ impl BaselineDirectory<'_> {
         Ok(series.iter().any(Series::is_related))
     }
 
+    /// Whether this directory has earlier sources of the proposed `set`, although some entries are numbered.
+    ///
+    /// With `v1/oven.proto` beside `probe/ping.proto`, taking `v1/` for a release would leave `probe/`
+    /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
+    fn has_sources_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
+        let directory = self.directory;
+        let types = DeclaredTypes::of_set(set);
+        // One tree of sources declares each name once, and contains no saved set.
+        let has_releases =
+            |series: &Series| share_name(&series.entries) || !series.latest().types.has_sources;
+        if series
+            .iter()
+            .any(|series| has_releases(series) && series.overlaps(&types))
+        {
+            return Ok(false);
+        }
+
+        // The name of a release is in no import path, so `v1/oven.proto` in the set shows that `v1/` is none.
+        let entries = || series.iter().flat_map(|series| &series.entries);
+        let numbered = entries().map(|entry| (&entry.label).into()).collect();
+        let names = set.pool().files.iter().map(|file| &*file.name);
+        let in_set: HashSet<_> = names
+            .flat_map(|name| trailing_paths(name).take(MAX_DEPTH))
+            .collect();
+        for file in directory.tree.files_below(&directory.path)? {
+            if in_set.contains(&*file.name) && is_within(file.name.as_ref(), &numbered) {
+                return Ok(true);
+            }
+        }
+
+        // The change may have deleted or renamed `v1/`. The set then still has the types of `probe/`.
+        for child in other_entries(directory, entries().map(|entry| &entry.place))? {
+            let other = DeclaredTypes::scan(self.context, &directory.tree.at(child.path))?;
+            let is_copy = series.iter().any(|series| series.overlaps(&other));
+            if other.has_sources && other.overlaps(&types) && !is_copy {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.
     fn select<'s>(&self, series: &'s [Series], children: &[Child]) -> Result<Option<&'s Series>> {
         let has_history = series.iter().any(Series::is_related);
@@ -147,9 +203,10 @@ impl BaselineDirectory<'_> {
     /// Finds the series that shares the most types with the proposed schema. Among equals, prefers one with
     /// several entries, and then one directly in this directory. Fails if that leaves a tie.
     fn select_by_types<'s>(&self, series: Vec<&'s Series>) -> Result<Option<&'s Series>> {
-        let types = match &self.proposed {
-            Some(proposed) => DeclaredTypes::scan(self.context, proposed)?,
-            None => DeclaredTypes::default(),
+        let types = match (&*self.proposed_set, &self.proposed) {
+            (Some(set), _) => DeclaredTypes::of_set(set),
+            (None, Some(proposed)) => DeclaredTypes::scan(self.context, proposed)?,
+            (None, None) => DeclaredTypes::default(),
         };
         // If no series has the proposed types but an unnumbered file does, the directory is a single
         // version. If no file has them, all types were renamed, and a series is still chosen.

@@ -22,8 +22,8 @@ const BUF_IS_IMPORT: u32 = 1;
 /// The first byte of a descriptor set, which is the tag of the `file` field.
 const FILE_TAG: u8 = 0x0a;
 
-/// Decodes and links a descriptor set. Every file belongs to the input unless buf marked it as an
-/// import. Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
+/// Decodes and links a descriptor set. Every file belongs to the input, except for [imports](own_file_names).
+/// Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
 ///
 /// # Errors
 ///
@@ -116,8 +116,12 @@ fn is_buf_image(encoded_set: &[u8]) -> bool {
     bytes_fields(encoded_set, set::FILE).any(|file| is_message_with_field(file, BUF_IMAGE_FILE))
 }
 
-/// Returns the names of the files that buf did not mark as imports. `descriptors` must be decoded
-/// from `encoded_set`.
+/// Returns the names of the files that are not known to be imports. `descriptors` must be decoded from
+/// `encoded_set`.
+///
+/// buf marks its imports, but `protoc` does not, so Protobuf's standard files are recognized by name. If they
+/// counted as own files, a field that switches from `Int64Value` to `Any` would look like a rename of
+/// `wrappers.proto` to `any.proto`. A set that has nothing else is about those files, so it keeps them.
 fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
     let encoded_files = bytes_fields(encoded_set, set::FILE);
 
@@ -126,6 +130,11 @@ fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
         if !is_marked_as_import(encoded_file) {
             names.push(Arc::from(&*file.name));
         }
+    }
+
+    let is_from_project = |name: &Arc<str>| compiler::bundled(name).is_none();
+    if names.iter().any(is_from_project) {
+        names.retain(is_from_project);
     }
     names
 }

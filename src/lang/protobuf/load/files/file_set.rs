@@ -19,7 +19,7 @@ use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::compiler::OPTION_FILES;
 use crate::compiler::schema::{
-    DescriptorPath, ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
+    ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
 use crate::lang::loader::SharedTypes;
 use crate::model::{
@@ -271,6 +271,39 @@ impl FileSet {
         }
         top_files
     }
+
+    /// Returns the full names by which other versions of this schema are recognized: those of the top-level
+    /// messages, enums and services in the [top files](Self::top_files).
+    ///
+    /// Imported files are left out, because two unrelated descriptor sets can contain the same library. But
+    /// a file that has only a service says little, since that service may be new or renamed. Such a file
+    /// also stands for its imports from the same package.
+    pub fn identifying_names(&self) -> Vec<String> {
+        let pool = &*self.pool;
+        let mut files = self.top_files();
+        let mut imported = HashSet::default();
+        for &id in &files {
+            if pool.messages_of(id).next().is_none() {
+                let File {
+                    package, imports, ..
+                } = &pool[id];
+                imported.extend(imports.iter().map(|import| (&import.path, package)));
+            }
+        }
+        let is_imported =
+            |id: &&FileId| imported.contains(&(&pool[**id].name, &pool[**id].package));
+        files.extend(self.own_files.iter().filter(is_imported));
+
+        let mut names = Vec::new();
+        for file in files {
+            let enums = pool.enums_of(file).iter();
+            let top_level_enums = enums.filter(|declared| declared.parent.is_none());
+            names.extend(pool.top_level_messages(file).map(|id| &pool[id].name));
+            names.extend(top_level_enums.map(|declared| &declared.name));
+            names.extend(pool.services_of(file).iter().map(|service| &service.name));
+        }
+        names.into_iter().map(ToString::to_string).collect()
+    }
 }
 
 /// The imports of descriptor sets.
@@ -387,8 +420,8 @@ impl FileSet {
 
 /// Files with errors.
 impl FileSet {
-    /// Records parse and link errors. Call this after setting `texts` or `source_info`, which are
-    /// needed to locate the errors.
+    /// Records parse and link errors. Call this after setting `texts`, which are needed to locate the
+    /// errors.
     ///
     /// Each link error is paired with any help about its imports, which takes precedence over the linker's.
     pub fn add_errors(
@@ -430,12 +463,11 @@ impl FileSet {
 
     /// Converts and locates a link error, without help. If no location is available, prefixes the message with
     /// the file name.
+    ///
+    /// The source info of a descriptor set is not used, because the error must name the set to rebuild.
     fn to_input_error(&self, error: &LinkError, input: &Origin) -> InputError {
-        let location = self.locate_path(&DescriptorPath {
-            file: Arc::clone(&error.file),
-            path: error.path.clone(),
-            map_field: None,
-        });
+        let text = self.texts.get(&error.file);
+        let location = text.and_then(|text| text.locate(&error.path));
         let message = match location {
             Some(_) => error.message.clone(),
             None => error.to_string(),
@@ -522,15 +554,11 @@ impl FileSet {
             && self.text(name).map(with_lf) == other.text(name).map(with_lf)
     }
 
-    /// Returns the location of a declaration, if known.
-    pub fn locate(&self, element: ElementId) -> Option<Location> {
-        self.locate_path(&self.pool.descriptor_path(element))
-    }
-
     /// Locates a declaration, falling back to its closest ancestor with a location.
-    fn locate_path(&self, wanted: &DescriptorPath) -> Option<Location> {
+    pub fn locate(&self, element: ElementId) -> Option<Location> {
+        let wanted = self.pool.descriptor_path(element);
         match &self.source_info {
-            Some(source_info) => source_info.locate(wanted),
+            Some(source_info) => source_info.locate(&wanted),
             None => self.texts.get(&*wanted.file)?.locate(&wanted.path),
         }
     }

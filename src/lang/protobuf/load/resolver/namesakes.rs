@@ -16,7 +16,7 @@ use crate::compiler;
 use crate::compiler::schema::{LinkError, possible_full_names, scopes};
 use crate::lang::protobuf::{FileSet, MAX_ERRORS};
 use crate::model::{Origin, with_slashes};
-use crate::vfs::{TreeIndex, directories, relative_to_here, shell_quote};
+use crate::vfs::{TreeIndex, directories, relative_to_here, shell_quote, trailing_paths};
 
 /// Another file that an import could mean.
 struct Namesake {
@@ -132,8 +132,7 @@ impl ImportResolver<'_> {
 
     /// Whether a directory has its own version of `file`, as `released/shop/a.proto` is of `proto/shop/a.proto`.
     fn has_copy_of(&self, file: &TreePlace, in_directory: impl Fn(&str) -> TreePlace) -> bool {
-        let names =
-            directories(&file.path).map(|root| file.path[root.len()..].trim_start_matches('/'));
+        let names = trailing_paths(&file.path);
         let package = |file| self.scan(file, |text| compiler::FileHeader::scan(text).package);
         let other = self.first_file(names.map(in_directory), Some(file));
         matches!(other, Ok(Some(other)) if package(&other) == package(file))

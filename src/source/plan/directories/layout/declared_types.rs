@@ -5,6 +5,7 @@ use std::path::Path;
 
 use itertools::Itertools;
 
+use crate::lang::protobuf::FileSet;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
@@ -73,6 +74,14 @@ impl DeclaredTypes {
         Ok(types)
     }
 
+    pub fn of_set(set: &FileSet) -> Self {
+        let names = TypeName::all(Language::Protobuf, set.identifying_names());
+        Self {
+            names: BTreeSet::from_iter(names),
+            ..Self::default()
+        }
+    }
+
     fn insert(&mut self, mut declared: TypeName, directory: &str) {
         // Strip the version from a package such as `shop.v7_1` in `7/1/`, so that its types match
         // across versions. A numeric directory cannot be a package name.
@@ -133,21 +142,21 @@ fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {
-    // Don't scan a pipe, which can be read only once and is still needed for loading.
+    // A pipe is treated like standard input, which has no path to scan.
     if tree.is_pipe(path) {
         return Ok(Vec::new());
     }
 
     let scanned = match Language::of(path) {
         Some(language) => match tree.read(path, context.inputs.max_size) {
-            Ok(text) if is_upload(&text) => roots_of_descriptor(context, tree, path),
+            Ok(text) if is_upload(&text) => load_names(context, tree, path),
             Ok(text) => Ok(TypeName::all(
                 language,
                 language.scan_type_names(path, &text),
             )),
             Err(error) => Err(vec![error]),
         },
-        None => roots_of_descriptor(context, tree, path),
+        None => load_names(context, tree, path),
     };
     match scanned {
         Ok(names) => Ok(names),
@@ -160,8 +169,8 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
     }
 }
 
-/// Returns the root types of a descriptor set or registry response, which cannot be scanned.
-fn roots_of_descriptor(
+/// Returns the names that identify a descriptor set or registry response, which cannot be scanned.
+fn load_names(
     context: &LoadContext<'_>,
     tree: &FileTree,
     path: &Path,
@@ -171,9 +180,14 @@ fn roots_of_descriptor(
         .file(path, &version)?
         .versions
         .pop();
-    Ok(match latest {
-        Some(latest) if latest.is_avro() => TypeName::all(Language::Avro, latest.roots()),
-        Some(latest) => TypeName::all(Language::Protobuf, latest.roots()),
-        None => Vec::new(),
+    let Some(latest) = latest else {
+        return Ok(Vec::new());
+    };
+    Ok(match latest.protobuf_files() {
+        Some(set) if !set.has_sources() => {
+            TypeName::all(Language::Protobuf, set.identifying_names())
+        }
+        _ if latest.is_avro() => TypeName::all(Language::Avro, latest.roots()),
+        _ => TypeName::all(Language::Protobuf, latest.roots()),
     })
 }

@@ -16,5 +16,7 @@ mod argument_order;
 pub use argument_order::{are_versions_of_one_schema, in_version_order};
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, is_hidden_or_document};
-pub use series::{Intent, NAMING_HELP, Series, holds_histories, is_within, naming_error};
+pub use series::{
+    Intent, NAMING_HELP, Series, holds_histories, is_within, naming_error, share_name,
+};
 pub use version_name::VersionName;

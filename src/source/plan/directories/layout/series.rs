@@ -501,6 +501,12 @@ fn with_same_version(
         .filter(|(one, other)| one.name.order() == other.name.order())
 }
 
+/// Whether two of the entries declare the same full name.
+pub fn share_name(entries: &[VersionEntry]) -> bool {
+    let mut names = entries.iter().flat_map(|entry| &entry.types.names);
+    !names.all_unique()
+}
+
 /// Whether the entries are versions of one schema.
 fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
@@ -510,10 +516,6 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
         // registry response is complete in itself.
         Intent::Versions => entry.name.is_bare() || !(entry.is_dir || entry.types.has_sources),
     };
-    let shares_name = !entries
-        .iter()
-        .flat_map(|entry| &entry.types.names)
-        .all_unique();
     // An invalid or anonymous schema has no names to share, so it gets the benefit of the doubt, unless
     // two other entries have names and share none. A discovered directory also needs bare names: an
     // invalid `part2.proto` is no evidence that `part1.proto` is its earlier version.
@@ -523,7 +525,7 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
         && with_types.count() < 2
         && entries.iter().any(|entry| entry.types.is_unnamed);
 
-    entries.len() > 1 && (shares_name || may_share_name || entries.iter().all(is_evident))
+    entries.len() > 1 && (share_name(entries) || may_share_name || entries.iter().all(is_evident))
 }
 
 fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> SeriesKind {
