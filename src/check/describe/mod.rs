@@ -115,9 +115,15 @@ impl<'a> Describer<'a> {
 
         // If only some of the finding's violations are accepted, point at the first unaccepted
         // violation.
-        let location = unaccepted
+        let mut location = unaccepted
             .and_then(|leveled| leveled.violation.node.new_location())
             .or_else(|| group.location());
+        let copies = files_of_copies(group, location.as_ref());
+        if let Some(location) = &mut location
+            && let Some(source) = self.set_sources.find(self.context, main, location)
+        {
+            location.file = source;
+        }
         let description = self.description(group, unaccepted.unwrap_or(main), alternative);
 
         // Omit example values if the description is for a different violation or already states the
@@ -148,20 +154,12 @@ impl<'a> Describer<'a> {
             registry_reasons: group.registry_reasons(),
             suppression_key,
             fix: fix.map(Box::new),
-            copies: files_of_copies(group, location.as_ref()),
-            location: location.map(|location| self.in_sources(main, location)),
+            copies,
+            location,
             used_by: usage.map(|usage| usage.used_by.clone()),
             checked_user: main.violation.node.checked_user(),
             methods: usage.map(|usage| affected_methods(group, usage).clone()),
             occurrences,
-        }
-    }
-
-    /// Moves a location in a descriptor set to its source file, if that is known.
-    fn in_sources(&self, main: LeveledViolation<'_>, location: Location) -> Location {
-        match self.set_sources.find(self.context, main, &location) {
-            Some(file) => Location { file, ..location },
-            None => location,
         }
     }
 

@@ -7,9 +7,8 @@ use std::path::Path;
 
 use crate::check::context::CheckContext;
 use crate::check::merge::LeveledViolation;
-use crate::lang::is_schema;
 use crate::model::{Location, Origin};
-use crate::vfs::{Cache, TreePath, memoized};
+use crate::vfs::{Cache, TreePath, memoized, without_dots};
 
 /// Caches [`edited_file`], because many findings can be in one large file.
 #[derive(Default)]
@@ -26,15 +25,16 @@ impl SetSources {
     ) -> Option<Origin> {
         let old = context.history.versions.get(leveled.result.existing?)?;
         let new = context.history.versions.get(leveled.result.proposed)?;
-        let name = Path::new(location.file.path());
-        if new.has_source_files() || !old.version.origin.is_in_git() || !is_schema(name) {
+        if new.has_source_files() || !old.version.origin.is_in_git() {
             return None;
         }
+        // The name is untrusted, and must not lead out of the repository.
+        let name = without_dots(location.file.path().as_ref()).filter(|name| !name.has_root())?;
 
         // The baseline can be above or below the import root, so prefer the declaration's old file.
         let file = match leveled.violation.node.old_file() {
-            Some(file) if file.is_in_git() && Path::new(file.path()).ends_with(name) => file,
-            _ => old.version.origin.join(name),
+            Some(file) if file.is_in_git() && Path::new(file.path()).ends_with(&name) => file,
+            _ => old.version.origin.join(&name),
         };
         let file = old.tree.as_ref()?.at(file.path());
         memoized(&self.0, file.clone(), || edited_file(context, &file))

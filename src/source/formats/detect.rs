@@ -3,7 +3,6 @@
 
 use std::path::Path;
 
-use super::encoding;
 use crate::client::ALL_VERSIONS;
 use crate::lang::avro::starts_like_idl;
 use crate::lang::protobuf::{is_descriptor_set, starts_like_descriptor_set};
@@ -84,7 +83,6 @@ impl InputType {
         if starts_like_descriptor_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
-        encoding::reject_unread(bytes, input)?;
         // `<<` starts a conflict marker, not a tag.
         if !is_named_proto && start.starts_with(b"<") && start != b"<<" {
             return Err(markup_error(bytes, input));
@@ -153,9 +151,8 @@ enum JsonEvidence {
     /// One of [`JSON_SCHEMA_KEYS`], so the file is JSON Schema or some unrelated format.
     OtherFormat,
     JsonSchema,
-    /// An error from Pulsar (`reason`) or Confluent (`error_code`).
-    RegistryError,
-    DescriptorSet,
+    /// A descriptor set in JSON (`file`), or an error from Pulsar (`reason`) or Confluent (`error_code`).
+    Unsupported,
     Avro,
     Native,
 }
@@ -166,9 +163,7 @@ impl JsonEvidence {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
             "fields" | "symbols" | "protocol" => Self::Avro,
-            "file" if value.starts_with('[') => Self::DescriptorSet,
-            "file" => Self::OtherFormat,
-            "reason" | "error_code" => Self::RegistryError,
+            "file" | "reason" | "error_code" => Self::Unsupported,
             "type" if is_type_of_json_schema(value) => Self::JsonSchema,
             _ if JSON_SCHEMA_KEYS.contains(&key) => Self::OtherFormat,
             _ if RESPONSE_KEYS.contains(&key) => Self::Response,
@@ -207,11 +202,9 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
             let message = "this is JSON Schema, which is not supported";
             Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
         }
-        JsonEvidence::RegistryError => {
-            Err(unsupported(input, "this is a registry error, not a schema"))
-        }
-        JsonEvidence::DescriptorSet => {
-            Err(encoding::unread("a descriptor set in JSON", "json", input))
+        JsonEvidence::Unsupported => {
+            let message = "is a registry error or a JSON descriptor set, which cannot be checked";
+            Err(unsupported(input, message))
         }
     }
 }

@@ -1,40 +1,39 @@
-//! The [encodings] of a buf image that are not read, and how to convert them.
+//! Recognizes the [encodings] of a buf image that are not read, and says how to convert them.
 //!
 //! [encodings]: https://buf.build/docs/reference/inputs/#buf-image-formats
+
+use std::path::Path;
 
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::shell_quote;
 
-/// The file names from which buf infers the encoding. For others, such as `api.pb.gz`, it must be told.
-const KNOWN_TO_BUF: [&str; 5] = [".binpb.gz", ".binpb.zst", ".json", ".json.gz", ".txtpb"];
+/// How a file in each encoding starts, ignoring whitespace, and what to call it.
+const UNREAD: [(&[u8], &str); 5] = [
+    (b"\x1f\x8b", "compressed with gzip"),
+    (b"\x28\xb5\x2f\xfd", "compressed with zstd"),
+    (br#"{"file":["#, "a descriptor set in JSON"),
+    // buf writes the colon, and `protoc --decode` does not.
+    (b"file:{", "a descriptor set in text format"),
+    (b"file{", "a descriptor set in text format"),
+];
 
-/// Fails if `bytes` are compressed, or are a descriptor set in text format.
+/// Fails if `bytes` are in one of the [`UNREAD`] encodings. The error does not quote them.
 pub fn reject_unread(bytes: &[u8], input: &Origin) -> Result<()> {
-    let (description, format) = match bytes {
-        [0x1f, 0x8b, ..] => ("compressed with gzip", "binpb,compression=gzip"),
-        [0x28, 0xb5, 0x2f, 0xfd, ..] => ("compressed with zstd", "binpb,compression=zstd"),
-        // buf writes `file: {`, and `protoc --decode` writes `file {`.
-        _ if bytes.starts_with(b"file: {") || bytes.starts_with(b"file {") => {
-            ("a descriptor set in text format", "txtpb")
-        }
-        _ if bytes.starts_with(b"file:\n") => ("a descriptor set in YAML", "yaml"),
-        _ => return Ok(()),
+    let visible = || bytes.iter().filter(|byte| !byte.is_ascii_whitespace());
+    let starts_with = |start: &[u8]| visible().take(start.len()).eq(start);
+    let Some((_, encoding)) = UNREAD.iter().find(|(start, _)| starts_with(start)) else {
+        return Ok(());
     };
-    Err(unread(description, format, input))
-}
 
-/// Returns the error for an input in another encoding. `description` completes "this is …", and `format` is
-/// what buf expects after `FILE#format=`.
-pub fn unread(description: &str, format: &str, input: &Origin) -> InputError {
-    let mut file = match input {
-        Origin::Stdin => "-".to_owned(),
+    let file = match input {
+        Origin::Stdin => "FILE".to_owned(),
         _ => shell_quote(input.path()),
     };
-    if !KNOWN_TO_BUF.iter().any(|end| input.path().ends_with(end)) {
-        file = format!("{file}#format={format}");
-    }
+    // An existing `image.binpb` is probably the other side of the check, and must not be overwritten.
+    let is_taken = Path::new("image.binpb").exists();
+    let output = if is_taken { "converted" } else { "image" };
 
-    let message = format!("this is {description}, which is not supported");
-    let help = format!("convert it to a binary descriptor set: `buf build {file} -o image.binpb`");
-    InputError::new(ErrorKind::InvalidInput, input, message).help(help)
+    let message = format!("this is {encoding}, which is not supported");
+    let help = format!("if it is a buf image, convert it: `buf build {file} -o {output}.binpb`");
+    Err(InputError::new(ErrorKind::InvalidInput, input, message).help(help))
 }

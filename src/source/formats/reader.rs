@@ -72,11 +72,13 @@ impl<'a> Reader<'a> {
     }
 
     fn input_type(&self, bytes: &[u8], origin: &Origin) -> Result<InputType> {
-        match self.context.inputs.input_type {
-            Some(InputType::DescriptorSet) => {
-                encoding::reject_unread(bytes, origin)?;
-                Ok(InputType::DescriptorSet)
-            }
+        let chosen = self.context.inputs.input_type;
+        if matches!(chosen, None | Some(InputType::DescriptorSet))
+            && !is_schema(origin.path().as_ref())
+        {
+            encoding::reject_unread(bytes, origin)?;
+        }
+        match chosen {
             Some(input_type) => Ok(input_type),
             None => InputType::detect(bytes, origin),
         }

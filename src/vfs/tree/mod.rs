@@ -255,7 +255,7 @@ impl FileTree {
         }
     }
 
-    /// Whether `path` is a pipe or a device, which can be read at most once.
+    /// Whether `path` is a pipe or a device, whose contents a later workspace cannot read again.
     pub fn is_pipe(&self, path: &Path) -> bool {
         self.0.storage == Storage::Disk
             && path

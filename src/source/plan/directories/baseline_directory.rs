@@ -7,19 +7,20 @@ use itertools::{Itertools, iproduct};
 
 use super::entries::{note_on_other_files, notes_on_unnumbered, other_entries, plan_entry};
 use super::layout::{
-    DeclaredTypes, Intent, NAMING_HELP, Series, is_hidden_or_document, is_within, naming_error,
-    share_name,
+    DeclaredTypes, Intent, NAMING_HELP, Series, declare_same_name, is_hidden_or_document,
+    is_within, naming_error,
 };
-use crate::lang::is_schema;
 use crate::lang::protobuf::FileSet;
+use crate::lang::{SetContents, is_schema};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Job;
 use crate::vfs::{Child, TreePath, trailing_paths};
 use crate::wording;
 
-/// The most components of a path that are matched with a name in a descriptor set, which can be very long.
-const MAX_DEPTH: usize = 32;
+/// How many trailing components of a name in a descriptor set are matched with files. Without a limit, a long
+/// name would take quadratic time.
+const MAX_PATH_COMPONENTS: usize = 32;
 
 pub struct BaselineDirectory<'a> {
     pub context: &'a LoadContext<'a>,
@@ -58,7 +59,7 @@ impl BaselineDirectory<'_> {
         };
         if !series.is_empty()
             && let Some(set) = &*self.proposed_set
-            && self.has_sources_of(set, &series)?
+            && self.is_source_tree_of(set, &series)?
         {
             return Ok(false);
         }
@@ -141,25 +142,28 @@ impl BaselineDirectory<'_> {
     ///
     /// With `v1/oven.proto` beside `probe/ping.proto`, taking `v1/` for a release would leave `probe/`
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
-    fn has_sources_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
+    fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
         let directory = self.directory;
-        let types = DeclaredTypes::of_set(set);
-        // One tree of sources declares each name once, and contains no saved set.
-        let has_releases =
-            |series: &Series| share_name(&series.entries) || !series.latest().types.has_sources;
-        if series
-            .iter()
-            .any(|series| has_releases(series) && series.overlaps(&types))
-        {
+        // One tree of sources declares each name once, and contains no saved set. A release can predate the
+        // set's top files, so all of the set's messages count here.
+        let has_releases = |series: &Series| {
+            declare_same_name(&series.entries) || !series.latest().types.has_sources
+        };
+        let types = DeclaredTypes::of_protobuf(set.identifying_names());
+        let messages = DeclaredTypes::of_protobuf(set.declared_names());
+        let is_history_of_set = |series: &Series| {
+            has_releases(series) && (series.overlaps(&types) || series.overlaps(&messages))
+        };
+        if series.iter().any(is_history_of_set) {
             return Ok(false);
         }
 
-        // The name of a release is in no import path, so `v1/oven.proto` in the set shows that `v1/` is none.
+        // Import paths do not name a release, so `v1/oven.proto` in the set suggests that `v1/` is none.
         let entries = || series.iter().flat_map(|series| &series.entries);
         let numbered = entries().map(|entry| (&entry.label).into()).collect();
         let names = set.pool().files.iter().map(|file| &*file.name);
         let in_set: HashSet<_> = names
-            .flat_map(|name| trailing_paths(name).take(MAX_DEPTH))
+            .flat_map(|name| trailing_paths(name).take(MAX_PATH_COMPONENTS))
             .collect();
         for file in directory.tree.files_below(&directory.path)? {
             if in_set.contains(&*file.name) && is_within(file.name.as_ref(), &numbered) {
@@ -167,7 +171,7 @@ impl BaselineDirectory<'_> {
             }
         }
 
-        // The change may have deleted or renamed `v1/`. The set then still has the types of `probe/`.
+        // The change may have deleted or renamed `v1/`. Unlike an import, `probe/` then still identifies the set.
         for child in other_entries(directory, entries().map(|entry| &entry.place))? {
             let other = DeclaredTypes::scan(self.context, &directory.tree.at(child.path))?;
             let is_copy = series.iter().any(|series| series.overlaps(&other));
@@ -204,13 +208,15 @@ impl BaselineDirectory<'_> {
     /// several entries, and then one directly in this directory. Fails if that leaves a tie.
     fn select_by_types<'s>(&self, series: Vec<&'s Series>) -> Result<Option<&'s Series>> {
         let types = match (&*self.proposed_set, &self.proposed) {
-            (Some(set), _) => DeclaredTypes::of_set(set),
+            (Some(set), _) => DeclaredTypes::of_protobuf(set.identifying_names()),
             (None, Some(proposed)) => DeclaredTypes::scan(self.context, proposed)?,
             (None, None) => DeclaredTypes::default(),
         };
         // If no series has the proposed types but an unnumbered file does, the directory is a single
-        // version. If no file has them, all types were renamed, and a series is still chosen.
-        if !series.iter().any(|series| series.overlaps(&types))
+        // version. If no file has them, all types were renamed, and a series is still chosen. For a
+        // descriptor set, `is_source_tree_of` has already decided that.
+        if self.proposed_set.is_none()
+            && !series.iter().any(|series| series.overlaps(&types))
             && self.declares_proposed_type(&types)?
         {
             return Ok(None);

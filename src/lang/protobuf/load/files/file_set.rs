@@ -276,9 +276,9 @@ impl FileSet {
     /// messages, enums and services in the [top files](Self::top_files).
     ///
     /// Imported files are left out, because two unrelated descriptor sets can contain the same library. But
-    /// a file that has only a service says little, since that service may be new or renamed. Such a file
-    /// also stands for its imports from the same package.
-    pub fn identifying_names(&self) -> Vec<String> {
+    /// a file that has only a service says little, since that service may be new or renamed. So a file
+    /// without messages also stands for its imports from the same package.
+    pub fn identifying_names(&self) -> Vec<&str> {
         let pool = &*self.pool;
         let mut files = self.top_files();
         let mut imported = HashSet::default();
@@ -298,11 +298,11 @@ impl FileSet {
         for file in files {
             let enums = pool.enums_of(file).iter();
             let top_level_enums = enums.filter(|declared| declared.parent.is_none());
-            names.extend(pool.top_level_messages(file).map(|id| &pool[id].name));
-            names.extend(top_level_enums.map(|declared| &declared.name));
-            names.extend(pool.services_of(file).iter().map(|service| &service.name));
+            names.extend(pool.top_level_messages(file).map(|id| &*pool[id].name));
+            names.extend(top_level_enums.map(|declared| &*declared.name));
+            names.extend(pool.services_of(file).iter().map(|service| &*service.name));
         }
-        names.into_iter().map(ToString::to_string).collect()
+        names
     }
 }
 

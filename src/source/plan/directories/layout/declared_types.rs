@@ -5,7 +5,6 @@ use std::path::Path;
 
 use itertools::Itertools;
 
-use crate::lang::protobuf::FileSet;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
@@ -21,11 +20,9 @@ pub struct TypeName {
 }
 
 impl TypeName {
-    fn all(language: Language, names: Vec<String>) -> Vec<Self> {
-        names
-            .into_iter()
-            .map(|name| Self { language, name })
-            .collect()
+    fn all(language: Language, names: Vec<impl Into<String>>) -> Vec<Self> {
+        let names = names.into_iter().map(Into::into);
+        names.map(|name| Self { language, name }).collect()
     }
 }
 
@@ -74,10 +71,9 @@ impl DeclaredTypes {
         Ok(types)
     }
 
-    pub fn of_set(set: &FileSet) -> Self {
-        let names = TypeName::all(Language::Protobuf, set.identifying_names());
+    pub fn of_protobuf(names: Vec<&str>) -> Self {
         Self {
-            names: BTreeSet::from_iter(names),
+            names: BTreeSet::from_iter(TypeName::all(Language::Protobuf, names)),
             ..Self::default()
         }
     }
@@ -142,7 +138,7 @@ fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {
-    // A pipe is treated like standard input, which has no path to scan.
+    // A piped source must get the same verdict as standard input, which cannot be scanned.
     if tree.is_pipe(path) {
         return Ok(Vec::new());
     }

@@ -17,6 +17,6 @@ pub use argument_order::{are_versions_of_one_schema, in_version_order};
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, is_hidden_or_document};
 pub use series::{
-    Intent, NAMING_HELP, Series, holds_histories, is_within, naming_error, share_name,
+    Intent, NAMING_HELP, Series, declare_same_name, holds_histories, is_within, naming_error,
 };
 pub use version_name::VersionName;

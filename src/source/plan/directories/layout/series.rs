@@ -502,7 +502,7 @@ fn with_same_version(
 }
 
 /// Whether two of the entries declare the same full name.
-pub fn share_name(entries: &[VersionEntry]) -> bool {
+pub fn declare_same_name(entries: &[VersionEntry]) -> bool {
     let mut names = entries.iter().flat_map(|entry| &entry.types.names);
     !names.all_unique()
 }
@@ -525,7 +525,8 @@ fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
         && with_types.count() < 2
         && entries.iter().any(|entry| entry.types.is_unnamed);
 
-    entries.len() > 1 && (share_name(entries) || may_share_name || entries.iter().all(is_evident))
+    entries.len() > 1
+        && (declare_same_name(entries) || may_share_name || entries.iter().all(is_evident))
 }
 
 fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> SeriesKind {
