@@ -41,6 +41,8 @@ jobs:
     env:
       TARGET: ${{ matrix.target }}
       OPTIONS: ${{ matrix.options }}
+      # Windows does not come with VCRUNTIME140.dll, so link the C runtime statically.
+      CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -70,6 +72,10 @@ jobs:
           program=protoward
           if [[ $TARGET = *windows* ]]; then program=protoward.exe; fi
           tar -czf "dist/protoward-$TARGET.tar.gz" LICENSE NOTICE THIRD-PARTY-LICENSES -C "target/$TARGET/dist" "$program"
+      - name: Check that the binary needs no Visual C++ runtime
+        # The runner has that library, so running the binary would not show this.
+        if: ${{ contains(matrix.target, 'windows') }}
+        run: if grep -ci vcruntime140.dll "target/$TARGET/dist/protoward.exe"; then exit 1; fi
       - name: Run the binary in a git repository
         # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
         if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}

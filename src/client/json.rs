@@ -64,7 +64,7 @@ pub(super) fn schema_bytes(json: &RawValue) -> Result<Vec<u8>, String> {
 
 /// Strips whitespace from well-formed JSON, as a registry does when storing it. Preserves member
 /// order and numbers, and escapes strings minimally.
-fn compact(json: &str) -> String {
+pub(super) fn compact(json: &str) -> String {
     let mut compacted = String::with_capacity(json.len());
     let mut rest = json;
     while let Some(offset) = rest.find(['"', ' ', '\t', '\r', '\n']) {

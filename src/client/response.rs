@@ -7,9 +7,10 @@
 use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::Value;
 use serde_json::value::RawValue;
 
-use super::json::{RawObject, parse_json, schema_bytes};
+use super::json::{RawObject, compact, parse_json, schema_bytes};
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::model::Version;
 use crate::registry::pulsar::{SchemaType, StoredSchema};
@@ -34,6 +35,8 @@ pub(super) struct Response {
     pub(super) schema: ResponseSchema,
     pub(super) subject: Option<String>,
     pub(super) references: Vec<Reference>,
+    /// See [`may_lack_null_defaults`].
+    pub(super) may_lack_null_defaults: bool,
 }
 
 pub(super) enum ResponseSchema {
@@ -158,7 +161,43 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         schema,
         subject: object.parse_member("subject")?,
         references,
+        may_lack_null_defaults: may_lack_null_defaults(&object),
     })
+}
+
+/// Whether `pulsar-admin schemas get` may have dropped a `"default": null` from this schema.
+///
+/// Without `--all-version`, it prints the schema as nested JSON. The client of Pulsar 4.0.6 omits null members
+/// there, while that of 5.0.1 keeps them, so one null default shows that all are present. An upload file can
+/// have nested JSON too, but no timestamp.
+fn may_lack_null_defaults(object: &RawObject<'_>) -> bool {
+    let (Some(schema), Some(_)) = (object.member("schema"), object.member("timestamp")) else {
+        return false;
+    };
+    let has_null_default = compact(schema.get()).contains(r#""default":null"#);
+    // A schema that is too deep to parse gets no benefit of the doubt.
+    let parsed = parse_json::<Value>(schema.get()).ok();
+    !has_null_default
+        && parsed
+            .as_ref()
+            .is_none_or(has_nullable_field_without_default)
+}
+
+/// Searches an Avro schema, or the two in a `KEY_VALUE` schema.
+fn has_nullable_field_without_default(json: &Value) -> bool {
+    let is_null = |avro_type: &Value| avro_type == "null" || avro_type["type"] == "null";
+    match json {
+        Value::Array(items) => items.iter().any(has_nullable_field_without_default),
+        Value::Object(members) => {
+            let is_nullable = match &json["type"] {
+                Value::Array(branches) => branches.iter().any(is_null),
+                other => is_null(other),
+            };
+            (is_nullable && members.contains_key("name") && !members.contains_key("default"))
+                || members.values().any(has_nullable_field_without_default)
+        }
+        _ => false,
+    }
 }
 
 /// Parses the schema in a response, using Pulsar's format if it has a `type` and Confluent's

@@ -66,6 +66,7 @@ pub fn read<'r>(
     let is_empty = responses.is_empty();
     let mut history = History {
         is_from_confluent,
+        may_lack_null_defaults: responses.iter().any(|each| each.may_lack_null_defaults),
         ..of_stored_schemas(responses, origin)
     };
     if is_empty {

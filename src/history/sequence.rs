@@ -30,6 +30,9 @@ pub struct History {
     pub restarts: bool,
     /// Whether a version comes from a response of a Confluent-compatible registry.
     pub is_from_confluent: bool,
+    /// Whether these versions were read from output of `pulsar-admin` that may omit null defaults. They can
+    /// identify a history, but must not be compared.
+    pub may_lack_null_defaults: bool,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

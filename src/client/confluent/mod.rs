@@ -282,6 +282,7 @@ impl ConfluentSubject<'_> {
             schema,
             subject: Some(subject),
             references,
+            may_lack_null_defaults: false,
         })
     }
 

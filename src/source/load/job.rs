@@ -442,6 +442,7 @@ fn read(
         VersionSource::Unavailable(error) => Err(vec![(**error).clone()]),
     };
 
+    let read = read.and_then(|history| ensure_exact(history, &version.origin));
     let mut history =
         read.unwrap_or_else(|errors| LoadedVersion::new(Arc::clone(version), Err(errors)).into());
     for loaded in &mut history.versions {
@@ -449,6 +450,17 @@ fn read(
         loaded.tree.clone_from(&tree);
     }
     history
+}
+
+/// Fails if a saved response may differ from what the broker has, and so would get the wrong verdict.
+fn ensure_exact(history: History, origin: &Origin) -> Result<History, Vec<InputError>> {
+    if !history.may_lack_null_defaults {
+        return Ok(history);
+    }
+    let message = "`pulsar-admin schemas get` may have dropped null defaults from this schema";
+    let help = "save the output of `pulsar-admin schemas get --all-version TOPIC` instead";
+    let error = InputError::new(ErrorKind::InvalidInput, origin, message);
+    Err(error.help(help).into())
 }
 
 /// Appends what was `read` for one version, unless it is invalid and its role allows skipping it.

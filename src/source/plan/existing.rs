@@ -10,7 +10,7 @@ use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, GitBaseline, Result};
+use crate::model::{Diagnostic, GitBaseline, Origin, Result};
 use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
@@ -298,33 +298,13 @@ impl BaselinePlanner<'_> {
             Revision::Range(_, end) => &latest.repository.snapshot(name_or_head(end))?,
             _ => latest,
         };
-        if checked.commit_id()?.as_deref() != end.commit.as_deref() {
+        let may_be_build_output = |change| !is_same_path && change == FileChange::Added;
+        if !is_unchanged_since(checked, end, may_be_build_output)? {
             return Ok(None);
         }
-        let diff = checked.diff_since(end)?;
-        for (file, change) in diff.files.all() {
-            // The checked path can be a tracked descriptor set that the job has rebuilt.
-            let is_input = is_schema(file) || file == checked.path;
-            let may_be_build_output = !is_same_path && change == FileChange::Added;
-            if is_input && !may_be_build_output && diff.differs(file) {
-                return Ok(None);
-            }
-        }
 
-        let name = &end.name;
-        let note = if is_same_path {
-            format!(
-                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-                 commit or release, or omit `--against` in CI"
-            )
-        } else {
-            let sources = baseline.place().origin();
-            format!(
-                "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
-                 compared with itself: specify an earlier commit or release"
-            )
-        };
-        Ok(Some(Diagnostic::note(note)))
+        let sources = (!is_same_path).then(|| baseline.place().origin());
+        Ok(Some(compared_with_itself(&end.name, sources)))
     }
 
     /// Whether CI compares an input that git does not track with source files, as opposed to a saved
@@ -363,4 +343,36 @@ impl BaselinePlanner<'_> {
             Revision::Index => false,
         }
     }
+}
+
+/// Whether `checked` is at the commit `snapshot`, and no schema has an uncommitted change, apart from those
+/// that `is_ignored`.
+fn is_unchanged_since(
+    checked: &TrackedPath,
+    snapshot: &Snapshot,
+    is_ignored: impl Fn(FileChange) -> bool,
+) -> Result<bool> {
+    if checked.commit_id()?.as_deref() != snapshot.commit.as_deref() {
+        return Ok(false);
+    }
+    let diff = checked.diff_since(snapshot)?;
+    // The checked path can be a tracked descriptor set that the job has rebuilt.
+    let is_input = |file: &Path| is_schema(file) || file == checked.path;
+    let mut files = diff.files.all();
+    Ok(!files.any(|(file, change)| is_input(file) && !is_ignored(change) && diff.differs(file)))
+}
+
+/// Returns the note that the baseline `name` is the checked commit. `sources` is the baseline's path, if that is
+/// not the checked one.
+fn compared_with_itself(name: &str, sources: Option<Origin>) -> Diagnostic {
+    Diagnostic::note(match sources {
+        None => format!(
+            "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
+             commit or release, or omit `--against` in CI"
+        ),
+        Some(sources) => format!(
+            "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
+             compared with itself: specify an earlier commit or release"
+        ),
+    })
 }

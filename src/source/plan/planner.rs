@@ -195,11 +195,7 @@ impl Planner<'_> {
     /// they contain their own earlier versions. If `source` has none, returns `error`.
     fn add_without_baseline(&mut self, source: &Source, error: InputError) -> Result<()> {
         match error.kind {
-            ErrorKind::NoRepository => match self.context.locate(source)? {
-                // A mistyped path is the real problem.
-                Some(place) if !place.exists()? => return Err(place.tree.missing(&place.path)),
-                _ => {}
-            },
+            ErrorKind::NoRepository => self.ensure_exists(source)?,
             // A CI job must fetch the revision, or edits to old versions would go unnoticed.
             ErrorKind::NoRevision if !self.context.inputs.environment.is_ci() => {}
             _ => return Err(error),
@@ -332,15 +328,22 @@ impl Planner<'_> {
     fn follow(&self, source: &Source, against: &Against<'_>) -> Result<Option<FollowedPath>> {
         match FollowedPath::find(self.context, source, against) {
             // Planning the job hits these errors again, and attaches them to the affected version.
-            Err(error)
-                if matches!(
-                    error.kind,
-                    ErrorKind::NoRevision | ErrorKind::NoRepository | ErrorKind::Usage
-                ) =>
-            {
+            Err(error) if matches!(error.kind, ErrorKind::NoRevision | ErrorKind::Usage) => {
+                Ok(None)
+            }
+            Err(error) if error.kind == ErrorKind::NoRepository => {
+                self.ensure_exists(source)?;
                 Ok(None)
             }
             followed => followed,
+        }
+    }
+
+    /// Fails if `source` is a missing path. If it is in no repository either, the typo is the real problem.
+    fn ensure_exists(&self, source: &Source) -> Result<()> {
+        match self.context.locate(source)? {
+            Some(place) if !place.exists()? => Err(place.tree.missing(&place.path)),
+            _ => Ok(()),
         }
     }
 

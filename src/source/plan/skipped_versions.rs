@@ -1,8 +1,9 @@
 //! Points to the versions in a directory if `check DIR` does not compare them.
 //!
-//! Numbered entries are not always planned as a history: they may be at the top of a repository, or have
-//! their number in a package or type name. Only the user knows that `CDM20.avdl` succeeds `CDM19.avdl`, but
-//! that `ipv6.proto` does not succeed `ipv4.proto`. So names alone decide, and the result is only a note.
+//! Numbered entries are not always planned as a history: they may be beside other schemas at the top of a
+//! repository, or have their number in a package or type name. Only the user knows that `CDM20.avdl` succeeds
+//! `CDM19.avdl`, but that `ipv6.proto` does not succeed `ipv4.proto`. So names alone decide, and the result is
+//! only a note.
 //!
 //! Histories in subdirectories, such as `schemas/orders/v2.avsc`, are only compared if the branch changes
 //! them. If it changes nothing, another note suggests an audit.

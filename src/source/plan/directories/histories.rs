@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
-use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName};
+use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName, declare_same_name};
 use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use crate::history::{FormerState, HistoryKind};
@@ -99,15 +99,10 @@ impl<'a> HistoryPlanner<'a> {
             Ok(directory) if is_argument_compared_with_git => directory,
             _ => None,
         };
-        // Naming the repository root, as in `check .`, does not say that it is a history directory.
-        let is_top = |TreePath { tree, path }: &TreePath| {
-            tree.root_around(path)
-                .is_some_and(|top| top == tree.absolute(path))
+        let named = match &directory {
+            Some(directory) if may_name_history(context, directory)? => Some(directory.location()),
+            _ => None,
         };
-        let named = directory
-            .as_ref()
-            .filter(|directory| !is_top(directory))
-            .map(TreePath::location);
         let intent = if named.is_some() {
             Intent::Named
         } else {
@@ -404,6 +399,29 @@ impl<'a> HistoryPlanner<'a> {
         let types = DeclaredTypes::scan(self.context, place)?;
         Ok(roots.is_empty() || roots.iter().any(|root| types.contains(root)))
     }
+}
+
+/// Whether the user may mean a history by naming `directory`.
+///
+/// At the top of a repository, `check .` usually asks about the branch, and an old break between `1.0/` and
+/// `2.0/` must not fail every pull request. The exception is a repository that holds nothing but versions.
+fn may_name_history(context: &LoadContext<'_>, directory: &TreePath) -> Result<bool> {
+    let TreePath { tree, path } = directory;
+    if tree.root_around(path) != Some(tree.absolute(path)) {
+        return Ok(true);
+    }
+    if context.inputs.invocation.covers_branch {
+        return Ok(false);
+    }
+
+    let mut series = Series::in_directory(context, directory, Intent::Discovered, |_| true)?;
+    series.retain(Series::is_related);
+    let [only] = &series[..] else {
+        return Ok(false);
+    };
+    Ok(only.is_history()
+        && declare_same_name(&only.entries)
+        && note_on_other_files(directory, &series)?.is_none())
 }
 
 /// Returns the paths of the versions in a directory, and of its other schemas and subdirectories.

@@ -22,7 +22,7 @@ pub(super) enum ValueContent {
     Bytes(Vec<u8>),
     /// The name of an enum value.
     Name(String),
-    /// The populated fields of a message.
+    /// The declared fields of a message, including those that are not set.
     Message(Vec<FieldContent>),
 }
 
@@ -31,44 +31,30 @@ pub(super) enum ValueContent {
 pub(super) struct FieldContent {
     /// The name or the number of the field, depending on [`MatchBy`].
     key: String,
-    /// Never empty. Only a repeated field has more than one value.
+    /// Empty if the field is not set. Only a repeated field has more than one value.
     values: Vec<ValueContent>,
 }
 
 /// Returns the worst impact observed on a value, including any nested values.
 pub(super) fn observed_impact(written: &ValueContent, read: &ValueContent) -> Impact {
-    if written == read {
-        return Impact::None;
-    }
     match (written, read) {
         (ValueContent::Message(written), ValueContent::Message(read)) => {
             impact_on_fields(written, read)
         }
+        _ if written == read => Impact::None,
         _ => Impact::Misread,
     }
 }
 
+/// A field that the reader does not declare is skipped by design, so it does not count as lost.
 fn impact_on_fields(written: &[FieldContent], read: &[FieldContent]) -> Impact {
     let mut worst = Impact::None;
-    for written_field in written {
-        let impact = match find_field(read, &written_field.key) {
-            Some(read_field) => impact_on_list(&written_field.values, &read_field.values),
-            None => Impact::Lost,
-        };
-        worst = worst.max(impact);
-    }
-
-    let has_field_that_was_not_written = read
-        .iter()
-        .any(|field| find_field(written, &field.key).is_none());
-    if has_field_that_was_not_written {
-        worst = worst.max(Impact::Misread);
+    for read_field in read {
+        let written_field = written.iter().find(|field| field.key == read_field.key);
+        let written_values = written_field.map_or(&[][..], |field| &field.values);
+        worst = worst.max(impact_on_list(written_values, &read_field.values));
     }
     worst
-}
-
-fn find_field<'a>(fields: &'a [FieldContent], key: &str) -> Option<&'a FieldContent> {
-    fields.iter().find(|field| field.key == key)
 }
 
 /// Returns the worst impact on the values of a single field.
@@ -81,9 +67,11 @@ fn impact_on_list(written: &[ValueContent], read: &[ValueContent]) -> Impact {
         return impacts.max().unwrap_or(Impact::None);
     }
 
-    let is_part_of_written =
-        read.len() < written.len() && read.iter().all(|value| written.contains(value));
-    if is_part_of_written {
+    let was_written = |value| {
+        let mut impacts = written.iter().map(|sent| observed_impact(sent, value));
+        impacts.any(|impact| impact == Impact::None)
+    };
+    if read.len() < written.len() && read.iter().all(was_written) {
         Impact::Lost
     } else {
         Impact::Misread
@@ -105,12 +93,8 @@ impl Codec<'_> {
             } else {
                 value_if_set(message, field)
             };
-            let Some(value) = value else { continue };
-
-            let values = self.contents_of_field(field, &value, match_by);
-            if values.is_empty() {
-                continue;
-            }
+            let values = value.map(|value| self.contents_of_field(field, &value, match_by));
+            let values = values.unwrap_or_default();
 
             let key = match match_by {
                 MatchBy::Name => field.name.to_string(),

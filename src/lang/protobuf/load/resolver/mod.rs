@@ -11,6 +11,7 @@
 //! and anything in `.git`.
 
 mod namesakes;
+mod other_versions;
 
 use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
@@ -18,6 +19,7 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 use memchr::memchr2;
+use other_versions::ReleasePath;
 
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
@@ -43,8 +45,8 @@ pub struct ImportResolver<'a> {
     root: Option<TreePlace>,
     /// See [`VersionRoot::compared`].
     compared_roots: Arc<[PathBuf]>,
-    /// The [`VersionRoot::earlier`] roots, [without digits](without_digits).
-    earlier_roots: HashSet<String>,
+    /// See [`VersionRoot::earlier`].
+    earlier_roots: Vec<ReleasePath>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -99,7 +101,7 @@ impl<'a> ImportResolver<'a> {
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
             compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
-            earlier_roots: earlier_roots.map(|root| without_digits(root)).collect(),
+            earlier_roots: earlier_roots.map(|root| ReleasePath::new(root)).collect(),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
@@ -467,27 +469,12 @@ impl<'a> ImportResolver<'a> {
         let found = self.find_in_index(import, importer)?;
         // If an `-I` directory has the import, the caller only looks for this version's own copy.
         if let Some(file) = &found
-            && self.is_stale(file, importer)
+            && self.is_in_earlier_version(file, importer)
             && self.find_in_import_directories(import)?.is_none()
         {
             self.stale_imports.borrow_mut().insert(file.clone());
         }
         Ok(found)
-    }
-
-    /// Whether `file` is in the root of an earlier version. A root that contains `importer` or this version
-    /// does not count: that of an `old.proto` at the top of a repository has the live files, too.
-    fn is_stale(&self, file: &TreePlace, importer: &TreePlace) -> bool {
-        let root = match &self.root {
-            Some(root) if !self.earlier_roots.is_empty() => root,
-            _ => return false,
-        };
-        let [file, importer, root] = [file, importer, root].map(|place| self.location(place));
-        file.ancestors()
-            .take_while(|directory| {
-                !importer.starts_with(directory) && !root.starts_with(directory)
-            })
-            .any(|directory| self.earlier_roots.contains(&without_digits(directory)))
     }
 
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
@@ -654,12 +641,6 @@ impl<'a> ImportResolver<'a> {
 fn only_extends_options(text: &[u8]) -> bool {
     compiler::FileHeader::scan(text).extends == Extends::Options
         && compiler::scan_type_names(text).is_empty()
-}
-
-/// Returns what the paths of a series of releases have in common. In a check against `release-1.1`, the
-/// fallback prefers the copy in `release-1.0`, which is not compared, but just as stale.
-fn without_digits(path: &Path) -> String {
-    with_slashes(path.components().as_path()).replace(char::is_numeric, "")
 }
 
 /// Whether `path` is a valid import path, which cannot escape its base directory.

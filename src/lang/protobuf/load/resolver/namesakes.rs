@@ -154,17 +154,4 @@ impl ImportResolver<'_> {
         };
         nearest != *file && !types(&nearest).is_disjoint(&types(file))
     }
-
-    /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.
-    fn is_in_other_version(&self, file: &TreePlace) -> bool {
-        let innermost_root = |place: &TreePlace| {
-            let location = self.location(place);
-            let roots = self.compared_roots.iter();
-            roots.filter(|root| location.starts_with(root)).max()
-        };
-        let own_root = self.root.as_ref().and_then(innermost_root);
-        let exclusions = &self.loader.options.exclusions;
-        exclusions.is_saved_copy(Path::new(&*file.path))
-            || innermost_root(file).is_some_and(|root| Some(root) != own_root)
-    }
 }

@@ -11,7 +11,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::vfs::{Child, TreePath};
+use crate::vfs::{Child, TreePath, is_release_stage};
 
 /// A numbered or dated entry of a directory.
 pub struct VersionEntry {
@@ -111,8 +111,11 @@ impl VersionEntry {
         std::iter::once(self).chain(&self.other_forms)
     }
 
-    /// Returns the version if it is a single number.
+    /// Returns the version if it is a single number. `v1beta1` is not, because `v1` can follow it.
     pub fn number(&self) -> Option<u64> {
+        if is_release_stage(&self.name.suffix) {
+            return None;
+        }
         self.name.version.iter().copied().exactly_one().ok()
     }
 
