@@ -75,7 +75,7 @@ jobs:
       - name: Check that the binary needs no Visual C++ runtime
         # The runner has that library, so running the binary would not show this.
         if: ${{ contains(matrix.target, 'windows') }}
-        run: if grep -ci vcruntime140.dll "target/$TARGET/dist/protoward.exe"; then exit 1; fi
+        run: if grep -qi vcruntime140.dll "target/$TARGET/dist/protoward.exe"; then exit 1; fi
       - name: Run the binary in a git repository
         # The Linux runners are x86-64. The macOS runners execute both architectures, with Rosetta.
         if: ${{ !startsWith(matrix.target, 'aarch64-unknown-linux') }}

@@ -171,16 +171,20 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
 /// there, while that of 5.0.1 keeps them, so one null default shows that all are present. An upload file can
 /// have nested JSON too, but no timestamp.
 fn may_lack_null_defaults(object: &RawObject<'_>) -> bool {
-    let (Some(schema), Some(_)) = (object.member("schema"), object.member("timestamp")) else {
+    /// A parsed `Value` can take a hundred times the memory of its text.
+    const MAX_SEARCHED_BYTES: usize = 1 << 20;
+
+    let members = ["schema", "type", "timestamp"].map(|name| object.member(name));
+    let [Some(schema), Some(_), Some(_)] = members else {
         return false;
     };
-    let has_null_default = compact(schema.get()).contains(r#""default":null"#);
-    // A schema that is too deep to parse gets no benefit of the doubt.
-    let parsed = parse_json::<Value>(schema.get()).ok();
-    !has_null_default
-        && parsed
-            .as_ref()
-            .is_none_or(has_nullable_field_without_default)
+    let text = compact(schema.get());
+    if !text.contains(r#""null""#) || text.contains(r#""default":null"#) {
+        return false;
+    }
+    // A schema that is too large or too deep to search gets no benefit of the doubt.
+    text.len() > MAX_SEARCHED_BYTES
+        || parse_json(&text).map_or(true, |json| has_nullable_field_without_default(&json))
 }
 
 /// Searches an Avro schema, or the two in a `KEY_VALUE` schema.

@@ -31,7 +31,7 @@ pub struct History {
     /// Whether a version comes from a response of a Confluent-compatible registry.
     pub is_from_confluent: bool,
     /// Whether these versions were read from output of `pulsar-admin` that may omit null defaults. They can
-    /// identify a history, but must not be compared.
+    /// identify a history, so reading succeeds. Loading a job turns them into an error.
     pub may_lack_null_defaults: bool,
 }
 

@@ -10,7 +10,7 @@ use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, GitBaseline, Origin, Result};
+use crate::model::{Diagnostic, GitBaseline, Result};
 use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
@@ -303,8 +303,20 @@ impl BaselinePlanner<'_> {
             return Ok(None);
         }
 
-        let sources = (!is_same_path).then(|| baseline.place().origin());
-        Ok(Some(compared_with_itself(&end.name, sources)))
+        let name = &end.name;
+        let note = if is_same_path {
+            format!(
+                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
+                 commit or release, or omit `--against` in CI"
+            )
+        } else {
+            let sources = baseline.place().origin();
+            format!(
+                "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
+                 compared with itself: specify an earlier commit or release"
+            )
+        };
+        Ok(Some(Diagnostic::note(note)))
     }
 
     /// Whether CI compares an input that git does not track with source files, as opposed to a saved
@@ -360,19 +372,4 @@ fn is_unchanged_since(
     let is_input = |file: &Path| is_schema(file) || file == checked.path;
     let mut files = diff.files.all();
     Ok(!files.any(|(file, change)| is_input(file) && !is_ignored(change) && diff.differs(file)))
-}
-
-/// Returns the note that the baseline `name` is the checked commit. `sources` is the baseline's path, if that is
-/// not the checked one.
-fn compared_with_itself(name: &str, sources: Option<Origin>) -> Diagnostic {
-    Diagnostic::note(match sources {
-        None => format!(
-            "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-             commit or release, or omit `--against` in CI"
-        ),
-        Some(sources) => format!(
-            "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
-             compared with itself: specify an earlier commit or release"
-        ),
-    })
 }

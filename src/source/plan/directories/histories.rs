@@ -100,7 +100,7 @@ impl<'a> HistoryPlanner<'a> {
             _ => None,
         };
         let named = match &directory {
-            Some(directory) if may_name_history(context, directory)? => Some(directory.location()),
+            Some(place) if may_name_history(context, options, place)? => Some(place.location()),
             _ => None,
         };
         let intent = if named.is_some() {
@@ -405,12 +405,17 @@ impl<'a> HistoryPlanner<'a> {
 ///
 /// At the top of a repository, `check .` usually asks about the branch, and an old break between `1.0/` and
 /// `2.0/` must not fail every pull request. The exception is a repository that holds nothing but versions.
-fn may_name_history(context: &LoadContext<'_>, directory: &TreePath) -> Result<bool> {
+fn may_name_history(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    directory: &TreePath,
+) -> Result<bool> {
     let TreePath { tree, path } = directory;
     if tree.root_around(path) != Some(tree.absolute(path)) {
         return Ok(true);
     }
-    if context.inputs.invocation.covers_branch {
+    // A check without a path is about the branch, even if a subject names the top. So is `diff .`.
+    if context.inputs.invocation.covers_branch || options.is_changelog {
         return Ok(false);
     }
 
@@ -420,7 +425,7 @@ fn may_name_history(context: &LoadContext<'_>, directory: &TreePath) -> Result<b
         return Ok(false);
     };
     Ok(only.is_history()
-        && declare_same_name(&only.entries)
+        && declare_same_name(&only.entries[only.entries.len() - 2..])
         && note_on_other_files(directory, &series)?.is_none())
 }
 

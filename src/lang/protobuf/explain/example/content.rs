@@ -31,6 +31,7 @@ pub(super) enum ValueContent {
 pub(super) struct FieldContent {
     /// The name or the number of the field, depending on [`MatchBy`].
     key: String,
+    name: String,
     /// Empty if the field is not set. Only a repeated field has more than one value.
     values: Vec<ValueContent>,
 }
@@ -46,13 +47,19 @@ pub(super) fn observed_impact(written: &ValueContent, read: &ValueContent) -> Im
     }
 }
 
-/// A field that the reader does not declare is skipped by design, so it does not count as lost.
+/// A field that the reader does not declare is skipped by design. It only counts as lost if the reader has its
+/// name under another number.
 fn impact_on_fields(written: &[FieldContent], read: &[FieldContent]) -> Impact {
     let mut worst = Impact::None;
     for read_field in read {
         let written_field = written.iter().find(|field| field.key == read_field.key);
         let written_values = written_field.map_or(&[][..], |field| &field.values);
         worst = worst.max(impact_on_list(written_values, &read_field.values));
+
+        let namesake = written.iter().find(|field| field.name == read_field.name);
+        if namesake.is_some_and(|field| field.key != read_field.key && !field.values.is_empty()) {
+            worst = worst.max(Impact::Lost);
+        }
     }
     worst
 }
@@ -96,11 +103,12 @@ impl Codec<'_> {
             let values = value.map(|value| self.contents_of_field(field, &value, match_by));
             let values = values.unwrap_or_default();
 
+            let name = field.name.to_string();
             let key = match match_by {
-                MatchBy::Name => field.name.to_string(),
+                MatchBy::Name => name.clone(),
                 MatchBy::Number => field.number.to_string(),
             };
-            fields.push(FieldContent { key, values });
+            fields.push(FieldContent { key, name, values });
         }
         ValueContent::Message(fields)
     }

@@ -60,7 +60,7 @@ impl ImportResolver<'_> {
 
 /// A path, split into what a series of releases has in common, and what orders them.
 pub(super) struct ReleasePath {
-    /// The path with a `0` for each number: `release-0.0`. So `proto3` is no release of `proto`.
+    /// The path with a `0` for each number: `release-0.0`. Removing the numbers would make `proto3` match `proto`.
     pattern: String,
     numbers: Vec<u64>,
 }

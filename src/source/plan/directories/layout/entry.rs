@@ -111,7 +111,8 @@ impl VersionEntry {
         std::iter::once(self).chain(&self.other_forms)
     }
 
-    /// Returns the version if it is a single number. `v1beta1` is not, because `v1` can follow it.
+    /// Returns the version if it is a single number. A release stage makes it more than that: `v1beta1`
+    /// and `v1` cannot both be version 1.
     pub fn number(&self) -> Option<u64> {
         if is_release_stage(&self.name.suffix) {
             return None;
