@@ -2,11 +2,17 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::context::CheckContext;
 use crate::lang::{ComparisonResult, Engines};
 use crate::model::rules::{always_incompatible, unknown_strategy};
 use crate::model::{BrokerFacts, Comparison, FileViolation, LineForm, OldNew, Strategy};
+use crate::parallel;
 use crate::registry::{CheckRequest, ComparedVersions, SelectedComparisons, compare_language};
+
+/// Minimum number of independent comparisons that are worth starting threads for.
+pub const MANY_COMPARISONS: usize = 8;
 
 /// Compares the proposed version with the existing versions, which are selected by the registry for
 /// a topic and by the strategy otherwise. Skips unusable versions. If the strategy itself rejects every
@@ -20,21 +26,32 @@ pub fn compare(context: &CheckContext<'_>, request: &CheckRequest) -> SelectedCo
         return SelectedComparisons::default();
     }
 
+    // The latest version starts a run of its own, because more rules apply to it.
+    let mut existing = request.compared().collect_vec();
+    existing.retain(|&index| context.is_usable(index));
+    let runs = existing
+        .chunk_by(|_, &next| next + 1 < request.proposed && repeats_previous(context, next));
+    let results_by_run = parallel::map(runs.collect(), MANY_COMPARISONS, |run| {
+        compare_run(engines, request, run)
+    });
+
     let mut results = Vec::from_iter(rejection_by_strategy(context, request));
-    for existing in request.compared().filter(|&index| context.is_usable(index)) {
-        // If this version equals the previous one, in which nothing was found, skip the comparison. The
-        // latest version is always compared, because more rules apply to it.
-        let is_latest = existing + 1 == request.proposed;
-        let result = match results.last().and_then(ComparisonResult::for_next_existing) {
-            Some(repeated) if !is_latest && repeats_previous(context, existing) => repeated,
-            _ => compare_files(engines, request, existing),
-        };
-        results.push(result);
-    }
+    results.extend(results_by_run.into_iter().flatten());
     SelectedComparisons {
         results,
         reused: None,
     }
+}
+
+/// Compares the proposed version with a `run` of identical versions. If nothing is found in one, the others
+/// need no comparison.
+fn compare_run(engines: &Engines, request: &CheckRequest, run: &[usize]) -> Vec<ComparisonResult> {
+    let mut results = Vec::new();
+    for &existing in run {
+        let repeated = results.last().and_then(ComparisonResult::for_next_existing);
+        results.push(repeated.unwrap_or_else(|| compare_files(engines, request, existing)));
+    }
+    results
 }
 
 /// Like [`compare`], but adds the registry's rejections. Ignores `--as`, so that the versions are

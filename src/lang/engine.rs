@@ -109,6 +109,12 @@ impl EngineOptions {
         self.found.len().min(index)..index
     }
 
+    /// Whether a version is the one that a check is about. The existing versions are also compared with each
+    /// other, but only to find the one that introduced a break, which needs neither fixes nor a search of git.
+    pub fn is_proposed(&self, index: usize) -> bool {
+        self.mode == Mode::Check && index + 1 == self.versions.len()
+    }
+
     pub fn trees_of(&self, indices: OldNew<usize>) -> OldNew<Option<&FileTree>> {
         indices.map(|index| self.trees[index].as_ref())
     }

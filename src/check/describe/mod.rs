@@ -1,9 +1,11 @@
 //! Builds findings from groups of violations: their locations, messages, fixes and status.
 //!
 //! This is expensive, so it only runs for findings that are reported. `advice` adds a safe upgrade
-//! order to the help, where there is one. `set_sources` finds the source files of a descriptor set.
+//! order to the help, where there is one. `past_breaks` finds the version that introduced a break, and
+//! `set_sources` the source files of a descriptor set.
 
 mod advice;
+mod past_breaks;
 mod set_sources;
 
 use std::cell::LazyCell;
@@ -11,19 +13,17 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use advice::Advice;
-use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
+use past_breaks::{PastBreaks, affects_latest};
 use set_sources::SetSources;
 
 use super::allowed_paths::AllowedPaths;
-use super::compare::compare_with_rejections;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
-use super::violation_key::{ViolationKey, keys_of};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, ElementKind, Finding, Fix, FixEffect, Level, Location, Occurrence, OldNew, Origin,
+    Description, ElementKind, Finding, Fix, FixEffect, Level, Location, Occurrence, Origin,
     RuleClass, Signature, Status, UsedBy,
 };
 use crate::parallel;
@@ -35,8 +35,7 @@ const MANY_MESSAGES: usize = 1_000;
 pub struct Describer<'a> {
     context: &'a CheckContext<'a>,
     suppressor: Suppressor<'a>,
-    /// The violations between two existing versions, for the pairs that were needed so far.
-    earlier_breaks: HashMap<OldNew<usize>, HashSet<ViolationKey>>,
+    past_breaks: PastBreaks<'a>,
     set_sources: SetSources,
 }
 
@@ -52,7 +51,7 @@ impl<'a> Describer<'a> {
         Self {
             context,
             suppressor: Suppressor::new(context, allowed_paths),
-            earlier_breaks: HashMap::default(),
+            past_breaks: PastBreaks::new(context),
             set_sources: SetSources::default(),
         }
     }
@@ -77,6 +76,8 @@ impl<'a> Describer<'a> {
             let node = &first.main().violation.node;
             parallel::join(|| node.old_location(), || node.new_location());
         }
+
+        self.past_breaks.prepare(groups);
 
         let advice = LazyCell::new(|| Advice::new(context, results));
         let mut findings = Vec::with_capacity(groups.len());
@@ -202,17 +203,13 @@ impl<'a> Describer<'a> {
 
     /// Replaces or extends the rule's help where it would mislead. That help explains how to fix the
     /// proposed version, which is no use if an existing version is at fault or the branch is out of date.
-    fn adapt_help(&mut self, group: &ViolationGroup<'_>, description: Description) -> Description {
-        let affects_latest = group
-            .shown_violations()
-            .any(|leveled| leveled.result.existing.is_none() || leveled.result.is_latest());
-
+    fn adapt_help(&self, group: &ViolationGroup<'_>, description: Description) -> Description {
         // If both versions have the problem, fixing the proposed version does not resolve it.
         let is_fault_of_existing = group
             .violations()
             .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
-            if !affects_latest {
+            if !affects_latest(group) {
                 let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
                 return description.with_only_help(help);
             }
@@ -249,44 +246,12 @@ impl<'a> Describer<'a> {
             };
         }
 
-        // File-level violations already have version-specific help.
-        if affects_latest || main.violation.node.element().is_file_level {
-            return description;
-        }
-        match self.introduced_in(main) {
+        match self.past_breaks.introduced_in(group) {
             Some(index) => {
                 help_for_past_break(group, description, &self.context.version(index).name())
             }
             None => description,
         }
-    }
-
-    /// Returns the index of the existing version that first had this violation. `None` if the proposed
-    /// version introduced it.
-    fn introduced_in(&mut self, leveled: LeveledViolation<'_>) -> Option<usize> {
-        let context = self.context;
-        let LeveledViolation {
-            result, violation, ..
-        } = leveled;
-        // Against a found version, old breaks were already left out, so the branch added this violation.
-        let old = result
-            .existing
-            .filter(|&index| !context.options.is_found(index))?;
-
-        let key = ViolationKey::new(context, result, violation);
-        let mut has_break = |new| {
-            let indices = OldNew { old, new };
-            let keys = self.earlier_breaks.entry(indices);
-            keys.or_insert_with(|| violations_between(context, indices))
-                .contains(&key)
-        };
-
-        let later = (old + 1..result.proposed).filter(|&index| context.is_usable(index));
-        let later: Vec<_> = later.collect();
-        let (&latest, between) = later.split_last()?;
-        // Use a binary search, because each probe is a full comparison. If the break was added, undone
-        // and added again, either of the versions that added it will do.
-        has_break(latest).then(|| later[between.partition_point(|&index| !has_break(index))])
     }
 
     /// Describes where and how a violation affects one existing version.
@@ -379,11 +344,6 @@ fn files_of_copies(group: &ViolationGroup<'_>, location: Option<&Location>) -> V
         .cloned();
     files.retain(|file| Some(file) != main_file.as_ref());
     files
-}
-
-fn violations_between(context: &CheckContext<'_>, indices: OldNew<usize>) -> HashSet<ViolationKey> {
-    let request = context.request(indices.new).only_against(indices.old);
-    keys_of(context, &compare_with_rejections(context, &request))
 }
 
 /// Replaces the help for a break that an existing version, named `since`, introduced.

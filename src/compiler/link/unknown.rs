@@ -177,6 +177,13 @@ fn is_misspelled_scalar(name: &str) -> bool {
 
 /// Returns the scalar type closest in spelling to `name`, if any is close enough.
 pub(super) fn nearest_scalar(name: &str) -> Option<String> {
+    /// A longer name is too far from every scalar, even `sfixed64`. That rules out most qualified names.
+    const MAX_LENGTH: usize = 12;
+
+    if name.len() > MAX_LENGTH {
+        return None;
+    }
+
     // Translate type names that are common in other languages to their Protobuf equivalents.
     let name = match name {
         "int" | "integer" => "int32",

@@ -7,7 +7,6 @@ use super::node::EngineNode;
 use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved};
-use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
 use crate::lang::protobuf::compare::diff::{Diff, Earlier};
 use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
@@ -158,16 +157,17 @@ impl ProtobufEngine {
         result
     }
 
-    /// Searches other commits for versions of the changed types. This only runs in check mode, starting from
-    /// the latest existing version. A consumer does not edit the schema, so it needs no search.
+    /// Searches other commits for versions of the changed types. This only runs for the proposed version of a
+    /// check, starting from the latest existing version. A consumer does not edit the schema, so it needs no search.
     fn search_git(
         &self,
         request: &ComparisonRequest<'_>,
         diff: &Diff<'_>,
         diagnostics: &mut Diagnostics,
     ) -> &[Earlier] {
-        let is_needed =
-            self.options.mode == Mode::Check && request.is_latest() && request.applies_edit_rules;
+        let is_needed = self.options.is_proposed(request.indices.new)
+            && request.is_latest()
+            && request.applies_edit_rules;
         if !is_needed {
             return &[];
         }
@@ -196,10 +196,10 @@ impl ProtobufEngine {
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
-        // An audit edits no files. A found version needs no fix either: any member that the branch removed
+        // Only the proposed version of a check is edited. A found version needs no fix either: any member that the branch removed
         // is in the baseline, whose comparison offers the fix.
         let is_found = self.options.is_found(request.indices.old);
-        if node.fix.is_empty() || self.options.mode == Mode::Audit || is_found {
+        if node.fix.is_empty() || !self.options.is_proposed(request.indices.new) || is_found {
             return Ok(None);
         }
         let Some(ids) = node.location.positions().both() else {

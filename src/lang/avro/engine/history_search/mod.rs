@@ -17,7 +17,6 @@ use super::plan::AvroPlan;
 use super::{AvroEngine, Versions};
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::load::AvroSet;
-use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::model::Diagnostics;
@@ -37,9 +36,10 @@ pub(super) fn find_reused_names(
     plan: &AvroPlan,
 ) -> SearchResult {
     let options = &engine.options;
-    let archive = match options.mode {
-        Mode::Check => FileTree::archive(options.trees_of(request.indices)),
-        Mode::Audit => None,
+    let archive = if options.is_proposed(request.indices.new) {
+        FileTree::archive(options.trees_of(request.indices))
+    } else {
+        None
     };
     // The search covers everything before the latest existing version, so it only runs for that version.
     let has_history = archive.is_some() || request.indices.old > 0;
