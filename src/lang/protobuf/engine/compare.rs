@@ -158,7 +158,8 @@ impl ProtobufEngine {
     }
 
     /// Searches other commits for versions of the changed types. This only runs for the proposed version of a
-    /// check, starting from the latest existing version. A consumer does not edit the schema, so it needs no search.
+    /// check, starting from the latest existing version. A consumer does not edit the schema, so it needs no
+    /// search.
     fn search_git(
         &self,
         request: &ComparisonRequest<'_>,
@@ -196,8 +197,8 @@ impl ProtobufEngine {
         pools: OldNew<&Pool>,
         node: &ProtobufNode,
     ) -> Result<Option<Reserved>> {
-        // Only the proposed version of a check is edited. A found version needs no fix either: any member that the branch removed
-        // is in the baseline, whose comparison offers the fix.
+        // Only the proposed version of a check is edited. A found version needs no fix either: any member
+        // that the branch removed is in the baseline, whose comparison offers the fix.
         let is_found = self.options.is_found(request.indices.old);
         if node.fix.is_empty() || !self.options.is_proposed(request.indices.new) || is_found {
             return Ok(None);
