@@ -22,13 +22,15 @@ use crate::wording;
 /// name would take quadratic time.
 const MAX_PATH_COMPONENTS: usize = 32;
 
+type ReadSet<'a> = dyn Fn() -> Option<FileSet> + 'a;
+
 pub struct BaselineDirectory<'a> {
     pub context: &'a LoadContext<'a>,
     pub directory: &'a TreePath,
     /// `None` for standard input, and in an audit.
     pub proposed: Option<TreePath>,
     /// The proposed schema, if that is a descriptor set. It is only decoded if the directory has numbered entries.
-    pub proposed_set: LazyCell<Option<FileSet>, &'a dyn Fn() -> Option<FileSet>>,
+    pub proposed_set: LazyCell<Option<FileSet>, &'a ReadSet<'a>>,
 }
 
 impl BaselineDirectory<'_> {

@@ -73,7 +73,7 @@ impl ReleasePath {
         for (is_number, run) in &text.chars().chunk_by(char::is_ascii_digit) {
             if is_number {
                 pattern.push('0');
-                numbers.push(String::from_iter(run).parse().unwrap_or(u64::MAX));
+                numbers.push(run.collect::<String>().parse().unwrap_or(u64::MAX));
             } else {
                 pattern.extend(run);
             }
