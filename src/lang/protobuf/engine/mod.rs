@@ -44,6 +44,7 @@ use super::explain::fix::Fixer;
 use super::explain::users::Users;
 use super::load::files::{FileSet, PackageHistory};
 use super::rules::violation::Suggestions;
+use crate::compiler::descriptor::features::PROTO3;
 use crate::compiler::schema::{ElementId, EnumsByValue, Field, FileId, Pool, Schema};
 use crate::lang::engine::{Engine, EngineOptions, Validation};
 use crate::lang::found::FoundTypes;
@@ -173,6 +174,7 @@ impl ProtobufEngine {
                 files.extend(files_of_types(&matching));
             }
             files.retain(|ids| sets.new.is_own(ids.new));
+            files.extend(copies_of_standard_types(sets));
             return files;
         }
 
@@ -338,6 +340,26 @@ fn files_of_types(matching: &Matching<'_>) -> impl Iterator<Item = OldNew<FileId
             let names = pools.get(ids).map(|file| file_name(&file.name));
             names.old == names.new
         })
+}
+
+/// Pairs a descriptor set's copies of standard types, such as `Timestamp`, with their old versions.
+///
+/// These files count as imports. But compilers never break them, so a break is the project's edit of a vendored
+/// copy. Compilers do break `descriptor.proto` and the files that extend or use it, none of which is proto3.
+fn copies_of_standard_types(sets: OldNew<&FileSet>) -> Vec<OldNew<FileId>> {
+    let mut pairs = Vec::new();
+    for new in sets.new.pool().file_ids() {
+        let file = &sets.new.pool()[new];
+        let is_copy = file.is_from_compiler() && !file.is_bundled && file.edition == PROTO3;
+        if is_copy
+            && !sets.new.is_own(new)
+            && !sets.new.is_excluded(new)
+            && let Some(old) = sets.old.pool().file_named(&file.name)
+        {
+            pairs.push(OldNew { old, new });
+        }
+    }
+    pairs
 }
 
 fn size(files: &FileSet) -> SchemaSize {

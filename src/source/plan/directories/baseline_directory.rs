@@ -14,8 +14,8 @@ use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::context::LoadContext;
-use crate::source::plan::job::Job;
-use crate::vfs::{Child, TreePath, trailing_paths};
+use crate::source::plan::job::{Job, PlannedVersion};
+use crate::vfs::{Child, DirectoryFile, TreePath, trailing_paths};
 use crate::wording;
 
 /// How many trailing components of a name in a descriptor set are matched with files. Without a limit, a long
@@ -145,43 +145,82 @@ impl BaselineDirectory<'_> {
     /// With `v1/oven.proto` beside `probe/ping.proto`, taking `v1/` for a release would leave `probe/`
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
     fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
-        let directory = self.directory;
-        // One tree of sources declares each name once, and contains no saved set. A release can predate the
-        // set's top files, so all of the set's messages count here.
-        let has_releases = |series: &Series| {
-            declare_same_name(&series.entries) || !series.latest().types.has_sources
-        };
-        let types = DeclaredTypes::of_protobuf(set.identifying_names());
-        let messages = DeclaredTypes::of_protobuf(set.declared_names());
-        let is_history_of_set = |series: &Series| {
-            has_releases(series) && (series.overlaps(&types) || series.overlaps(&messages))
-        };
-        if series.iter().any(is_history_of_set) {
+        if has_releases_of(set, series) {
             return Ok(false);
         }
-
-        // Import paths do not name a release, so `v1/oven.proto` in the set suggests that `v1/` is none.
-        let entries = || series.iter().flat_map(|series| &series.entries);
-        let numbered = entries().map(|entry| (&entry.label).into()).collect();
-        let names = set.pool().files.iter().map(|file| &*file.name);
-        let in_set: HashSet<_> = names
-            .flat_map(|name| trailing_paths(name).take(MAX_PATH_COMPONENTS))
-            .collect();
-        for file in directory.tree.files_below(&directory.path)? {
-            if in_set.contains(&*file.name) && is_within(file.name.as_ref(), &numbered) {
-                return Ok(true);
-            }
+        let numbered = self.numbered_files(series)?;
+        if !has_any_path(set, &numbered) && !self.has_unnumbered_source_of(set, series)? {
+            return Ok(false);
         }
+        self.ensure_not_saved(set, numbered)?;
+        Ok(true)
+    }
 
-        // The change may have deleted or renamed `v1/`. Unlike an import, `probe/` then still identifies the set.
-        for child in other_entries(directory, entries().map(|entry| &entry.place))? {
-            let other = DeclaredTypes::scan(self.context, &directory.tree.at(child.path))?;
+    /// Lists the files in the entries of all `series`, relative to this directory.
+    fn numbered_files(&self, series: &[Series]) -> Result<Vec<DirectoryFile>> {
+        let entries = series.iter().flat_map(|series| &series.entries);
+        let labels = entries.map(|entry| (&entry.label).into()).collect();
+        let mut files = self.directory.tree.files_below(&self.directory.path)?;
+        files.retain(|file| is_within(file.name.as_ref(), &labels));
+        Ok(files)
+    }
+
+    /// Whether a source outside the `series` identifies the `set`. If a change deletes or renames `v1/`,
+    /// `probe/` still does, but an import does not.
+    fn has_unnumbered_source_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
+        let types = DeclaredTypes::of_protobuf(set.identifying_names());
+        let entries = series.iter().flat_map(|series| &series.entries);
+        for child in other_entries(self.directory, entries.map(|entry| &entry.place))? {
+            let other = DeclaredTypes::scan(self.context, &self.directory.tree.at(child.path))?;
             let is_copy = series.iter().any(|series| series.overlaps(&other));
             if other.has_sources && other.overlaps(&types) && !is_copy {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+
+    /// Fails if one of the `files` is a saved set with a message that the proposed `set` has, and this
+    /// directory's sources lack.
+    ///
+    /// A saved set is only known by its top files, so renaming a service can hide that it is an earlier
+    /// version. But it could also be another API with the same library, so neither reading is safe.
+    fn ensure_not_saved(&self, set: &FileSet, mut files: Vec<DirectoryFile>) -> Result<()> {
+        files.retain(|file| !is_schema(file.name.as_ref()));
+        if files.is_empty() {
+            return Ok(());
+        }
+
+        // A scan only finds top-level types.
+        let sources = DeclaredTypes::scan(self.context, self.directory)?;
+        let pool = set.pool();
+        let messages = pool
+            .messages
+            .iter()
+            .filter(|message| message.parent.is_none());
+        let mut lacking: HashSet<_> = messages.map(|message| &*message.name).collect();
+        lacking.retain(|name| !sources.has_full_name(name));
+
+        let TreePath { tree, path } = self.directory;
+        for file in files {
+            let place = tree.at(path.join(&file.name));
+            if let Some(saved) = PlannedVersion::at(&place, None).read_set(self.context)
+                && saved
+                    .declared_names()
+                    .iter()
+                    .any(|name| lacking.contains(name))
+            {
+                let origin = self.directory.origin();
+                let message = "contains both sources and saved sets of the proposed schema";
+                let help = format!(
+                    "name a saved set, such as `{}`, or the sources: `tree:{}`",
+                    place.origin().argument(),
+                    origin.argument()
+                );
+                return Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help));
+            }
+        }
+        Ok(())
     }
 
     /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.
@@ -271,6 +310,30 @@ impl BaselineDirectory<'_> {
             })
         })
     }
+}
+
+/// Whether one of the `series` holds earlier versions of `set`.
+fn has_releases_of(set: &FileSet, series: &[Series]) -> bool {
+    // A release can predate the set's top files, so all of the set's messages count.
+    let mut names = set.identifying_names();
+    names.extend(set.declared_names());
+    let types = DeclaredTypes::of_protobuf(names);
+
+    // One tree of sources declares each name once, and contains no saved set.
+    series.iter().any(|series| {
+        let are_releases = declare_same_name(&series.entries) || !series.latest().types.has_sources;
+        are_releases && series.overlaps(&types)
+    })
+}
+
+/// Whether a name in `set` is or ends with the path of one of the `files`. Import paths do not name a release,
+/// so `v1/oven.proto` in the set suggests that `v1/` is none.
+fn has_any_path(set: &FileSet, files: &[DirectoryFile]) -> bool {
+    let names = set.pool().files.iter().map(|file| &*file.name);
+    let paths: HashSet<_> = names
+        .flat_map(|name| trailing_paths(name).take(MAX_PATH_COMPONENTS))
+        .collect();
+    files.iter().any(|file| paths.contains(&*file.name))
 }
 
 /// Whether `series` is a history that has only its first version so far.
