@@ -12,7 +12,7 @@ use crate::parallel;
 use crate::registry::{CheckRequest, ComparedVersions, SelectedComparisons, compare_language};
 
 /// Minimum number of independent comparisons that are worth starting threads for.
-pub const MANY_COMPARISONS: usize = 8;
+const MANY_COMPARISONS: usize = 8;
 
 /// Compares the proposed version with the existing versions, which are selected by the registry for
 /// a topic and by the strategy otherwise. Skips unusable versions. If the strategy itself rejects every
@@ -65,6 +65,17 @@ pub fn compare_with_rejections(
     let mut results = compare(context, &request).results;
     results.extend(context.registry.rejections(context.versions(), &request));
     results
+}
+
+/// Compares two usable versions, which a `request` names with [`CheckRequest::only_against`].
+pub fn compare_pair(versions: &ComparedVersions, request: &CheckRequest) -> Vec<ComparisonResult> {
+    match versions {
+        ComparedVersions::Topic(topic) => topic.compare(request).results,
+        ComparedVersions::Files(engines) => request
+            .compared()
+            .map(|existing| compare_files(engines, request, existing))
+            .collect(),
+    }
 }
 
 /// Whether a version has the same schemas as the one before it. Most releases change no schema.

@@ -22,8 +22,8 @@ pub struct CheckContext<'a> {
     pub options: Arc<EngineOptions>,
     /// The root that the user named.
     pub root: Option<String>,
-    pub resolved: ResolvedHistory,
-    pub registry: Box<dyn Registry + 'a>,
+    pub resolved: Arc<ResolvedHistory>,
+    pub registry: Arc<dyn Registry>,
 }
 
 impl<'a> CheckContext<'a> {
@@ -80,7 +80,7 @@ impl<'a> CheckContext<'a> {
             accept_files: &loaded.accept_files,
             loaded,
             root: root.map(str::to_owned),
-            resolved: roots.resolve(history, &options),
+            resolved: Arc::new(roots.resolve(history, &options)),
             registry: select_registry(profile, subject.broker.unwrap_or_default(), live),
             options,
         }
@@ -129,9 +129,8 @@ impl<'a> CheckContext<'a> {
         &self.options.versions[index]
     }
 
-    /// Whether a version can be compared: it was loaded, and has the root if one is needed.
     pub fn is_usable(&self, index: usize) -> bool {
-        self.resolved.errors[index].is_empty()
+        self.resolved.is_usable(index)
     }
 
     pub fn are_usable(&self, indices: OldNew<usize>) -> bool {

@@ -2,10 +2,9 @@
 
 use foldhash::HashSet;
 
-use super::context::CheckContext;
 use super::merge::GroupKey;
 use crate::lang::{AnyViolation, ComparisonResult, Language};
-use crate::model::{Change, Component, DedupKey, Level};
+use crate::model::{Change, Component, DedupKey, Level, LevelPolicy};
 
 /// Equal for the same violation in two comparisons with one existing version.
 ///
@@ -22,11 +21,7 @@ pub struct ViolationKey {
 }
 
 impl ViolationKey {
-    pub fn new(
-        context: &CheckContext<'_>,
-        result: &ComparisonResult,
-        violation: &AnyViolation,
-    ) -> Self {
+    pub fn new(levels: &LevelPolicy, result: &ComparisonResult, violation: &AnyViolation) -> Self {
         let key = GroupKey::new(result, violation);
         Self {
             language: key.language,
@@ -34,17 +29,17 @@ impl ViolationKey {
             dedup_key: key.dedup_key.clone(),
             element: key.element.map(str::to_owned),
             first_change: violation.changes.first().cloned(),
-            level: result.level(context.levels(), violation),
+            level: result.level(levels, violation),
         }
     }
 }
 
 /// Returns the keys of all violations in `results`.
-pub fn keys_of(context: &CheckContext<'_>, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
+pub fn keys_of(levels: &LevelPolicy, results: &[ComparisonResult]) -> HashSet<ViolationKey> {
     let mut keys = HashSet::default();
     for result in results {
         for violation in &result.violations {
-            keys.insert(ViolationKey::new(context, result, violation));
+            keys.insert(ViolationKey::new(levels, result, violation));
         }
     }
     keys

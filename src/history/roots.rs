@@ -42,6 +42,11 @@ pub struct ResolvedHistory {
 }
 
 impl ResolvedHistory {
+    /// Whether a version can be compared: it was loaded, and has the root if one is needed.
+    pub fn is_usable(&self, index: usize) -> bool {
+        self.errors[index].is_empty()
+    }
+
     /// Returns the full name of the root in one version of a topic.
     pub fn root_in(&self, index: usize) -> Option<String> {
         self.versions.topic()?.stored(index, None)?.root_name()

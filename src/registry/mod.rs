@@ -10,6 +10,8 @@ mod verdict;
 pub mod pulsar;
 pub mod confluent;
 
+use std::sync::Arc;
+
 use confluent::{Confluent, LiveResponse};
 pub use locator::{Locator, Topic, is_name};
 use pulsar::Pulsar;
@@ -22,7 +24,7 @@ use crate::model::{Broker, Checker, Finding, Matrix, OldNew, Profile, RejectedCl
 use crate::pip246;
 
 /// A registry's compatibility rules. The default methods describe a check without a registry.
-pub trait Registry: Sync {
+pub trait Registry: Send + Sync {
     /// Returns the verdict on the proposed version, given the results of our own comparisons.
     fn evaluate(
         &self,
@@ -78,17 +80,17 @@ pub enum LiveRegistry<'a> {
 }
 
 /// Returns the live registry, falling back to the profile's registry.
-pub fn select_registry<'a>(
+pub fn select_registry(
     profile: Profile,
     broker: Broker,
-    live: Option<LiveRegistry<'a>>,
-) -> Box<dyn Registry + 'a> {
+    live: Option<LiveRegistry<'_>>,
+) -> Arc<dyn Registry> {
     match (live, profile) {
-        (Some(LiveRegistry::Pulsar(strategy)), _) => Box::new(pulsar::LiveTopic { strategy }),
-        (Some(LiveRegistry::Confluent(response)), _) => Box::new(Confluent::new(response)),
-        (None, Profile::Confluent) => Box::new(Confluent::new(None)),
-        (None, Profile::Pulsar) => Box::new(Pulsar { broker }),
-        (None, _) => Box::new(NoRegistry),
+        (Some(LiveRegistry::Pulsar(strategy)), _) => Arc::new(pulsar::LiveTopic { strategy }),
+        (Some(LiveRegistry::Confluent(response)), _) => Arc::new(Confluent::new(response)),
+        (None, Profile::Confluent) => Arc::new(Confluent::new(None)),
+        (None, Profile::Pulsar) => Arc::new(Pulsar { broker }),
+        (None, _) => Arc::new(NoRegistry),
     }
 }
 

@@ -83,7 +83,8 @@ impl<'a> AuditRow<'a> {
         shared: &mut SharedResults,
     ) {
         // A new violation is reported, so it needs a real comparison that locates it in this pair.
-        let is_known = |results: &mut Vec<_>| keys_of(context, results).is_subset(&self.known);
+        let is_known =
+            |results: &mut Vec<_>| keys_of(context.levels(), results).is_subset(&self.known);
         let results = if let Some(results) = shared.take_if(is_known) {
             relabel(results, indices)
         } else {
@@ -100,7 +101,7 @@ impl<'a> AuditRow<'a> {
         // Keep `known` unchanged across an unusable version, so that its changes are not
         // reported again afterwards.
         let made_earlier = if context.are_usable(indices) {
-            mem::replace(&mut self.known, keys_of(context, &results))
+            mem::replace(&mut self.known, keys_of(context.levels(), &results))
         } else {
             HashSet::default()
         };
@@ -122,7 +123,7 @@ impl<'a> AuditRow<'a> {
     ) {
         let mut violations = mem::take(&mut result.violations);
         violations.retain(|violation| {
-            !made_earlier.contains(&ViolationKey::new(context, &result, violation))
+            !made_earlier.contains(&ViolationKey::new(context.levels(), &result, violation))
         });
         violations.shrink_to_fit();
 

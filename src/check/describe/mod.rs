@@ -35,7 +35,7 @@ const MANY_MESSAGES: usize = 1_000;
 pub struct Describer<'a> {
     context: &'a CheckContext<'a>,
     suppressor: Suppressor<'a>,
-    past_breaks: PastBreaks<'a>,
+    past_breaks: Arc<PastBreaks>,
     set_sources: SetSources,
 }
 
@@ -76,8 +76,6 @@ impl<'a> Describer<'a> {
             let node = &first.main().violation.node;
             parallel::join(|| node.old_location(), || node.new_location());
         }
-
-        self.past_breaks.prepare(groups);
 
         let advice = LazyCell::new(|| Advice::new(context, results));
         let mut findings = Vec::with_capacity(groups.len());
@@ -246,10 +244,8 @@ impl<'a> Describer<'a> {
             };
         }
 
-        match self.past_breaks.introduced_in(group) {
-            Some(index) => {
-                help_for_past_break(group, description, &self.context.version(index).name())
-            }
+        match self.past_breaks.search(group) {
+            Some(search) => help_for_past_break(group, description, search),
             None => description,
         }
     }
@@ -346,7 +342,7 @@ fn files_of_copies(group: &ViolationGroup<'_>, location: Option<&Location>) -> V
     files
 }
 
-/// Replaces the help for a break that an existing version, named `since`, introduced.
+/// Replaces the help if the `search` finds the name of an existing version that introduced the break.
 ///
 /// If `v2` changed a type of `v1` and the proposed `v3` keeps it, the usual advice to change the type
 /// back would break `v2`. The rule's help is only kept if there is an automatic fix, which is known to be
@@ -354,7 +350,7 @@ fn files_of_copies(group: &ViolationGroup<'_>, location: Option<&Location>) -> V
 fn help_for_past_break(
     group: &ViolationGroup<'_>,
     description: Description,
-    since: &str,
+    search: impl FnOnce() -> Option<String> + Send + 'static,
 ) -> Description {
     let mut violations = group.violations();
     let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
@@ -363,11 +359,11 @@ fn help_for_past_break(
         "accept it"
     };
 
-    let help = format!("{way_out}: it was introduced in {since}");
-    if group.main().violation.node.fixable().is_some() {
-        return description.or(help);
-    }
-    description.with_only_help(help)
+    let help = move || search().map(|since| format!("{way_out}: it was introduced in {since}"));
+    let count = 1 + description.alternatives.len();
+    let has_fix = group.main().violation.node.fixable().is_some();
+    let replaced = if has_fix { count..count } else { 0..count };
+    description.with_deferred(replaced, help)
 }
 
 /// Determines whether a fix removes the finding, which requires resolving every violation at the

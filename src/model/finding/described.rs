@@ -1,9 +1,10 @@
 //! Findings. Each finding describes one edit, its level and the versions it affects.
 
 use std::fmt;
-use std::sync::Arc;
+use std::ops::Range;
+use std::sync::{Arc, LazyLock};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::acceptance::{Acceptance, SuppressionKey};
 use super::change::{Change, ChangeKind, Property};
@@ -159,15 +160,25 @@ pub struct Description {
     pub difference: Option<String>,
     /// The effect on values, if no example can demonstrate it.
     pub consequence: Option<String>,
-    /// The suggested action.
-    pub help: String,
+    /// The suggested action. Reports read it through [`Self::actions`].
+    pub(crate) help: String,
     /// Alternative actions. Each is printed on its own line, after `or`.
-    pub alternatives: Vec<String>,
+    pub(crate) alternatives: Vec<String>,
+    pub(crate) deferred: Option<Arc<DeferredAction>>,
     /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
     /// tell whether two names are a rename or a guess.
     pub(crate) changelog_text: Option<String>,
     /// Full names in the message, other than the values of the first change. A changelog does not repeat them.
     pub(crate) mentioned: Vec<String>,
+}
+
+/// An action that is too slow to determine for the many findings whose help a report leaves out.
+#[derive(Debug)]
+pub(crate) struct DeferredAction {
+    /// `None` if the action turns out not to apply.
+    text: LazyLock<Option<String>, Box<dyn FnOnce() -> Option<String> + Send>>,
+    /// The indices of the [actions](Description::actions) whose place it takes.
+    replaced: Range<usize>,
 }
 
 impl Description {
@@ -237,11 +248,34 @@ impl Description {
         self
     }
 
-    /// Returns the help and its alternatives as one sentence.
+    /// Adds a [`DeferredAction`]. Afterwards, actions can only be appended.
+    pub(crate) fn with_deferred(
+        mut self,
+        replaced: Range<usize>,
+        text: impl FnOnce() -> Option<String> + Send + 'static,
+    ) -> Self {
+        let text = LazyLock::new(Box::new(text) as _);
+        self.deferred = Some(Arc::new(DeferredAction { text, replaced }));
+        self
+    }
+
+    /// Returns the suggested action, which can be empty, followed by its alternatives.
+    ///
+    /// If a break only affects older versions, the first call compares some of them, to name the one that
+    /// introduced it. Until then, the description keeps those versions in memory.
+    pub fn actions(&self) -> Vec<&str> {
+        let mut actions = chain([&self.help], &self.alternatives).collect_vec();
+        if let Some(deferred) = &self.deferred
+            && let Some(text) = &*deferred.text
+        {
+            actions.splice(deferred.replaced.clone(), [text]);
+        }
+        actions.into_iter().map(String::as_str).collect()
+    }
+
+    /// Returns the [actions](Self::actions) as one sentence.
     pub fn full_help(&self) -> String {
-        std::iter::once(&self.help)
-            .chain(&self.alternatives)
-            .join("; or ")
+        self.actions().join("; or ")
     }
 
     /// Sets the labels for the old and new source lines.

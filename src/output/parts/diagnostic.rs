@@ -107,7 +107,7 @@ pub fn put_headline<'p>(out: &'p mut Printer, entry: &Entry<'_>) -> &'p mut Prin
         .put(entry.sentence());
 
     // Include the help text for input errors, because they have no rule page to look up.
-    if let (None, Some(help)) = (entry.finding(), entry.help) {
+    if let Some(help) = entry.error_help() {
         out.put("; ").put(help);
     }
     out

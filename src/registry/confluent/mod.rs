@@ -29,16 +29,16 @@ use crate::vfs::{Cache, memoized};
 
 /// A Confluent-compatible registry. Implementations differ, so a live response takes precedence
 /// over our copy of the rules.
-pub struct Confluent<'a> {
-    live: Option<&'a LiveResponse>,
+pub struct Confluent {
+    live: Option<LiveResponse>,
     /// In an audit, the subjects of each version that are already registered.
     known: Cache<usize, Arc<KnownSubjects>>,
 }
 
-impl<'a> Confluent<'a> {
-    pub fn new(live: Option<&'a LiveResponse>) -> Self {
+impl Confluent {
+    pub fn new(live: Option<&LiveResponse>) -> Self {
         Self {
-            live,
+            live: live.cloned(),
             known: Cache::default(),
         }
     }
@@ -86,14 +86,14 @@ impl<'a> Confluent<'a> {
     }
 }
 
-impl Registry for Confluent<'_> {
+impl Registry for Confluent {
     fn evaluate(
         &self,
         versions: &ComparedVersions,
         request: &CheckRequest,
         _compared: &SelectedComparisons,
     ) -> Evaluation {
-        match self.live {
+        match &self.live {
             None if !is_registered(versions, request.proposed) => {
                 self.apply_rules(versions.engines(), request)
             }

@@ -24,7 +24,7 @@ use crate::vfs::RepoPaths;
 pub struct Entry<'a> {
     pub severity: Severity,
     pub message: &'a str,
-    pub help: Option<&'a str>,
+    pub shows_help: bool,
     /// The proposed schema, the invalid input, or the file of a run-level finding. `None` for
     /// notes.
     pub input: Option<&'a Origin>,
@@ -57,9 +57,6 @@ impl<'a> Entry<'a> {
             None => finding.location.as_ref().map(|location| &location.file),
         };
 
-        let help = finding.description.help.as_str();
-        let shows_help = !help.is_empty() && severity != Severity::Accepted;
-
         let location = match &finding.location {
             Some(location) => Some(location),
             // When whole files are compared, a missing location means that the file was deleted.
@@ -73,7 +70,7 @@ impl<'a> Entry<'a> {
         Self {
             severity,
             message: &finding.description.message,
-            help: shows_help.then_some(help),
+            shows_help: severity != Severity::Accepted,
             input,
             location,
             related: &[],
@@ -85,7 +82,7 @@ impl<'a> Entry<'a> {
         Self {
             severity: Severity::Invalid,
             message: &error.message,
-            help: error.help.as_deref(),
+            shows_help: true,
             input: Some(&error.input),
             location: error.location.as_ref(),
             related: &[],
@@ -97,7 +94,7 @@ impl<'a> Entry<'a> {
         Self {
             severity: Severity::Note,
             message,
-            help: None,
+            shows_help: false,
             input: None,
             location: None,
             related: &[],
@@ -228,16 +225,29 @@ impl<'a> Entry<'a> {
         details
     }
 
-    fn help_details(&self) -> Vec<Detail> {
-        let mut details = Vec::new();
-        if let Some(help) = self.help {
-            details.push(Detail::new("help", help));
-            let alternatives = self
-                .finding()
-                .into_iter()
-                .flat_map(|finding| &finding.description.alternatives);
-            details.extend(alternatives.map(|action| Detail::new("help", format!("or {action}"))));
+    /// Returns the help of an input error.
+    pub fn error_help(&self) -> Option<&'a str> {
+        match self.source {
+            EntrySource::Error(error) => error.help.as_deref(),
+            EntrySource::Finding(..) | EntrySource::Note => None,
         }
+    }
+
+    fn help_details(&self) -> Vec<Detail> {
+        let actions = match self.finding() {
+            Some(finding) if self.shows_help => finding.description.actions(),
+            _ => Vec::from_iter(self.error_help()),
+        };
+        let Some((help, alternatives)) = actions.split_first().filter(|(help, _)| !help.is_empty())
+        else {
+            return Vec::new();
+        };
+        let mut details = vec![Detail::new("help", *help)];
+        details.extend(
+            alternatives
+                .iter()
+                .map(|action| Detail::new("help", format!("or {action}"))),
+        );
         details
     }
 
