@@ -36,6 +36,9 @@ pub struct Subject {
     /// Whether harmless additions can be counted instead of listed, which is much faster when there
     /// are thousands.
     pub(crate) is_brief: bool,
+    /// Whether slow help is only determined when it is shown. The report then keeps the compared versions in
+    /// memory, so this is for the only check of a run.
+    pub(crate) defers_help: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
     /// Whether the report includes the details that only an accept file needs.

@@ -244,8 +244,39 @@ impl<'a> Describer<'a> {
             };
         }
 
-        match self.past_breaks.search(group) {
-            Some(search) => help_for_past_break(group, description, search),
+        self.help_for_past_break(group, description)
+    }
+
+    /// Replaces the help for a break that an existing version introduced.
+    ///
+    /// If `v2` changed a type of `v1` and the proposed `v3` keeps it, the usual advice to change the type
+    /// back would break `v2`. The rule's help is only kept if there is an automatic fix, which is known to be
+    /// safe.
+    fn help_for_past_break(
+        &self,
+        group: &ViolationGroup<'_>,
+        description: Description,
+    ) -> Description {
+        let Some(search) = self.past_breaks.search(group) else {
+            return description;
+        };
+        let mut violations = group.violations();
+        let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
+            "use a strategy without `_TRANSITIVE`"
+        } else {
+            "accept it"
+        };
+        let help = move || search().map(|since| format!("{way_out}: it was introduced in {since}"));
+        let has_fix = group.main().violation.node.fixable().is_some();
+
+        if self.context.subject.defers_help {
+            let count = 1 + description.alternatives.len();
+            let replaced = if has_fix { count..count } else { 0..count };
+            return description.with_deferred(replaced, help);
+        }
+        match help() {
+            Some(help) if has_fix => description.or(help),
+            Some(help) => description.with_only_help(help),
             None => description,
         }
     }
@@ -340,30 +371,6 @@ fn files_of_copies(group: &ViolationGroup<'_>, location: Option<&Location>) -> V
         .cloned();
     files.retain(|file| Some(file) != main_file.as_ref());
     files
-}
-
-/// Replaces the help if the `search` finds the name of an existing version that introduced the break.
-///
-/// If `v2` changed a type of `v1` and the proposed `v3` keeps it, the usual advice to change the type
-/// back would break `v2`. The rule's help is only kept if there is an automatic fix, which is known to be
-/// safe.
-fn help_for_past_break(
-    group: &ViolationGroup<'_>,
-    description: Description,
-    search: impl FnOnce() -> Option<String> + Send + 'static,
-) -> Description {
-    let mut violations = group.violations();
-    let way_out = if violations.any(|leveled| leveled.violation.is_rejected_by_server()) {
-        "use a strategy without `_TRANSITIVE`"
-    } else {
-        "accept it"
-    };
-
-    let help = move || search().map(|since| format!("{way_out}: it was introduced in {since}"));
-    let count = 1 + description.alternatives.len();
-    let has_fix = group.main().violation.node.fixable().is_some();
-    let replaced = if has_fix { count..count } else { 0..count };
-    description.with_deferred(replaced, help)
 }
 
 /// Determines whether a fix removes the finding, which requires resolving every violation at the

@@ -2,7 +2,7 @@
 //!
 //! That takes a binary search in which each probe is a full comparison. In a check against hundreds of
 //! releases, the probes for all findings take longer than the check's own comparisons, and the text report shows
-//! the help of only a few. So a search waits until its help is read, and shares ownership of what it compares.
+//! the help of only a few. So a search can wait until its help is read, and shares ownership of what it compares.
 
 use std::sync::Arc;
 
@@ -38,7 +38,7 @@ impl PastBreaks {
     }
 
     /// Prepares the search for the name of the existing version that first had the group's main violation.
-    /// Either step gives `None` if the proposed version introduced it.
+    /// Returns `None` if no search is needed. The search returns `None` if the proposed version introduced it.
     pub fn search(
         self: &Arc<Self>,
         group: &ViolationGroup<'_>,

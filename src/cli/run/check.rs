@@ -60,6 +60,7 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
         purpose,
         progress,
         template: template(args, purpose),
+        may_defer_help: false,
         reported_files: HashSet::default(),
     };
 
@@ -106,12 +107,16 @@ struct ProjectChecker<'a> {
     purpose: Purpose,
     progress: &'a Progress,
     template: Subject,
+    /// Whether the run has one project, and checks it once.
+    may_defer_help: bool,
     /// Changed settings files that were already reported for an earlier project.
     reported_files: HashSet<String>,
 }
 
 impl ProjectChecker<'_> {
     fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
+        self.may_defer_help = self.purpose == Purpose::Report && projects.len() == 1;
+
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
         for project in projects {
@@ -162,7 +167,10 @@ impl ProjectChecker<'_> {
         selection: &Selection,
         settings_file: Option<&SettingsFile>,
     ) -> anyhow::Result<CheckReport> {
-        let subjects = selection.to_check().map_err(Error::msg)?;
+        let mut subjects = selection.to_check().map_err(Error::msg)?;
+        if let [only] = &mut subjects[..] {
+            only.defers_help = self.may_defer_help;
+        }
         self.args.comparison.reading.ensure_registry_is_used(
             subjects.iter().flat_map(|subject| subject.inputs.sources()),
         )?;

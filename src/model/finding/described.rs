@@ -160,10 +160,11 @@ pub struct Description {
     pub difference: Option<String>,
     /// The effect on values, if no example can demonstrate it.
     pub consequence: Option<String>,
-    /// The suggested action. Reports read it through [`Self::actions`].
-    pub(crate) help: String,
+    /// The suggested action.
+    pub help: String,
     /// Alternative actions. Each is printed on its own line, after `or`.
-    pub(crate) alternatives: Vec<String>,
+    pub alternatives: Vec<String>,
+    /// Only set by the command line. Reports must therefore read the help through [`Self::actions`].
     pub(crate) deferred: Option<Arc<DeferredAction>>,
     /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
     /// tell whether two names are a rename or a guess.
@@ -261,9 +262,8 @@ impl Description {
 
     /// Returns the suggested action, which can be empty, followed by its alternatives.
     ///
-    /// If a break only affects older versions, the first call compares some of them, to name the one that
-    /// introduced it. Until then, the description keeps those versions in memory.
-    pub fn actions(&self) -> Vec<&str> {
+    /// The first call can be slow, because it determines the [`DeferredAction`].
+    pub(crate) fn actions(&self) -> Vec<&str> {
         let mut actions = chain([&self.help], &self.alternatives).collect_vec();
         if let Some(deferred) = &self.deferred
             && let Some(text) = &*deferred.text
@@ -273,7 +273,7 @@ impl Description {
         actions.into_iter().map(String::as_str).collect()
     }
 
-    /// Returns the [actions](Self::actions) as one sentence.
+    /// Returns the help and its alternatives as one sentence.
     pub fn full_help(&self) -> String {
         self.actions().join("; or ")
     }
