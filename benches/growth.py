@@ -68,6 +68,13 @@ CURVES = {
         lambda repository: ["check", repository, "--against", "git:v*", "--no-config", *FULL],
         exits=(COMPATIBLE, INCOMPATIBLE),
     ),
+    "old-breaks": Curve(
+        "releases of 30 files that each break another field, `check` against all tags",
+        (100, 200, 400),
+        histories.old_breaks,
+        lambda repository: ["check", repository, "--against", "git:v*", "--no-config", *FULL],
+        exits=(INCOMPATIBLE,),
+    ),
     "commits": Curve(
         "commits to other schemas, transitive `check` of one edit among 1,000 files; CPU time without git's",
         (100, 1000),
@@ -149,14 +156,14 @@ def follow(name, curve, options):
         while len(samples) < options.runs and None not in samples:
             samples.append(measure.run(command, curve.exits, options.patience))
         if None in samples:
-            print(f"{name:8} {size:7,}  more than {options.patience:g} s", flush=True)
+            print(f"{name:10} {size:7,}  more than {options.patience:g} s", flush=True)
             found.append((units, None))
             break
         sample = measure.combined(samples, min)
         if curve.without_git:
             sample = sample._replace(seconds=min(measure.own_seconds(command) for _ in samples))
         print(
-            f"{name:8} {size:7,}  {sample.seconds:8.3f} s  {sample.processors:8.2f} s CPU  {sample.memory:7.1f} MiB  "
+            f"{name:10} {size:7,}  {sample.seconds:8.3f} s  {sample.processors:8.2f} s CPU  {sample.memory:7.1f} MiB  "
             f"{sample.seconds / units * 1e6:8.2f} µs for each of {units:,}"
             f"{'  work limit exceeded' if sample.status == UNDECIDED else ''}",
             flush=True,

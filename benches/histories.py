@@ -138,7 +138,28 @@ def releases(count, messages=60):
         return head(body)
 
     edit = {"growth.proto": file(count - 1) + message("Added", 1, 0)}
-    (directory,) = repository("releases", ({"growth.proto": file(at)} for at in range(count)), edit)
+    return tagged(*repository("releases", ({"growth.proto": file(at)} for at in range(count)), edit))
+
+
+def old_breaks(count, files=30, messages=10):
+    """A repository with a tag on each commit, and an uncommitted addition. Each release retypes another field."""
+
+    def file(at, release):
+        body = ""
+        for inner in range(messages):
+            # The releases take turns among the files, then among their messages, and then among two fields.
+            turns = ((field * messages + inner) * files + at for field in range(2))
+            kinds = ("string" if turn < release else "int32" for turn in turns)
+            body += message(f"M{at}x{inner}", 8, 0, "".join(f"  {kind} g{n} = {n};\n" for n, kind in enumerate(kinds, 20)))
+        return {f"f{at}x.proto": head(body)}
+
+    first = {path: source for at in range(files) for path, source in file(at, 0).items()}
+    later = (file((release - 1) % files, release) for release in range(1, count))
+    return tagged(*repository("old-breaks", [first, *later], {"added.proto": head(message("Added", 1, 0))}))
+
+
+def tagged(directory):
+    """Tags each commit of a repository as a release."""
     commits = subprocess.check_output(["git", "-C", directory, "rev-list", "--reverse", "main"], text=True).split()
     tags = "".join(f"create refs/tags/v1.{at} {commit}\n" for at, commit in enumerate(commits))
     subprocess.run(["git", "-C", directory, "update-ref", "--stdin"], input=tags, text=True, check=True)
