@@ -116,7 +116,7 @@ fn print_warnings(out: &mut Printer, section: &ReportSection<'_>) {
             .finding()
             .map(|finding| finding.description.full_help());
         if help == previous_help {
-            entry.shows_help = false;
+            entry.hides_help = true;
         }
         diagnostic::print_brief(out, &entry);
         previous_help = help;

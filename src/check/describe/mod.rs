@@ -257,7 +257,7 @@ impl<'a> Describer<'a> {
         group: &ViolationGroup<'_>,
         description: Description,
     ) -> Description {
-        let Some(search) = self.past_breaks.search(group) else {
+        let Some(search) = self.past_breaks.prepare_search(group) else {
             return description;
         };
         let mut violations = group.violations();

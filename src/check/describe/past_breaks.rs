@@ -39,7 +39,7 @@ impl PastBreaks {
 
     /// Prepares the search for the name of the existing version that first had the group's main violation.
     /// Returns `None` if no search is needed. The search returns `None` if the proposed version introduced it.
-    pub fn search(
+    pub fn prepare_search(
         self: &Arc<Self>,
         group: &ViolationGroup<'_>,
     ) -> Option<impl FnOnce() -> Option<String> + use<>> {

@@ -164,7 +164,8 @@ pub struct Description {
     pub help: String,
     /// Alternative actions. Each is printed on its own line, after `or`.
     pub alternatives: Vec<String>,
-    /// Only set by the command line. Reports must therefore read the help through [`Self::actions`].
+    /// An action that may still change `help` and `alternatives`, so `output` must read those through
+    /// [`Self::actions`]. Never set in a report from the public API.
     pub(crate) deferred: Option<Arc<DeferredAction>>,
     /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
     /// tell whether two names are a rename or a guess.

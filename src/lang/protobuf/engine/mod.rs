@@ -346,20 +346,13 @@ fn files_of_types(matching: &Matching<'_>) -> impl Iterator<Item = OldNew<FileId
 ///
 /// These files count as imports. But compilers never break them, so a break is the project's edit of a vendored
 /// copy. Compilers do break `descriptor.proto` and the files that extend or use it, none of which is proto3.
-fn copies_of_standard_types(sets: OldNew<&FileSet>) -> Vec<OldNew<FileId>> {
-    let mut pairs = Vec::new();
-    for new in sets.new.pool().file_ids() {
-        let file = &sets.new.pool()[new];
-        let is_copy = file.is_from_compiler() && !file.is_bundled && file.edition == PROTO3;
-        if is_copy
-            && !sets.new.is_own(new)
-            && !sets.new.is_excluded(new)
-            && let Some(old) = sets.old.pool().file_named(&file.name)
-        {
-            pairs.push(OldNew { old, new });
-        }
-    }
-    pairs
+fn copies_of_standard_types(sets: OldNew<&FileSet>) -> impl Iterator<Item = OldNew<FileId>> {
+    let names = sets.new.standard_files.iter();
+    let pairs =
+        names.filter_map(move |name| sets.map(|files| files.pool().file_named(name)).both());
+    pairs.filter(move |ids| {
+        sets.new.pool()[ids.new].edition == PROTO3 && !sets.new.is_excluded(ids.new)
+    })
 }
 
 fn size(files: &FileSet) -> SchemaSize {

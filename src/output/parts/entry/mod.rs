@@ -24,7 +24,7 @@ use crate::vfs::RepoPaths;
 pub struct Entry<'a> {
     pub severity: Severity,
     pub message: &'a str,
-    pub shows_help: bool,
+    pub hides_help: bool,
     /// The proposed schema, the invalid input, or the file of a run-level finding. `None` for
     /// notes.
     pub input: Option<&'a Origin>,
@@ -70,7 +70,7 @@ impl<'a> Entry<'a> {
         Self {
             severity,
             message: &finding.description.message,
-            shows_help: severity != Severity::Accepted,
+            hides_help: severity == Severity::Accepted,
             input,
             location,
             related: &[],
@@ -82,7 +82,7 @@ impl<'a> Entry<'a> {
         Self {
             severity: Severity::Invalid,
             message: &error.message,
-            shows_help: true,
+            hides_help: false,
             input: Some(&error.input),
             location: error.location.as_ref(),
             related: &[],
@@ -94,7 +94,7 @@ impl<'a> Entry<'a> {
         Self {
             severity: Severity::Note,
             message,
-            shows_help: false,
+            hides_help: false,
             input: None,
             location: None,
             related: &[],
@@ -235,19 +235,18 @@ impl<'a> Entry<'a> {
 
     fn help_details(&self) -> Vec<Detail> {
         let actions = match self.finding() {
-            Some(finding) if self.shows_help => finding.description.actions(),
-            _ => Vec::from_iter(self.error_help()),
+            _ if self.hides_help => Vec::new(),
+            Some(finding) => finding.description.actions(),
+            None => Vec::from_iter(self.error_help()),
         };
-        let Some((help, alternatives)) = actions.split_first().filter(|(help, _)| !help.is_empty())
-        else {
-            return Vec::new();
-        };
-        let mut details = vec![Detail::new("help", *help)];
-        details.extend(
-            alternatives
-                .iter()
-                .map(|action| Detail::new("help", format!("or {action}"))),
-        );
+        let mut details = Vec::new();
+        if let [help, alternatives @ ..] = &actions[..]
+            && !help.is_empty()
+        {
+            details.push(Detail::new("help", *help));
+            let or = |action| Detail::new("help", format!("or {action}"));
+            details.extend(alternatives.iter().map(or));
+        }
         details
     }
 

@@ -7,8 +7,8 @@ use itertools::{Itertools, iproduct};
 
 use super::entries::{note_on_other_files, notes_on_unnumbered, other_entries, plan_entry};
 use super::layout::{
-    DeclaredTypes, Intent, NAMING_HELP, Series, declare_same_name, is_hidden_or_document,
-    is_within, naming_error,
+    DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name,
+    is_hidden_or_document, is_within, naming_error,
 };
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
@@ -148,17 +148,22 @@ impl BaselineDirectory<'_> {
         if has_releases_of(set, series) {
             return Ok(false);
         }
-        let numbered = self.numbered_files(series)?;
-        if !has_any_path(set, &numbered) && !self.has_unnumbered_source_of(set, series)? {
+        let entries = || series.iter().flat_map(|series| &series.entries);
+        let numbered = self.files_in(entries())?;
+        if !has_file_among(set, &numbered) && !self.has_unnumbered_source_of(set, series)? {
             return Ok(false);
         }
-        self.ensure_not_saved(set, numbered)?;
+        // A set beside its sources, such as `v1/descriptor.pb` for a proxy, is no saved version.
+        let saved = self.files_in(entries().filter(|entry| !entry.types.has_sources))?;
+        self.ensure_no_version_of(set, &saved)?;
         Ok(true)
     }
 
-    /// Lists the files in the entries of all `series`, relative to this directory.
-    fn numbered_files(&self, series: &[Series]) -> Result<Vec<DirectoryFile>> {
-        let entries = series.iter().flat_map(|series| &series.entries);
+    /// Lists the files in the `entries`, relative to this directory.
+    fn files_in<'e>(
+        &self,
+        entries: impl Iterator<Item = &'e VersionEntry>,
+    ) -> Result<Vec<DirectoryFile>> {
         let labels = entries.map(|entry| (&entry.label).into()).collect();
         let mut files = self.directory.tree.files_below(&self.directory.path)?;
         files.retain(|file| is_within(file.name.as_ref(), &labels));
@@ -185,8 +190,7 @@ impl BaselineDirectory<'_> {
     ///
     /// A saved set is only known by its top files, so renaming a service can hide that it is an earlier
     /// version. But it could also be another API with the same library, so neither reading is safe.
-    fn ensure_not_saved(&self, set: &FileSet, mut files: Vec<DirectoryFile>) -> Result<()> {
-        files.retain(|file| !is_schema(file.name.as_ref()));
+    fn ensure_no_version_of(&self, set: &FileSet, files: &[DirectoryFile]) -> Result<()> {
         if files.is_empty() {
             return Ok(());
         }
@@ -328,7 +332,7 @@ fn has_releases_of(set: &FileSet, series: &[Series]) -> bool {
 
 /// Whether a name in `set` is or ends with the path of one of the `files`. Import paths do not name a release,
 /// so `v1/oven.proto` in the set suggests that `v1/` is none.
-fn has_any_path(set: &FileSet, files: &[DirectoryFile]) -> bool {
+fn has_file_among(set: &FileSet, files: &[DirectoryFile]) -> bool {
     let names = set.pool().files.iter().map(|file| &*file.name);
     let paths: HashSet<_> = names
         .flat_map(|name| trailing_paths(name).take(MAX_PATH_COMPONENTS))

@@ -22,8 +22,8 @@ const BUF_IS_IMPORT: u32 = 1;
 /// The first byte of a descriptor set, which is the tag of the `file` field.
 const FILE_TAG: u8 = 0x0a;
 
-/// Decodes and links a descriptor set. Every file belongs to the input, except for [imports](own_file_names).
-/// Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
+/// Decodes and links a descriptor set. Every file belongs to the input, except for [imports](unmarked_names)
+/// and [standard files](split_off_standard_files). Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
 ///
 /// # Errors
 ///
@@ -41,7 +41,8 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         .collect();
     mark_missing_option_files(&mut declarations, &descriptors);
     add_bundled_imports(&mut declarations, &descriptors);
-    let own_names = own_file_names(&descriptors, &bytes);
+    let (own_names, standard_names) =
+        split_off_standard_files(unmarked_names(&descriptors, &bytes));
     // The linker only needs the declarations, so free the descriptors before linking.
     drop(descriptors);
 
@@ -50,6 +51,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let (pool, link_errors) = link(declarations, root_file);
 
     let mut files = FileSet::new(pool, &own_names);
+    files.standard_files = standard_names;
     files.may_include_libraries = !is_buf_image(&bytes);
     files.source_info = Some(SourceInfo::new(bytes));
     files.is_tree = true;
@@ -116,13 +118,9 @@ fn is_buf_image(encoded_set: &[u8]) -> bool {
     bytes_fields(encoded_set, set::FILE).any(|file| is_message_with_field(file, BUF_IMAGE_FILE))
 }
 
-/// Returns the names of the files that are not known to be imports. `descriptors` must be decoded from
+/// Returns the names of the files that buf did not mark as imports. `descriptors` must be decoded from
 /// `encoded_set`.
-///
-/// buf marks its imports, but `protoc` does not, so Protobuf's standard files are recognized by name. If they
-/// counted as own files, a field that switches from `Int64Value` to `Any` would look like a rename of
-/// `wrappers.proto` to `any.proto`. A set that has nothing else is about those files, so it keeps them.
-fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
+fn unmarked_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
     let encoded_files = bytes_fields(encoded_set, set::FILE);
 
     let mut names = Vec::new();
@@ -131,12 +129,20 @@ fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
             names.push(Arc::from(&*file.name));
         }
     }
-
-    let is_from_project = |name: &Arc<str>| compiler::bundled(name).is_none();
-    if names.iter().any(is_from_project) {
-        names.retain(is_from_project);
-    }
     names
+}
+
+/// Splits `names` into those of the project's files, and those of Protobuf's standard files.
+///
+/// `protoc` does not mark its imports. If the standard files counted as the project's, a field that switches from
+/// `Int64Value` to `Any` would look like a rename of `wrappers.proto` to `any.proto`. A set that has nothing else
+/// is about those files, so it keeps them.
+fn split_off_standard_files(names: Vec<Arc<str>>) -> (Vec<Arc<str>>, Vec<Arc<str>>) {
+    let is_from_project = |name: &Arc<str>| compiler::bundled(name).is_none();
+    let has_nothing_else = !names.iter().any(is_from_project);
+    names
+        .into_iter()
+        .partition(|name| has_nothing_else || is_from_project(name))
 }
 
 /// Whether buf marked the file as an import. If the flag is repeated, the last value wins.

@@ -48,6 +48,9 @@ pub struct FileSet {
     pub(super) source_info: Option<SourceInfo>,
     /// Whether the input is a descriptor set that does not mark its imports, so that they count as own files.
     pub(super) may_include_libraries: bool,
+    /// The names of Protobuf's standard files in a descriptor set, unless it marks them as imports. They are not
+    /// own files, but the project may have vendored them.
+    pub standard_files: Vec<Arc<str>>,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
     /// All excluded files, including imports.
