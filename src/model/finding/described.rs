@@ -174,11 +174,13 @@ pub struct Description {
     pub(crate) mentioned: Vec<String>,
 }
 
+type Deferred<T> = LazyLock<T, Box<dyn FnOnce() -> T + Send>>;
+
 /// An action that is too slow to determine for the many findings whose help a report leaves out.
 #[derive(Debug)]
 pub(crate) struct DeferredAction {
     /// `None` if the action turns out not to apply.
-    text: LazyLock<Option<String>, Box<dyn FnOnce() -> Option<String> + Send>>,
+    text: Deferred<Option<String>>,
     /// The indices of the [actions](Description::actions) whose place it takes.
     replaced: Range<usize>,
 }

@@ -23,7 +23,8 @@ const BUF_IS_IMPORT: u32 = 1;
 const FILE_TAG: u8 = 0x0a;
 
 /// Decodes and links a descriptor set. Every file belongs to the input, except for [imports](unmarked_names)
-/// and [standard files](split_off_standard_files). Any of the [`OPTION_FILES`] and the [bundled](compiler::bundled()) files can be absent.
+/// and [standard files](split_off_standard_files). Any of the [`OPTION_FILES`] and the
+/// [bundled](compiler::bundled()) files can be absent.
 ///
 /// # Errors
 ///
