@@ -42,8 +42,8 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         .collect();
     mark_missing_option_files(&mut declarations, &descriptors);
     add_bundled_imports(&mut declarations, &descriptors);
-    let (own_names, standard_names) =
-        split_off_standard_files(unmarked_names(&descriptors, &bytes));
+    let mut own_names = unmarked_names(&descriptors, &bytes);
+    let standard_names = split_off_standard_files(&mut own_names);
     // The linker only needs the declarations, so free the descriptors before linking.
     drop(descriptors);
 
@@ -133,17 +133,17 @@ fn unmarked_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
     names
 }
 
-/// Splits `names` into those of the project's files, and those of Protobuf's standard files.
+/// Removes Protobuf's standard files from `names`, and returns them.
 ///
 /// `protoc` does not mark its imports. If the standard files counted as the project's, a field that switches from
 /// `Int64Value` to `Any` would look like a rename of `wrappers.proto` to `any.proto`. A set that has nothing else
 /// is about those files, so it keeps them.
-fn split_off_standard_files(names: Vec<Arc<str>>) -> (Vec<Arc<str>>, Vec<Arc<str>>) {
-    let is_from_project = |name: &Arc<str>| compiler::bundled(name).is_none();
-    let has_nothing_else = !names.iter().any(is_from_project);
-    names
-        .into_iter()
-        .partition(|name| has_nothing_else || is_from_project(name))
+fn split_off_standard_files(names: &mut Vec<Arc<str>>) -> Vec<Arc<str>> {
+    let is_standard = |name: &Arc<str>| compiler::bundled(name).is_some();
+    if names.iter().all(is_standard) {
+        return Vec::new();
+    }
+    names.extract_if(.., |name| is_standard(name)).collect()
 }
 
 /// Whether buf marked the file as an import. If the flag is repeated, the last value wins.
