@@ -200,6 +200,12 @@ impl<'a> ViolationGroup<'a> {
         self.violations().any(|leveled| leveled.blocks_deployment)
     }
 
+    /// Whether the finding is about the proposed version alone, or about its difference from the latest one.
+    pub fn affects_latest(&self) -> bool {
+        let mut results = self.shown_violations().map(|leveled| leveled.result);
+        results.any(|result| result.existing.is_none() || result.is_latest())
+    }
+
     /// Returns the change class shared by all of the group's errors and warnings, if any. Registry
     /// rejections have no class, so an `[[allow]]` entry for a class never overrides the registry's
     /// verdict.

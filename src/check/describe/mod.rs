@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use advice::Advice;
 use itertools::Itertools;
-use past_breaks::{PastBreaks, affects_latest};
+use past_breaks::PastBreaks;
 use set_sources::SetSources;
 
 use super::allowed_paths::AllowedPaths;
@@ -207,7 +207,7 @@ impl<'a> Describer<'a> {
             .violations()
             .any(|leveled| leveled.violation.blames_existing);
         if is_fault_of_existing {
-            if !affects_latest(group) {
+            if !group.affects_latest() {
                 let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
                 return description.with_only_help(help);
             }
@@ -267,18 +267,15 @@ impl<'a> Describer<'a> {
             "accept it"
         };
         let help = move || search().map(|since| format!("{way_out}: it was introduced in {since}"));
-        let has_fix = group.main().violation.node.fixable().is_some();
 
+        let has_fix = group.main().violation.node.fixable().is_some();
+        let count = description.actions().len();
+        let replaced = if has_fix { count..count } else { 0..count };
+        let description = description.with_deferred(replaced, help);
         if self.context.subject.defers_help {
-            let count = 1 + description.alternatives.len();
-            let replaced = if has_fix { count..count } else { 0..count };
-            return description.with_deferred(replaced, help);
+            return description;
         }
-        match help() {
-            Some(help) if has_fix => description.or(help),
-            Some(help) => description.with_only_help(help),
-            None => description,
-        }
+        description.resolve_deferred()
     }
 
     /// Describes where and how a violation affects one existing version.

@@ -45,7 +45,7 @@ impl PastBreaks {
     ) -> Option<impl FnOnce() -> Option<String> + use<>> {
         let (options, main) = (self.history.versions.options(), group.main());
         // File-level violations already have version-specific help.
-        if affects_latest(group) || main.violation.node.element().is_file_level {
+        if group.affects_latest() || main.violation.node.element().is_file_level {
             return None;
         }
         // Against a found version, old breaks were already left out, so the branch added this violation.
@@ -85,10 +85,4 @@ impl PastBreaks {
             Arc::new(keys_of(&versions.options().levels, &results))
         })
     }
-}
-
-/// Whether a finding is about the proposed version alone, or about its difference from the latest one.
-pub fn affects_latest(group: &ViolationGroup<'_>) -> bool {
-    let mut results = group.shown_violations().map(|leveled| leveled.result);
-    results.any(|result| result.existing.is_none() || result.is_latest())
 }

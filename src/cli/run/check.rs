@@ -55,18 +55,19 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
 }
 
 fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> anyhow::Result<Run> {
-    let mut checker = ProjectChecker {
-        args,
-        purpose,
-        progress,
-        template: template(args, purpose),
-        may_defer_help: false,
-        reported_files: HashSet::default(),
-    };
-
-    let mut run = match projects::split(&args.proposed, &args.comparison, &checker.template.inputs)
-    {
-        Ok(projects) => checker.check_all(projects)?,
+    let template = template(args, purpose);
+    let mut run = match projects::split(&args.proposed, &args.comparison, &template.inputs) {
+        Ok(projects) => {
+            let mut checker = ProjectChecker {
+                args,
+                purpose,
+                progress,
+                template,
+                may_defer_help: purpose == Purpose::Report && projects.len() == 1,
+                reported_files: HashSet::default(),
+            };
+            checker.check_all(projects)?
+        }
         Err(error) => Run {
             report: CheckReport::failed(error),
             accept_directories: Vec::new(),
@@ -115,8 +116,6 @@ struct ProjectChecker<'a> {
 
 impl ProjectChecker<'_> {
     fn check_all(&mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
-        self.may_defer_help = self.purpose == Purpose::Report && projects.len() == 1;
-
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
         for project in projects {

@@ -263,6 +263,14 @@ impl Description {
         self
     }
 
+    /// Determines the [`DeferredAction`] now, and stores the result in `help` and `alternatives`.
+    pub(crate) fn resolve_deferred(mut self) -> Self {
+        self.alternatives = self.actions().into_iter().map_into().collect();
+        self.help = self.alternatives.remove(0);
+        self.deferred = None;
+        self
+    }
+
     /// Returns the suggested action, which can be empty, followed by its alternatives.
     ///
     /// The first call can be slow, because it determines the [`DeferredAction`].
