@@ -11,8 +11,9 @@ use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections, accept_command, rejected_clients};
 use super::compare::compare;
 use super::context::CheckContext;
-use super::describe::Describer;
+use super::describe::{Describer, note_on_partial_set};
 use super::merge::{ViolationGroup, merge};
+use super::old_breaks::note_on_old_reuse;
 use super::progress::Progress;
 use super::subject::Subject;
 use super::{found_versions, summary, validate};
@@ -182,13 +183,14 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     results.extend(validate::uncompared(context, &request, &mut diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
+    let rollout = Rollout::from_results(&results);
     let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
+    diagnostics.extend(note_on_old_reuse(context, rollout));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
     let summary = summary::for_check(context, &results, &findings, &evaluation, &diagnostics);
-    let rollout = Rollout::from_results(&results);
     // A schema that the baseline lacks is not new if it was compared with an earlier commit.
     let is_new = context.history.is_new() && all.comparisons.is_empty();
     CheckResult {
@@ -354,6 +356,7 @@ fn findings(
         }
     }
 
+    diagnostics.extend(note_on_partial_set(context, listed).map(Diagnostic::note));
     describer.findings(request.proposed, results, listed)
 }
 

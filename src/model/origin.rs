@@ -81,6 +81,11 @@ impl Origin {
         matches!(self, Self::Staged(_) | Self::Commit { .. })
     }
 
+    /// Returns the path in a commit or the git index, unless it denotes the whole repository.
+    pub(crate) fn path_in_git(&self) -> Option<&str> {
+        (self.is_in_git() && !self.path().is_empty()).then(|| self.path())
+    }
+
     /// Returns the origin of a file in this directory.
     pub(crate) fn join(&self, name: &Path) -> Self {
         let mut joined = self.clone();

@@ -1,11 +1,15 @@
 //! One change gets one verdict, whether its two sides are sources or descriptor sets.
 //!
 //! Each edit is made to each file of a layout, on a branch. Every command with a set must then give the exit
-//! code, the errors and the warnings that the sources get.
+//! code, the errors and the warnings that the sources get. That also holds if the sets have a dependency that
+//! the sources lack.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
+use std::path::Path;
 
+use prost_reflect::prost::{Message, encoding};
+use prost_reflect::prost_types::FileDescriptorSet;
 use serde_json::Value;
 
 use crate::support::scratch::Scratch;
@@ -39,6 +43,24 @@ const STANDARD_TYPE: &str = r#"
     message NAMECount { google.protobuf.Int64Value count = 1; }
 "#;
 
+/// The path and text of a file that the build downloads, so that it is in the sets, but not in the repository.
+const DEPENDENCY: (&str, &str) = (
+    "atlas/types.proto",
+    r#"
+    syntax = "proto3";
+    package atlas;
+    message Day { int32 year = 1; }
+    enum Weekday { WEEKDAY_UNSPECIFIED = 0; MONDAY = 1; }
+    message Job { string name = 1; }
+    "#,
+);
+
+const USES_OF_DEPENDENCY: &str = r#"
+    import "atlas/types.proto";
+    message Plan { atlas.Day day = 1; atlas.Weekday weekday = 2; repeated atlas.Weekday breaks = 3; }
+    service Planner { rpc Run(Plan) returns (atlas.Job); }
+"#;
+
 struct Edit {
     /// The new text of the file, or `None` to delete it.
     apply: fn(&str) -> Option<String>,
@@ -61,6 +83,37 @@ const EDITS: [Edit; 4] = [
     },
     Edit {
         apply: |_| None,
+        exit: 1,
+    },
+];
+
+const EDITS_WITH_DEPENDENCY: [Edit; 7] = [
+    Edit {
+        apply: |text| Some(text.replace("= 3;", "= 3; atlas.Day end = 4; atlas.Weekday last = 5;")),
+        exit: 0,
+    },
+    Edit {
+        apply: |text| Some(text.replace("string id", "int64 id")),
+        exit: 1,
+    },
+    Edit {
+        apply: |text| Some(text.replace("atlas.Day", "repeated atlas.Day")),
+        exit: 1,
+    },
+    Edit {
+        apply: |text| Some(text.replace("; atlas.Weekday", "; repeated atlas.Weekday")),
+        exit: 1,
+    },
+    Edit {
+        apply: |text| Some(text.replace("repeated atlas.Weekday", "atlas.Weekday")),
+        exit: 1,
+    },
+    Edit {
+        apply: |text| Some(text.replace("weekday = 2", "weekday = 4")),
+        exit: 1,
+    },
+    Edit {
+        apply: |text| Some(text.replace("(atlas.Job)", "(stream atlas.Job)")),
         exit: 1,
     },
 ];
@@ -96,29 +149,64 @@ fn a_file_named_like_a_version() {
     check_layout(&[("v1.proto", "kiln"), ("ping.proto", "probe")]);
 }
 
+#[test]
+fn a_dependency_that_the_sources_lack() {
+    let layout = [("kiln/oven.proto", "kiln")];
+    for edit in &EDITS_WITH_DEPENDENCY {
+        let scratch = repository(&layout, "kiln/oven.proto", USES_OF_DEPENDENCY, edit);
+        // As the baseline of sources, a set from `protoc` cannot tell a dependency from a deleted file.
+        convert_to_image(&scratch.path.join("old.binpb"));
+        assert_one_verdict(&scratch, edit.exit);
+    }
+}
+
 fn check_layout(layout: &[SourceFile]) {
     for (target, _) in layout {
         for edit in &EDITS {
-            let scratch = repository(layout, target, edit);
-            let expected = Verdict::of(&scratch, REFERENCE);
-            let place = scratch.path.display();
-            assert_eq!(expected.exit, Some(edit.exit), "in {place}");
-
-            for command in COMMANDS_WITH_SETS {
-                let verdict = Verdict::of(&scratch, command);
-                assert_eq!(verdict, expected, "`{command}` in {place}");
-            }
+            let scratch = repository(layout, target, STANDARD_TYPE, edit);
+            assert_one_verdict(&scratch, edit.exit);
         }
     }
 }
 
-/// Commits the `layout` on `main`, and the `edit` of its file `target` on a branch. Saves both sides in the
-/// forms that [`COMMANDS_WITH_SETS`] need.
-fn repository(layout: &[SourceFile], target: &str, edit: &Edit) -> Scratch {
+fn assert_one_verdict(scratch: &Scratch, exit: i32) {
+    let expected = Verdict::of(scratch, REFERENCE);
+    let place = scratch.path.display();
+    assert_eq!(expected.exit, Some(exit), "in {place}");
+
+    for command in COMMANDS_WITH_SETS {
+        let verdict = Verdict::of(scratch, command);
+        assert_eq!(verdict, expected, "`{command}` in {place}");
+    }
+}
+
+/// Marks the [`DEPENDENCY`] in a set as an import, as `buf build` does. See `ImageFileExtension` in
+/// <https://buf.build/docs/reference/images/>.
+fn convert_to_image(path: &Path) {
+    const SET_FILE: u32 = 1;
+    const BUF_EXTENSION: u32 = 8042;
+    const IS_IMPORT: u32 = 1;
+
+    let set = FileDescriptorSet::decode(&*fs::read(path).expect("a set")).expect("a valid set");
+    let mut image = Vec::new();
+    for file in set.file {
+        let mut extension = Vec::new();
+        encoding::bool::encode(IS_IMPORT, &(file.name() == DEPENDENCY.0), &mut extension);
+        let mut encoded = file.encode_to_vec();
+        encoding::bytes::encode(BUF_EXTENSION, &extension, &mut encoded);
+        encoding::bytes::encode(SET_FILE, &encoded, &mut image);
+    }
+    fs::write(path, image).expect("an image");
+}
+
+/// Commits the `layout` on `main`, with `extra` text in its file `target`, and the `edit` of that file on a
+/// branch. Saves both sides in the forms that [`COMMANDS_WITH_SETS`] need.
+fn repository(layout: &[SourceFile], target: &str, extra: &str, edit: &Edit) -> Scratch {
     let scratch = Scratch::with_repository();
+    scratch.write(&format!("downloads/{}", DEPENDENCY.0), DEPENDENCY.1);
     let mut paths = Vec::new();
     for (index, &(path, package)) in layout.iter().enumerate() {
-        let extra = if path == target { STANDARD_TYPE } else { "" };
+        let extra = if path == target { extra } else { "" };
         let text = format!("{SOURCE}{extra}")
             .replace("PACKAGE", package)
             .replace("NAME", &format!("Part{index}"));
@@ -145,14 +233,8 @@ fn commit_with_set(scratch: &Scratch, sources: &[&str], copies: [&str; 2]) {
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let mut protoc = scratch.command(protoc.to_str().expect("UTF-8"), "repo");
     protoc
-        .args([
-            "--include_imports",
-            "-o",
-            "saved.binpb",
-            "-I",
-            "proto",
-            "-I",
-        ])
+        .args(["--include_imports", "-o", "saved.binpb"])
+        .args(["-I", "proto", "-I", "../downloads", "-I"])
         .arg(protoc_bin_vendored::include_path().expect("a folder"))
         .args(sources);
     assert!(protoc.status().expect("protoc starts").success());

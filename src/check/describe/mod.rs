@@ -16,6 +16,7 @@ use advice::Advice;
 use itertools::Itertools;
 use past_breaks::PastBreaks;
 use set_sources::SetSources;
+pub use set_sources::note_on_partial_set;
 
 use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;

@@ -50,7 +50,7 @@ impl InputType {
             "proto" => Some(Self::Proto),
             "json" => Some(Self::Native),
             "avsc" | "avdl" | "avpr" => Some(Self::Avro),
-            "binpb" | "pb" | "desc" | "protoset" | "bin" => Some(Self::DescriptorSet),
+            "binpb" | "pb" | "desc" | "protoset" | "protobin" | "bin" => Some(Self::DescriptorSet),
             _ => None,
         }
     }

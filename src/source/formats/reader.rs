@@ -76,7 +76,7 @@ impl<'a> Reader<'a> {
         if matches!(chosen, None | Some(InputType::DescriptorSet))
             && !is_schema(origin.path().as_ref())
         {
-            encoding::reject_unread(bytes, origin)?;
+            encoding::reject_unread(bytes, origin, &self.tree)?;
         }
         match chosen {
             Some(input_type) => Ok(input_type),

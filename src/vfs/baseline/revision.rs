@@ -11,7 +11,8 @@ use crate::model::{
     with_slashes,
 };
 use crate::vfs::git::{
-    ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, fetch_branch_command, short_id,
+    ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, fetch_branch_command, shell_quote,
+    short_id,
 };
 use crate::vfs::revision::Revision;
 
@@ -173,7 +174,10 @@ impl NamedCommits {
         args.extend(["HEAD", "--"]);
         args.extend(paths.iter().map(String::as_str));
 
-        let output = repository.output(&args)?;
+        let output = repository.output(&args).map_err(|error| match &paths[..] {
+            [followed] => with_help_to_follow(repository, followed, error),
+            _ => error,
+        })?;
         let commits = output.lines().rev().filter_map(|line| line.split_once(' '));
         Ok(Self {
             snapshots: commits
@@ -200,6 +204,21 @@ impl NamedCommits {
             ..Self::default()
         }
     }
+}
+
+/// Replaces the help for a failure of `git log --follow` in a partial clone.
+///
+/// Fetching the schemas is not enough: to see whether `path` was renamed, git reads every file of the commit
+/// before the one that added it. If the user runs the same log, git fetches those files.
+fn with_help_to_follow(repository: &Repository, path: &str, error: InputError) -> InputError {
+    let Ok(Some(fetch)) = repository.fetch_schemas_command(Some(path)) else {
+        return error;
+    };
+    let file = shell_quote(&format!(":/{path}"));
+    error.help(format!(
+        "this is a partial clone: fetch the file's history with \
+         `{fetch} && git log --first-parent --follow --stat -- {file} > /dev/null`"
+    ))
 }
 
 /// Defaults an omitted endpoint, as in `main...`, to `HEAD`.

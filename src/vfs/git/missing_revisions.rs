@@ -152,10 +152,14 @@ impl Repository {
     }
 
     /// Returns a diagnostic that `what` is missing if this is a partial clone. In any other clone,
-    /// missing data is an error.
-    pub fn incomplete_if_partial(&self, what: MissingData) -> Result<Option<Incomplete>> {
+    /// missing data is an error. The help fetches all schemas, and the `file` that could not be read.
+    pub fn incomplete_if_partial(
+        &self,
+        what: MissingData,
+        file: Option<&str>,
+    ) -> Result<Option<Incomplete>> {
         let why = self
-            .fetch_schemas_command(None)?
+            .fetch_schemas_command(file)?
             .map(IncompleteCause::PartialClone);
         Ok(why.map(|why| Incomplete { what, why }))
     }

@@ -199,9 +199,9 @@ impl Repository {
     }
 
     /// Returns a shell command that fetches the schemas and symlinks that a partial clone lacks, from
-    /// all commits. It also fetches the file `extra`, such as a descriptor set. Returns `None` unless this
-    /// is a partial clone.
-    pub fn fetch_schemas_command(&self, extra: Option<&str>) -> Result<Option<String>> {
+    /// all commits. It also fetches the `missing` file, which can be a descriptor set. Returns `None` unless
+    /// this is a partial clone.
+    pub fn fetch_schemas_command(&self, missing: Option<&str>) -> Result<Option<String>> {
         // `remote.origin.partialclonefilter blob:none`
         let setting = self
             .query(&[
@@ -218,6 +218,7 @@ impl Repository {
         };
         let remote = shell_quote(remote);
 
+        let extra = missing.filter(|path| !self.file_types.is_schema(path.as_ref()));
         // A symlink with any name can lead to schemas, so select symlinks by their mode, 120000.
         let suffixes = self.file_types.schema_suffixes.iter();
         let endings = suffixes.copied().chain(extra).map(loose_pattern).join("|");
@@ -239,12 +240,7 @@ impl Repository {
     /// Adds help to an error about a missing object: a fetch command in a partial clone, and `git fsck`
     /// otherwise.
     pub(super) fn with_fetch_help(&self, error: InputError) -> InputError {
-        // A missing file without a schema suffix, such as `api.binpb`, must be added to the command.
-        let path = error.input.path();
-        let is_non_schema_file = error.input.is_in_git()
-            && !path.is_empty()
-            && !self.file_types.is_schema(path.as_ref());
-        match self.fetch_schemas_command(is_non_schema_file.then_some(path)) {
+        match self.fetch_schemas_command(error.input.path_in_git()) {
             Ok(Some(command)) => error.help(format!(
                 "this is a partial clone: fetch the schemas with `{command}`"
             )),

@@ -171,7 +171,7 @@ impl Archive {
         }
 
         let what = MissingData::EarlierVersions;
-        let Some(incomplete) = self.repository.incomplete_if_partial(what)? else {
+        let Some(incomplete) = self.repository.incomplete_if_partial(what, None)? else {
             return Err(error);
         };
         self.missing_from_clone.get_or_insert(incomplete);

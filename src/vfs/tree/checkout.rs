@@ -327,7 +327,7 @@ impl FileTree {
         match self.track(path)? {
             Some(tracked) => tracked
                 .repository
-                .incomplete_if_partial(MissingData::Files(count)),
+                .incomplete_if_partial(MissingData::Files(count), None),
             None => Ok(None),
         }
     }

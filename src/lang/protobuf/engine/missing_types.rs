@@ -259,16 +259,18 @@ fn scope_of(pool: &Pool, user: ElementId) -> &str {
 }
 
 /// Maps the full name of each old type to its file. Broken, excluded, test and third-party files
-/// are skipped.
+/// are skipped, and so are the dependencies of a buf image.
 fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
     let pool = files.old.pool();
     let messages = pool.messages.iter().map(|item| (&*item.name, item.file));
     let enums = pool.enums.iter().map(|item| (&*item.name, item.file));
+    let dependencies = files.old.dependencies_missing_from(files.new);
 
     let mut declarations = Vec::new();
     for (type_name, id) in messages.chain(enums) {
         let file = &pool[id];
-        if !file.is_broken && !file.is_test_or_third_party() && !files.old.is_excluded(id) {
+        let is_foreign = file.is_test_or_third_party() || dependencies.contains(&*file.name);
+        if !file.is_broken && !is_foreign && !files.old.is_excluded(id) {
             declarations.push((type_name, &*file.name));
         }
     }

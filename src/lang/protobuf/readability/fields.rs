@@ -25,11 +25,14 @@ pub fn compare_fields(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> FieldV
         return FieldViolations::default();
     }
 
-    // The type is an enum in one schema, but unresolved in the other, where a placeholder message
-    // represents it.
+    // The other rules would take the placeholder for a real message, and so would an example.
     let versions = reading.versions(types);
-    if !versions.are_same_kind() && reading.matching.are_versions(versions) {
-        return FieldViolations::default();
+    if reading.matching.is_enum_and_placeholder(versions) {
+        let violation = cardinality_changed::check(reading, pair);
+        return FieldViolations {
+            violations: Vec::from_iter(violation.map(|found| found.with_evidence(None))),
+            types: None,
+        };
     }
 
     // The broker stops at the first violation. We keep going, because that violation might be

@@ -363,7 +363,8 @@ impl Search<'_> {
             Ok(gap) => gap,
             Err(error) if error.kind == ErrorKind::TooLarge => Some(HistoryGap::TooLong),
             Err(error) => {
-                let partial = repository.incomplete_if_partial(MissingData::EarlierVersions);
+                let file = error.input.path_in_git();
+                let partial = repository.incomplete_if_partial(MissingData::EarlierVersions, file);
                 let gap = partial.ok().flatten().map(HistoryGap::NotFetched);
                 if gap.is_none() {
                     diagnostics.push(error);

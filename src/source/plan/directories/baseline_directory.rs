@@ -145,12 +145,16 @@ impl BaselineDirectory<'_> {
     /// With `v1/oven.proto` beside `probe/ping.proto`, taking `v1/` for a release would leave `probe/`
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
     fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
-        if has_releases_of(set, series) {
-            return Ok(false);
-        }
         let entries = || series.iter().flat_map(|series| &series.entries);
-        let numbered = self.files_in(entries())?;
-        if !has_file_among(set, &numbered) && !self.has_unnumbered_source_of(set, series)? {
+        let has_numbered_file = has_file_among(set, &self.files_in(entries())?);
+        // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
+        // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
+        let is_source_tree = if has_releases_of(set, series) {
+            has_numbered_file && self.has_unnumbered_source_of(set, series)?
+        } else {
+            has_numbered_file || self.has_unnumbered_source_of(set, series)?
+        };
+        if !is_source_tree {
             return Ok(false);
         }
         // A set beside its sources, such as `v1/descriptor.pb` for a proxy, is no saved version.

@@ -71,7 +71,9 @@ impl FieldComparison<'_> {
         if !is_same_scalar || *is_map != new.is_map {
             self.compare_types();
         }
-        if *has_presence == new.has_presence {
+        // A placeholder always has presence, whether or not its enum does.
+        let types = self.fields.map(|field| field.target);
+        if *has_presence == new.has_presence || self.matching.is_enum_and_placeholder(types) {
             self.compare_optional_keyword();
         } else {
             self.compare_presence();

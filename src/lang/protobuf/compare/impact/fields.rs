@@ -22,6 +22,16 @@ impl Impacts<'_> {
 
     fn of_written_value(&mut self, fields: WriterReader<&Field>) -> Impact {
         let WriterReader { writer, reader } = fields;
+        let types = fields.map(|field| field.target).versions(self.direction);
+        if self.matching.is_enum_and_placeholder(types) {
+            let loses_list = writer.is_repeated && !reader.is_repeated;
+            return if loses_list {
+                Impact::Lost
+            } else {
+                Impact::None
+            };
+        }
+
         let wire_types = fields.map(|field| field.kind.wire_type());
         let are_encoded_alike = wire_types.writer == wire_types.reader;
 

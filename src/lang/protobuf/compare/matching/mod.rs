@@ -142,6 +142,12 @@ impl<'p> Matching<'p> {
         names.old == names.new && types.are_same_kind()
     }
 
+    /// Whether two types are the same enum, which only one version resolves. In the other version, its import
+    /// is missing, and a placeholder message represents it.
+    pub fn is_enum_and_placeholder(&self, types: OldNew<Target>) -> bool {
+        !types.are_same_kind() && self.are_versions(types)
+    }
+
     /// Returns the members that may have changed, each with its counterpart, if any.
     pub fn member_pairs<'m>(
         &'m self,

@@ -311,15 +311,32 @@ impl FileSet {
 
 /// The imports of descriptor sets.
 impl FileSet {
-    /// Returns the names of the files in this set that `other` imports, directly or not, but lacks.
+    /// Returns the [imports that `other` lacks](Self::imports_missing_from), if this set is from `protoc`.
     ///
     /// `protoc --include_imports` copies `google/api/http.proto` into a set, while the sources need not have
-    /// that file on disk. A file in a package of `other` is no library: it was deleted, and an import of it
-    /// was forgotten.
+    /// that file on disk. The set does not mark the file, so it is only a guess that the file is a library.
     pub fn libraries_missing_from(&self, other: &Self) -> HashSet<&str> {
         if !self.may_include_libraries {
             return HashSet::default();
         }
+        self.imports_missing_from(other)
+    }
+
+    /// Returns the [imports that `other` lacks](Self::imports_missing_from), if this set is a buf image that
+    /// marks them as imports. buf downloads the `deps` of `buf.yaml`, so they are not among the sources.
+    pub fn dependencies_missing_from(&self, other: &Self) -> HashSet<&str> {
+        if self.has_sources() || self.may_include_libraries {
+            return HashSet::default();
+        }
+        let mut missing = self.imports_missing_from(other);
+        missing.retain(|name| !self.has_own_file(name));
+        missing
+    }
+
+    /// Returns the names of the files in this set that `other` imports, directly or not, but lacks.
+    ///
+    /// A file in a package of `other` does not count: it was deleted, and an import of it was forgotten.
+    fn imports_missing_from(&self, other: &Self) -> HashSet<&str> {
         let names: HashSet<_> = other.pool.files.iter().map(|file| &file.name).collect();
         let packages: HashSet<_> = other.production_files().map(|file| &file.package).collect();
         let mut missing = Vec::from_iter(&self.pool.files);

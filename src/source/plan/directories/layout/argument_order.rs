@@ -45,16 +45,28 @@ fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
     let components = |depth| paths.iter().map(move |path| path.iter().nth(depth));
     let depth = (0..paths.first()?.iter().count()).find(|&depth| !components(depth).all_equal())?;
 
-    let mut stems = Vec::new();
-    let mut names = Vec::new();
-    for component in components(depth) {
-        let stem = version_name::stem(component?.as_ref())?;
-        names.push(VersionName::parse(stem)?);
-        stems.push(stem);
+    let mut stems: Vec<_> = components(depth)
+        .map(|component| version_name::stem(component?.as_ref()))
+        .collect::<Option<_>>()?;
+    while let Some(shorter) = without_shared_extension(&stems) {
+        stems = shorter;
     }
 
+    let names = stems.iter().map(|stem| VersionName::parse(stem));
+    let names: Vec<_> = names.collect::<Option<_>>()?;
     let is_one_series = names.iter().map(|name| &name.prefix).all_equal();
     (is_one_series && version_name::have_clear_order(&stems)).then_some(names)
+}
+
+/// Strips an extension that all `names` have, such as `.dsc`, which would hide the version in `api-1.9.0.dsc`.
+/// An extension starts with a letter, so `01.03.2024` has none.
+fn without_shared_extension<'n>(names: &[&'n str]) -> Option<Vec<&'n str>> {
+    let (_, extension) = names.first()?.rsplit_once('.')?;
+    if !extension.starts_with(char::is_alphabetic) {
+        return None;
+    }
+    let strip = |name: &&'n str| name.strip_suffix(extension)?.strip_suffix('.');
+    names.iter().map(strip).collect()
 }
 
 /// Whether there are several proposed paths, and each looks like a version of the one before it, as in
