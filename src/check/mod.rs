@@ -7,7 +7,7 @@
 //! | load | [`source`](crate::source), `context` | reads the versions, and resolves their roots |
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
-//! | select | `old_breaks`, `found_versions` | compares with found versions, and leaves out old breaks |
+//! | select | `old_breaks`, `old_reuse`, `found_versions` | compares with found versions, and leaves out old breaks |
 //! | validate | `validate` | reports the parts that could not be compared |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress` | decides which breaks are accepted or allowed |
@@ -24,6 +24,7 @@ mod compare;
 mod merge;
 mod violation_key;
 mod old_breaks;
+mod old_reuse;
 mod found_versions;
 mod suppress;
 mod describe;

@@ -11,17 +11,14 @@ use std::mem;
 use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
-use itertools::{Itertools, chain};
 
 use super::compare::compare_with_rejections;
 use super::context::CheckContext;
-use crate::history::{HistoryBeforeBranch, HistoryKind};
+use crate::history::HistoryBeforeBranch;
 use crate::lang::{AnyViolation, ComparisonResult, Language, Rollout};
-use crate::model::rules::number_reused;
-use crate::model::{Component, Diagnostic, Direction, Level, RuleClass};
+use crate::model::{Component, Direction, Level, RuleClass};
 use crate::registry::CheckRequest;
-use crate::source::Source;
-use crate::vfs::{Cache, memoized, path_from_directory};
+use crate::vfs::{Cache, memoized};
 
 /// Repeats comparisons with the history as it was before the branch.
 pub struct OldBreaks<'a> {
@@ -172,42 +169,4 @@ fn keys(result: &ComparisonResult, violation: &AnyViolation) -> impl Iterator<It
         rule: violation.rule.id,
         element,
     })
-}
-
-/// Returns a note if an earlier version of a named history reused a number. That is the only old break which
-/// such a history leaves out, so a user who asked about all versions would not expect it.
-pub fn note_on_old_reuse(context: &CheckContext<'_>, rollout: Rollout) -> Option<Diagnostic> {
-    let is_named = context.history.provenance.kind != HistoryKind::Found;
-    let is_off = context.levels().level_of(&number_reused::RULE) == Some(Level::Off);
-    if !rollout.has_inherited_reuse || !is_named || is_off {
-        return None;
-    }
-    let history = history_arguments(context);
-    let arguments = chain(["audit"], history.iter().map(String::as_str)).collect_vec();
-    let command = context.subject.inputs.suggest(&arguments);
-    Some(Diagnostic::suggestion(format!(
-        "an earlier version reused a number, so older data is still misread: to see where, run `{command}`"
-    )))
-}
-
-/// Returns the arguments with which an audit reads the existing versions of a named history.
-fn history_arguments(context: &CheckContext<'_>) -> Vec<String> {
-    let inputs = &context.subject.inputs;
-    let latest = &context.version(context.last().saturating_sub(1)).origin;
-
-    // If no baseline names the files, the checked path is a directory of versions.
-    let are_files = context.history.provenance.kind == HistoryKind::Explicit;
-    if are_files && Source::are_bare_revisions(&inputs.against) {
-        let has_latest = |path| path_from_directory(path, latest).is_some();
-        let mut proposed = inputs.proposed.iter();
-        let directory = proposed.find(|source| source.path().is_none_or(has_latest));
-        return Vec::from_iter(directory.map(Source::to_string));
-    }
-
-    // `git:v*` means the checked path in a check, but the whole repository in an audit.
-    let spell = |source: &Source| match source.bare_revision().and(latest.path_in_git()) {
-        Some(path) => source.with_path(path.into()).to_string(),
-        None => source.to_string(),
-    };
-    inputs.against.iter().map(spell).collect()
 }

@@ -13,10 +13,9 @@ use super::compare::compare;
 use super::context::CheckContext;
 use super::describe::{Describer, note_on_partial_set};
 use super::merge::{ViolationGroup, merge};
-use super::old_breaks::note_on_old_reuse;
 use super::progress::Progress;
 use super::subject::Subject;
-use super::{found_versions, summary, validate};
+use super::{found_versions, old_reuse, summary, validate};
 use crate::lang::{ComparisonResult, Mode, Rollout};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
@@ -186,7 +185,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let rollout = Rollout::from_results(&results);
     let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
-    diagnostics.extend(note_on_old_reuse(context, rollout));
+    diagnostics.extend(old_reuse::note(context, rollout, &findings));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 

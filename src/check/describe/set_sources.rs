@@ -61,7 +61,7 @@ pub fn note_on_partial_set(
     })?;
     Some(format!(
         "`{file}` still exists, but is not in the set: if the set is built from only part of the \
-         directory, name that part in `--against`, or `--exclude` the rest"
+         directory, name only that part as the baseline, or `--exclude` the rest"
     ))
 }
 

@@ -122,7 +122,7 @@ pub struct CheckArgs {
     /// For example: main, 'v*', old.proto, history/, pulsar:TOPIC or confluent:SUBJECT. List
     /// several from oldest to newest.
     ///
-    /// Every break against these versions counts. Without this option, only the breaks that the
+    /// Old breaks against these versions count too. Without this option, only the breaks that the
     /// branch adds do. Commits and tags never have a registry's verdict.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub against: Vec<Source>,

@@ -119,9 +119,4 @@ impl Inputs {
     pub(crate) fn is_for_commit(&self) -> bool {
         self.staged || self.environment.is_pre_commit()
     }
-
-    /// Whether the check runs neither in CI nor for a commit.
-    pub(crate) fn is_run_by_hand(&self) -> bool {
-        !self.environment.is_ci() && !self.environment.is_commit_hook() && !self.is_for_commit()
-    }
 }

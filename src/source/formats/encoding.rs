@@ -4,7 +4,7 @@
 //! [encodings]: https://buf.build/docs/reference/inputs/#buf-image-formats
 //! [pointer]: https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md#the-pointer
 
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, file_name};
 use crate::vfs::{FileTree, shell_quote};
 
 const LFS_POINTER_START: &[u8] = b"version https://git-lfs.github.com/spec/";
@@ -32,6 +32,7 @@ enum Encoding {
 }
 
 /// Fails if `bytes` are an LFS pointer, or in one of the [`UNREAD`] encodings. The error does not quote them.
+/// `tree` is where the `input` was read from.
 pub fn reject_unread(bytes: &[u8], input: &Origin, tree: &FileTree) -> Result<()> {
     let error = |message: &str| InputError::new(ErrorKind::InvalidInput, input, message);
     if bytes.starts_with(LFS_POINTER_START) {
@@ -63,7 +64,7 @@ fn conversion(encoding: Encoding, input: &Origin, tree: &FileTree) -> String {
 
     // Only the name tells what a compressed file contains.
     let mut formats = ["json", "txtpb", "yaml"].into_iter();
-    let inner = formats.find(|format| path.contains(&format!(".{format}.")));
+    let inner = formats.find(|format| file_name(path).contains(&format!(".{format}.")));
     let inner = inner.unwrap_or("binpb");
     let (format, suffix, compression) = match encoding {
         Encoding::Gzip => (inner, ".gz", ",compression=gzip"),
@@ -77,13 +78,20 @@ fn conversion(encoding: Encoding, input: &Origin, tree: &FileTree) -> String {
         let output = shell_quote(&format!("{name}.binpb"));
         format!("buf build {} -o {output}", shell_quote(source))
     };
+    let piped = format!("-{options}");
     if let Some(object) = input.path_in_git().and_then(|path| tree.object_name(path)) {
         let name = input.to_string().replace([' ', ':', '/'], "-");
-        let from_pipe = build(&format!("-{options}"), &name);
-        format!("git show {} | {from_pipe}", shell_quote(&object))
+        format!(
+            "git show {} | {}",
+            shell_quote(&object),
+            build(&piped, &name)
+        )
     } else if path.ends_with(&format!(".{format}{suffix}")) {
         build(path, path)
-    } else {
+    } else if compression.is_empty() {
         build(&format!("{path}{options}"), path)
+    } else {
+        // buf rejects a name such as `api.pb.gz`, whatever the options say.
+        format!("{} < {}", build(&piped, path), shell_quote(path))
     }
 }

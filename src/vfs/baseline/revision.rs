@@ -175,7 +175,7 @@ impl NamedCommits {
         args.extend(paths.iter().map(String::as_str));
 
         let output = repository.output(&args).map_err(|error| match &paths[..] {
-            [followed] => with_help_to_follow(repository, followed, error),
+            [followed] => with_rename_fetch_help(repository, followed, error),
             _ => error,
         })?;
         let commits = output.lines().rev().filter_map(|line| line.split_once(' '));
@@ -210,7 +210,7 @@ impl NamedCommits {
 ///
 /// Fetching the schemas is not enough: to see whether `path` was renamed, git reads every file of the commit
 /// before the one that added it. If the user runs the same log, git fetches those files.
-fn with_help_to_follow(repository: &Repository, path: &str, error: InputError) -> InputError {
+fn with_rename_fetch_help(repository: &Repository, path: &str, error: InputError) -> InputError {
     let Ok(Some(fetch)) = repository.fetch_schemas_command(Some(path)) else {
         return error;
     };

@@ -361,7 +361,8 @@ impl FileTree {
     }
 
     /// Returns the argument with which `git show` prints a file, or `None` if this tree is not in git. It has
-    /// the commit's ID, because a merge base is named after its branch, and `main` would mean the tip.
+    /// the commit's ID, because a merge base is named after its branch, and `main` would mean the tip. The
+    /// index has no ID: `:api.json`.
     pub fn object_name(&self, path: &str) -> Option<String> {
         let commit = self.snapshot()?.commit.as_deref().unwrap_or_default();
         Some(format!("{}:{path}", short_id(commit)))

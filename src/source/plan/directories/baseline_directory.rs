@@ -10,6 +10,7 @@ use super::layout::{
     DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name,
     is_hidden_or_document, is_within, naming_error,
 };
+use crate::compiler::schema::FileId;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
 use crate::model::{ErrorKind, InputError, Result};
@@ -146,13 +147,15 @@ impl BaselineDirectory<'_> {
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
     fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
         let entries = || series.iter().flat_map(|series| &series.entries);
-        let has_numbered_file = has_file_among(set, &self.files_in(entries())?);
+        let numbered = files_among(set, &self.files_in(entries())?);
         // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
         // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
         let is_source_tree = if has_releases_of(set, series) {
-            has_numbered_file && self.has_unnumbered_source_of(set, series)?
+            !numbered.is_empty()
+                && !has_next_version(set, series, &numbered)
+                && self.has_unnumbered_source_of(set, series)?
         } else {
-            has_numbered_file || self.has_unnumbered_source_of(set, series)?
+            !numbered.is_empty() || self.has_unnumbered_source_of(set, series)?
         };
         if !is_source_tree {
             return Ok(false);
@@ -334,14 +337,24 @@ fn has_releases_of(set: &FileSet, series: &[Series]) -> bool {
     })
 }
 
-/// Whether a name in `set` is or ends with the path of one of the `files`. Import paths do not name a release,
-/// so `v1/oven.proto` in the set suggests that `v1/` is none.
-fn has_file_among(set: &FileSet, files: &[DirectoryFile]) -> bool {
-    let names = set.pool().files.iter().map(|file| &*file.name);
-    let paths: HashSet<_> = names
-        .flat_map(|name| trailing_paths(name).take(MAX_PATH_COMPONENTS))
-        .collect();
-    files.iter().any(|file| paths.contains(&*file.name))
+/// Returns the files of `set` whose name is or ends with the path of one of the `files`. Import paths do not name
+/// a release, so `v1/oven.proto` in the set suggests that `v1/` is none.
+fn files_among(set: &FileSet, files: &[DirectoryFile]) -> HashSet<FileId> {
+    let paths: HashSet<_> = files.iter().map(|file| &*file.name).collect();
+    let is_among = |&id: &FileId| {
+        let mut endings = trailing_paths(&set.pool()[id].name).take(MAX_PATH_COMPONENTS);
+        endings.any(|ending| paths.contains(ending))
+    };
+    set.pool().file_ids().filter(is_among).collect()
+}
+
+/// Whether `set` declares a message of the `series` outside its `numbered` files. A new `v3/oven.proto` must be
+/// compared with `v2/oven.proto`, even if it imports `v1/common.proto`.
+fn has_next_version(set: &FileSet, series: &[Series], numbered: &HashSet<FileId>) -> bool {
+    let messages = set.pool().messages.iter();
+    let others = messages.filter(|message| !numbered.contains(&message.file));
+    let types = DeclaredTypes::of_protobuf(others.map(|message| &*message.name).collect());
+    series.iter().any(|series| series.overlaps(&types))
 }
 
 /// Whether `series` is a history that has only its first version so far.

@@ -404,8 +404,8 @@ impl<'a> HistoryPlanner<'a> {
 /// Whether the user may mean a history by naming `directory`.
 ///
 /// At the top of a repository, `check .` usually asks about the branch, and an old break between `1.0/` and
-/// `2.0/` must not fail every pull request. The exception is a check by hand of a repository that holds nothing
-/// but versions. CI and hooks have no exception, because `v1/` and `v2/` can also be live modules.
+/// `2.0/` must not fail every pull request. The exception is a repository that holds nothing but versions. But
+/// `v1/` and `v2/` can also be live modules, so in CI and hooks, the exception needs `--as`.
 fn may_name_history(
     context: &LoadContext<'_>,
     options: LoadOptions<'_>,
@@ -417,7 +417,11 @@ fn may_name_history(
     }
     // A check without a path is about the branch, even if a subject names the top. So is `diff .`.
     let inputs = context.inputs;
-    if inputs.invocation.covers_branch || options.is_changelog || !inputs.is_run_by_hand() {
+    if inputs.invocation.covers_branch || options.is_changelog {
+        return Ok(false);
+    }
+    let is_in_hook = inputs.is_for_commit() || inputs.environment.is_commit_hook();
+    if (inputs.environment.is_ci() || is_in_hook) && !inputs.is_deployment {
         return Ok(false);
     }
 

@@ -24,6 +24,7 @@ impl Impacts<'_> {
         let WriterReader { writer, reader } = fields;
         let types = fields.map(|field| field.target).versions(self.direction);
         if self.matching.is_enum_and_placeholder(types) {
+            // The placeholder has the wire type of a message, but the values are those of the enum.
             let loses_list = writer.is_repeated && !reader.is_repeated;
             return if loses_list {
                 Impact::Lost

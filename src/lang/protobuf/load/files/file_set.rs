@@ -325,9 +325,11 @@ impl FileSet {
     /// Returns the [imports that `other` lacks](Self::imports_missing_from), if this set is a buf image that
     /// marks them as imports. buf downloads the `deps` of `buf.yaml`, so they are not among the sources.
     pub fn dependencies_missing_from(&self, other: &Self) -> HashSet<&str> {
-        if self.has_sources() || self.may_include_libraries {
+        let is_buf_image = !self.has_sources() && !self.may_include_libraries;
+        if !is_buf_image {
             return HashSet::default();
         }
+        // The files that an image does not mark as imports are its own.
         let mut missing = self.imports_missing_from(other);
         missing.retain(|name| !self.has_own_file(name));
         missing
