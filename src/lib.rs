@@ -111,7 +111,7 @@ pub use client::Registries;
 pub use model::{
     Acceptance, AllowEntry, AuditReport, AuditResult, Broker, Cell, Change, ChangeClass,
     CheckReport, CheckResult, Checker, Description, Diagnostic, Diagnostics, Direction,
-    ElementKind, ErrorKind, Example, Finding, Fix, Impact, Incomplete, IncompleteCause,
+    ElementKind, ErrorKind, Example, Finding, Fix, Help, Impact, Incomplete, IncompleteCause,
     InnerProperty, InputError, InputLog, InvalidValue, Level, Location, Matrix, MissingData, Note,
     Occurrence, OldNew, Operation, Origin, Profile, Property, Rule, RuleClass, Status, Strategy,
     SubjectResult, Summary, UnknownName, UpgradeOrder, Verdict, Version,

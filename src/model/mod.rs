@@ -31,6 +31,7 @@ pub use finding::described::{
 };
 pub use finding::file_level::{FileNode, FileViolation};
 pub use finding::fix::{Fix, FixEffect};
+pub use finding::help::Help;
 pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
 pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};

@@ -170,7 +170,7 @@ fn later_version_keys(version: &Version) -> impl Serialize {
 
 fn finding(listed: &ListedFinding<'_>) -> impl Serialize {
     let finding = listed.finding;
-    let help = finding.description.full_help();
+    let help = finding.description.help.to_string();
     let accepted = finding.accepted();
     let accepted_in = accepted.and_then(|accepted| accepted.file.as_deref());
 

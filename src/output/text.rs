@@ -114,7 +114,7 @@ fn print_warnings(out: &mut Printer, section: &ReportSection<'_>) {
     for &(mut entry) in section.in_full() {
         let help = entry
             .finding()
-            .map(|finding| finding.description.full_help());
+            .map(|finding| finding.description.help.to_string());
         if help == previous_help {
             entry.hides_help = true;
         }

@@ -23,6 +23,8 @@ mod avro;
 #[cfg(test)]
 mod conformance;
 #[cfg(test)]
+mod help;
+#[cfg(test)]
 mod impact;
 #[cfg(test)]
 mod languages;

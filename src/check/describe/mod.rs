@@ -24,7 +24,7 @@ use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::{
-    Description, ElementKind, Finding, Fix, FixEffect, Level, Location, Occurrence, Origin,
+    Description, ElementKind, Finding, Fix, FixEffect, Help, Level, Location, Occurrence, Origin,
     RuleClass, Signature, Status, UsedBy,
 };
 use crate::parallel;
@@ -190,13 +190,13 @@ impl<'a> Describer<'a> {
         }
 
         let mut description = self.adapt_help(group, description);
-        description.alternatives.extend(alternative);
+        description.help.add(alternative);
         if leveled.level >= Level::Warning && !group.blocks_deployment() {
             description
-                .alternatives
-                .extend(self.suppressor.suggest_more_fields(leveled, group));
+                .help
+                .add(self.suppressor.suggest_more_fields(leveled, group));
         }
-        description.alternatives.extend(suggest_allow_entry(group));
+        description.help.add(suggest_allow_entry(group));
         description
     }
 
@@ -235,12 +235,12 @@ impl<'a> Describer<'a> {
             })
         {
             let other = self.context.version(existing).name();
-            let help = format!(
+            let action = format!(
                 "if {other} added this after your branch diverged, merge or rebase; otherwise, {}",
-                description.help
+                description.help.first()
             );
             return Description {
-                help,
+                help: description.help.with_first(action),
                 ..description
             };
         }
@@ -267,16 +267,26 @@ impl<'a> Describer<'a> {
         } else {
             "accept it"
         };
-        let help = move || search().map(|since| format!("{way_out}: it was introduced in {since}"));
-
         let has_fix = group.main().violation.node.fixable().is_some();
-        let count = description.actions().len();
-        let replaced = if has_fix { count..count } else { 0..count };
-        let description = description.with_deferred(replaced, help);
-        if self.context.subject.defers_help {
-            return description;
+
+        let of_rule = description.help;
+        let determine = move || {
+            let Some(since) = search() else {
+                return of_rule;
+            };
+            let mut help = if has_fix { of_rule } else { Help::default() };
+            help.add([format!("{way_out}: it was introduced in {since}")]);
+            help
+        };
+        let help = if self.context.subject.defers_help {
+            Help::deferred(determine)
+        } else {
+            determine()
+        };
+        Description {
+            help,
+            ..description
         }
-        description.resolve_deferred()
     }
 
     /// Describes where and how a violation affects one existing version.

@@ -1,14 +1,12 @@
 //! Findings. Each finding describes one edit, its level and the versions it affects.
 
 use std::fmt;
-use std::ops::Range;
-use std::sync::{Arc, LazyLock};
-
-use itertools::{Itertools, chain};
+use std::sync::Arc;
 
 use super::acceptance::{Acceptance, SuppressionKey};
 use super::change::{Change, ChangeKind, Property};
 use super::fix::Fix;
+use super::help::Help;
 use super::impact::Impact;
 use crate::model::{
     BrokerFacts, Component, Direction, Fingerprint, Level, Location, OldNew, Origin, Rule, Version,
@@ -160,13 +158,8 @@ pub struct Description {
     pub difference: Option<String>,
     /// The effect on values, if no example can demonstrate it.
     pub consequence: Option<String>,
-    /// The suggested action.
-    pub help: String,
-    /// Alternative actions. Each is printed on its own line, after `or`.
-    pub alternatives: Vec<String>,
-    /// An action that may still change `help` and `alternatives`, so `output` must read those through
-    /// [`Self::actions`]. Never set in a report from the public API.
-    pub(crate) deferred: Option<Arc<DeferredAction>>,
+    /// The suggested action and its alternatives.
+    pub help: Help,
     /// What a changelog says after the element's name, if it cannot be derived from the changes. They do not
     /// tell whether two names are a rename or a guess.
     pub(crate) changelog_text: Option<String>,
@@ -174,23 +167,12 @@ pub struct Description {
     pub(crate) mentioned: Vec<String>,
 }
 
-type Deferred<T> = LazyLock<T, Box<dyn FnOnce() -> T + Send>>;
-
-/// An action that is too slow to determine for the many findings whose help a report leaves out.
-#[derive(Debug)]
-pub(crate) struct DeferredAction {
-    /// `None` if the action turns out not to apply.
-    text: Deferred<Option<String>>,
-    /// The indices of the [actions](Description::actions) whose place it takes.
-    replaced: Range<usize>,
-}
-
 impl Description {
     /// Creates a description from a message and help text.
     pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             message: message.into(),
-            help: help.into(),
+            help: Help::new(help),
             ..Self::default()
         }
     }
@@ -223,7 +205,7 @@ impl Description {
 
     /// Adds an alternative action that resolves the finding.
     pub(crate) fn or(mut self, alternative: impl Into<String>) -> Self {
-        self.alternatives.push(alternative.into());
+        self.help.add([alternative.into()]);
         self
     }
 
@@ -247,46 +229,8 @@ impl Description {
 
     /// Replaces the help and its alternatives.
     pub(crate) fn with_only_help(mut self, help: impl Into<String>) -> Self {
-        self.help = help.into();
-        self.alternatives.clear();
+        self.help = Help::new(help);
         self
-    }
-
-    /// Adds a [`DeferredAction`]. Afterwards, actions can only be appended.
-    pub(crate) fn with_deferred(
-        mut self,
-        replaced: Range<usize>,
-        text: impl FnOnce() -> Option<String> + Send + 'static,
-    ) -> Self {
-        let text = LazyLock::new(Box::new(text) as _);
-        self.deferred = Some(Arc::new(DeferredAction { text, replaced }));
-        self
-    }
-
-    /// Determines the [`DeferredAction`] now, and stores the result in `help` and `alternatives`.
-    pub(crate) fn resolve_deferred(mut self) -> Self {
-        self.alternatives = self.actions().into_iter().map_into().collect();
-        self.help = self.alternatives.remove(0);
-        self.deferred = None;
-        self
-    }
-
-    /// Returns the suggested action, which can be empty, followed by its alternatives.
-    ///
-    /// The first call can be slow, because it determines the [`DeferredAction`].
-    pub(crate) fn actions(&self) -> Vec<&str> {
-        let mut actions = chain([&self.help], &self.alternatives).collect_vec();
-        if let Some(deferred) = &self.deferred
-            && let Some(text) = &*deferred.text
-        {
-            actions.splice(deferred.replaced.clone(), [text]);
-        }
-        actions.into_iter().map(String::as_str).collect()
-    }
-
-    /// Returns the help and its alternatives as one sentence.
-    pub fn full_help(&self) -> String {
-        self.actions().join("; or ")
     }
 
     /// Sets the labels for the old and new source lines.

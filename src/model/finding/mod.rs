@@ -6,5 +6,6 @@ pub mod impact;
 pub mod violation;
 pub mod fix;
 pub mod acceptance;
+pub mod help;
 pub mod described;
 pub mod file_level;

@@ -70,7 +70,7 @@ pub fn baseline(
     let mut description = Description::new(message, help);
     if let Some(argument) = in_git {
         let action = format!("check pull requests against `{argument}`, which they cannot edit");
-        description.alternatives.push(action);
+        description = description.or(action);
     }
     FileViolation::file_level(&RULE, path.path(), description)
         .in_file(path)

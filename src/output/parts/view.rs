@@ -84,7 +84,7 @@ impl<'a> ReportView<'a> {
         let findings = subjects().flat_map(|subject| &subject.findings);
         let mut shown: HashSet<String> = findings
             .filter(|finding| *finding.rule == not_compared::RULE)
-            .map(|finding| finding.description.actions()[0].to_owned())
+            .map(|finding| finding.description.help.first().to_owned())
             .collect();
         for diagnostic in &diagnostics {
             if let Diagnostic::Error(error) = diagnostic {

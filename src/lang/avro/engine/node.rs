@@ -223,7 +223,7 @@ impl EngineNode {
             && let Some(undo) = advice.help()
             && self.missing_default().is_some()
         {
-            let add_default = add_default().unwrap_or_else(|| description.help.clone());
+            let add_default = add_default().unwrap_or_else(|| description.help.first().to_owned());
             return description
                 .with_only_help(format!("if it is a new field, {add_default}"))
                 .or(undo);

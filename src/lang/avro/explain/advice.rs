@@ -351,7 +351,8 @@ pub(in crate::lang::avro) fn also_restore<'n>(
         1..=3 => list(deleted),
         _ => "its types".to_owned(),
     };
-    description.help = format!("{}; also restore {types}", description.help);
+    let action = format!("{}; also restore {types}", description.help.first());
+    description.help = description.help.with_first(action);
     description
 }
 

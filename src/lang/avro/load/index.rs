@@ -4,11 +4,13 @@
 //! index holds their texts, and scans them only when a type is looked up or a file has changed.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
+use foldhash::fast::RandomState;
 use foldhash::{HashMap, HashSet};
+use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::document::{AvroDocument, AvroFile, AvroImports, TypeIndex};
@@ -26,7 +28,10 @@ pub(super) const MIN_PARALLEL_FILES: usize = 64;
 #[derive(Debug, Default)]
 pub struct AvroIndex {
     /// Includes every imported file, regardless of its name or location.
-    pub files: BTreeMap<PathBuf, IndexEntry>,
+    ///
+    /// Sorted by path, once the index is complete. A `BTreeMap` would compare paths component by component for
+    /// each use of a type, which can take half of the time of a check.
+    pub files: IndexMap<PathBuf, IndexEntry, RandomState>,
     /// Set if unchanged files are missing from a sparse partial clone.
     pub unfetched: Option<Incomplete>,
     /// For each file with imports, the file that each import resolves to.

@@ -242,6 +242,7 @@ impl<'a> Indexer<'a> {
 
     /// Resolves IDL imports and adds any imported files that are not yet indexed.
     fn finish(mut self) -> Result<Arc<AvroIndex>> {
+        self.index.files.sort_unstable_keys();
         let idl_files = self
             .index
             .files
@@ -270,6 +271,8 @@ impl<'a> Indexer<'a> {
             }
             self.index.imports.insert(importer, targets);
         }
+        // The imported files were appended.
+        self.index.files.sort_unstable_keys();
         Ok(Arc::new(self.index))
     }
 

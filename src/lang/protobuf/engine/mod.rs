@@ -37,6 +37,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 use lineage::Lineage;
 
+use super::annotations::http::RoutedTypes;
 use super::compare::diff::Earlier;
 use super::compare::matching::{Matching, Successors};
 use super::engine::rule_results::RuleResults;
@@ -101,6 +102,8 @@ pub struct ProtobufEngine {
     redirected: Cache<OldNew<usize>, HashSet<String>>,
     /// Caches [`Pool::enums_by_value`] for each version.
     enums_by_value: Cache<usize, Arc<EnumsByValue>>,
+    /// Caches [`Self::routed_types()`].
+    routed_types: Cache<usize, Arc<RoutedTypes>>,
     /// For each pair of versions, the old methods whose HTTP routes now belong to other methods.
     taken_routes: Cache<OldNew<usize>, Arc<HashSet<ElementId>>>,
     suggestions: Mutex<Suggestions>,
@@ -126,6 +129,7 @@ impl ProtobufEngine {
             users: Mutex::default(),
             redirected: Mutex::default(),
             enums_by_value: Mutex::default(),
+            routed_types: Mutex::default(),
             taken_routes: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),

@@ -4,11 +4,12 @@
 //! HTTP route implies JSON clients, so the JSON rules apply to its types in every profile.
 
 use std::cell::OnceCell;
+use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 
-use crate::compiler::schema::{ElementId, Field, MessageId, Pool, Target};
-use crate::lang::protobuf::annotations::http;
+use crate::compiler::schema::{ElementId, Field, MessageId, Target};
+use crate::lang::protobuf::annotations::http::{self, RoutedTypes};
 use crate::lang::protobuf::compare::matching::Matching;
 use crate::lang::protobuf::rules::violation::{ProtobufViolation, Reading, RuleOptions};
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
@@ -21,20 +22,11 @@ pub struct Audience<'a> {
     protects_json: bool,
     /// The types reachable from the responses of methods that exist in both versions.
     in_responses: OnceCell<OldNew<HashSet<Target>>>,
-    routed: OnceCell<RoutedTypes>,
-}
-
-/// The old version's types that are exposed to HTTP clients.
-struct RoutedTypes {
-    /// The types reachable from a response or from a request field.
-    whole: HashSet<Target>,
-    /// Maps each request type to the numbers of the fields whose names never appear in an HTTP
-    /// request.
-    requests: HashMap<MessageId, Vec<i32>>,
+    routed_types: &'a dyn Fn() -> Arc<RoutedTypes>,
 }
 
 impl<'a> Audience<'a> {
-    pub fn new(matching: &'a Matching<'a>, options: &RuleOptions<'_>) -> Self {
+    pub fn new(matching: &'a Matching<'a>, options: &RuleOptions<'a>) -> Self {
         let json_rules = [
             &json_name_changed::RULE,
             &json_enum_value_renamed::RULE,
@@ -44,7 +36,7 @@ impl<'a> Audience<'a> {
             matching,
             protects_json: json_rules.into_iter().any(options.is_wanted),
             in_responses: OnceCell::new(),
-            routed: OnceCell::new(),
+            routed_types: options.routed_types,
         }
     }
 
@@ -53,7 +45,7 @@ impl<'a> Audience<'a> {
         if self.protects_json {
             return true;
         }
-        let routed = self.routed();
+        let routed = (self.routed_types)();
         routed.whole.contains(&old)
             || old
                 .message()
@@ -66,11 +58,6 @@ impl<'a> Audience<'a> {
             .in_responses
             .get_or_init(|| types_in_responses(self.matching));
         reached.old.contains(&types.old) && reached.new.contains(&types.new)
-    }
-
-    fn routed(&self) -> &RoutedTypes {
-        self.routed
-            .get_or_init(|| RoutedTypes::new(self.matching.pools.old))
     }
 
     /// Adjusts a violation to account for all readers of its declaration. Rules see only one writer
@@ -133,7 +120,7 @@ impl<'a> Audience<'a> {
             return http::has_route(method);
         }
 
-        let routed = self.routed();
+        let routed = (self.routed_types)();
         let owner = pool.owner(declaration);
         if routed.whole.contains(&owner) {
             return true;
@@ -150,40 +137,6 @@ impl<'a> Audience<'a> {
         let field = pool.field(declaration);
         let is_nameless = field.is_some_and(|field| nameless_fields.contains(&field.number));
         !(is_about_name && is_nameless)
-    }
-}
-
-impl RoutedTypes {
-    /// Collects all types reachable from the requests and responses of methods with a route.
-    fn new(pool: &Pool) -> Self {
-        let mut requests: HashMap<MessageId, Vec<i32>> = HashMap::default();
-        let mut messages = Vec::new();
-        for method in pool.methods().filter(|method| http::has_route(method)) {
-            messages.push(method.response);
-
-            // If several methods share a request type, keep only the fields whose names appear in
-            // none of their HTTP requests.
-            let nameless = http::fields_without_json_name(pool, method);
-            requests
-                .entry(method.request)
-                .and_modify(|known| known.retain(|number| nameless.contains(number)))
-                .or_insert(nameless);
-        }
-
-        let mut enums = Vec::new();
-        for &request in requests.keys() {
-            for field in &pool[request].fields {
-                match pool.used_type(field) {
-                    Target::Message(id) => messages.push(id),
-                    Target::Enum(id) => enums.push(Target::Enum(id)),
-                    Target::Scalar => {}
-                }
-            }
-        }
-
-        let mut whole = HashSet::from_iter(pool.reachable_types(messages));
-        whole.extend(enums);
-        Self { whole, requests }
     }
 }
 

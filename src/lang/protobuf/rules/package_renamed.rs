@@ -72,17 +72,12 @@ fn changes_due_to_rename(edit: &Edit) -> impl Iterator<Item = LocatedChange<'_>>
 }
 
 fn describe_enums(context: &mut Context<'_, '_>) -> Description {
-    Description {
-        help: "keep the old package if generated code depends on it".to_owned(),
-        ..describe_names("enums", "package", context.values())
-    }
+    let help = "keep the old package if generated code depends on it";
+    describe_names("enums", "package", context.values()).with_only_help(help)
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {
     let help = "keep the old package if these messages are used in a schema registry \
                 or a `google.protobuf.Any`";
-    Description {
-        help: help.to_owned(),
-        ..describe_names("messages", "package", context.values())
-    }
+    describe_names("messages", "package", context.values()).with_only_help(help)
 }

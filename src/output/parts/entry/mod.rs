@@ -236,7 +236,7 @@ impl<'a> Entry<'a> {
     fn help_details(&self) -> Vec<Detail> {
         let actions = match self.finding() {
             _ if self.hides_help => Vec::new(),
-            Some(finding) => finding.description.actions(),
+            Some(finding) => finding.description.help.actions(),
             None => Vec::from_iter(self.error_help()),
         };
         let mut details = Vec::new();

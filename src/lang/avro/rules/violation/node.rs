@@ -56,7 +56,6 @@ impl AvroNode {
         match switch_message::describe(&violation.element, &violation.changes) {
             Some(switch) if violation.confluent_rejection.is_none() => Description {
                 help: description.help,
-                alternatives: description.alternatives,
                 ..switch
             },
             _ => description,

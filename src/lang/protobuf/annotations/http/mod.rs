@@ -6,16 +6,19 @@
 //!
 //! `template` parses and matches paths, and `route` parses a method's bindings. `broken` compares
 //! two versions of a method, and `shadowed` compares a method with the others in its package.
+//! `routed_types` finds the types that routes expose.
 
 mod template;
 mod route;
 mod broken;
 mod shadowed;
+mod routed_types;
 #[cfg(test)]
 mod tests;
 
 pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route, gains_body};
-pub use route::{OPTION, fields_without_json_name, has_route};
+pub use route::{OPTION, has_route};
+pub use routed_types::RoutedTypes;
 pub use shadowed::{
     Reordering, Shadowing, methods_with_taken_routes, reordered_routes, shadowed_routes,
 };

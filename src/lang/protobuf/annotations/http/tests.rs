@@ -2,8 +2,9 @@
 
 use itertools::Itertools;
 
+use super::route::fields_without_json_name;
 use super::template::PathTemplate;
-use super::{broken_routes, changes_malformed_route, fields_without_json_name, shadowed_routes};
+use super::{broken_routes, changes_malformed_route, shadowed_routes};
 use crate::compiler;
 use crate::compiler::schema::{ElementId, Pool, ServiceId};
 use crate::compiler::{Declarations, link};

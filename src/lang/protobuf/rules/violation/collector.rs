@@ -1,10 +1,13 @@
 //! Collects violations and tracks which changes have been handled.
 
+use std::sync::Arc;
+
 use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::node::ProtobufViolation;
 use crate::compiler::schema::{ElementId, Target};
+use crate::lang::protobuf::annotations::http::RoutedTypes;
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
 use crate::lang::protobuf::compare::matching::Member;
 use crate::model::{Change, Direction, OldNew, Property, Rule, RuleClass};
@@ -25,6 +28,8 @@ pub struct RuleOptions<'r> {
     /// Returns `Some` if a member of the new type took its number after a version between the two had left
     /// it free. To the diff, that looks like a rename.
     pub find_reuse: FindReuse<'r>,
+    /// Returns the old version's types that HTTP clients use. Called for each violation, so it should be cached.
+    pub routed_types: &'r dyn Fn() -> Arc<RoutedTypes>,
 }
 
 /// See [`RuleOptions::earlier`].
