@@ -5,18 +5,18 @@ use crate::model::{Description, Help};
 fn with_deferred(determine: fn() -> Help) -> Description {
     Description {
         help: Help::deferred(determine),
-        ..Description::new("a field changed", "provisional")
+        ..Description::default()
     }
 }
 
 #[test]
 fn edits_apply_to_the_final_actions() {
-    let help = with_deferred(|| Help::new("accept it")).or("allow it").help;
+    let mut help = with_deferred(|| Help::new("accept it")).or("allow it").help;
     assert_eq!(help.first(), "accept it");
     assert_eq!(help.to_string(), "accept it; or allow it");
 
-    let edited = help.with_first("rebase".to_owned());
-    assert_eq!(edited.actions(), ["rebase", "allow it"]);
+    help.replace_first("rebase".to_owned());
+    assert_eq!(help.actions(), ["rebase", "allow it"]);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Builds in-memory inputs for comparisons and `check` from descriptors and source text.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -91,7 +91,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
         find_reuse: &|_, _| None,
-        routed_types: &Arc::default,
+        routed_types: &OnceLock::new(),
     };
 
     let mut worst = Impact::None;

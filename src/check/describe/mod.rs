@@ -190,19 +190,19 @@ impl<'a> Describer<'a> {
         }
 
         let mut description = self.adapt_help(group, description);
-        description.help.add(alternative);
+        description.help.extend(alternative);
         if leveled.level >= Level::Warning && !group.blocks_deployment() {
             description
                 .help
-                .add(self.suppressor.suggest_more_fields(leveled, group));
+                .extend(self.suppressor.suggest_more_fields(leveled, group));
         }
-        description.help.add(suggest_allow_entry(group));
+        description.help.extend(suggest_allow_entry(group));
         description
     }
 
     /// Replaces or extends the rule's help where it would mislead. That help explains how to fix the
     /// proposed version, which is no use if an existing version is at fault or the branch is out of date.
-    fn adapt_help(&self, group: &ViolationGroup<'_>, description: Description) -> Description {
+    fn adapt_help(&self, group: &ViolationGroup<'_>, mut description: Description) -> Description {
         // If both versions have the problem, fixing the proposed version does not resolve it.
         let is_fault_of_existing = group
             .violations()
@@ -239,10 +239,8 @@ impl<'a> Describer<'a> {
                 "if {other} added this after your branch diverged, merge or rebase; otherwise, {}",
                 description.help.first()
             );
-            return Description {
-                help: description.help.with_first(action),
-                ..description
-            };
+            description.help.replace_first(action);
+            return description;
         }
 
         self.help_for_past_break(group, description)
@@ -269,13 +267,13 @@ impl<'a> Describer<'a> {
         };
         let has_fix = group.main().violation.node.fixable().is_some();
 
-        let of_rule = description.help;
+        let rule_help = description.help;
         let determine = move || {
             let Some(since) = search() else {
-                return of_rule;
+                return rule_help;
             };
-            let mut help = if has_fix { of_rule } else { Help::default() };
-            help.add([format!("{way_out}: it was introduced in {since}")]);
+            let mut help = if has_fix { rule_help } else { Help::default() };
+            help.extend([format!("{way_out}: it was introduced in {since}")]);
             help
         };
         let help = if self.context.subject.defers_help {

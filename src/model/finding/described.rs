@@ -205,7 +205,7 @@ impl Description {
 
     /// Adds an alternative action that resolves the finding.
     pub(crate) fn or(mut self, alternative: impl Into<String>) -> Self {
-        self.help.add([alternative.into()]);
+        self.help.extend([alternative.into()]);
         self
     }
 

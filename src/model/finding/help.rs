@@ -1,7 +1,7 @@
 //! What to do about a finding.
 //!
 //! Some help is too slow to determine for the many findings whose help a report leaves out, so it can be
-//! deferred until it is read. The fields are private, so that no reader can see a provisional action.
+//! deferred until it is read. The fields are private, so that every reader sees the deferred actions, too.
 
 use std::fmt;
 use std::sync::{Arc, LazyLock};
@@ -33,23 +33,24 @@ impl Help {
     }
 
     /// Appends `actions`, without determining deferred help.
-    pub(crate) fn add(&mut self, actions: impl IntoIterator<Item = String>) {
+    pub(crate) fn extend(&mut self, actions: impl IntoIterator<Item = String>) {
         self.known.extend(actions);
     }
 
-    /// Returns the same alternatives after another first `action`.
-    pub(crate) fn with_first(&self, action: String) -> Self {
+    /// Replaces the suggested action, and keeps its alternatives. This determines deferred help.
+    pub(crate) fn replace_first(&mut self, action: String) {
         let mut help = Self::new(action);
-        help.add(self.actions().into_iter().skip(1).map(str::to_owned));
-        help
+        help.extend(self.actions().into_iter().skip(1).map(str::to_owned));
+        *self = help;
     }
 
     /// Returns the suggested action, which is empty if there is none.
-    pub fn first(&self) -> &str {
+    pub(crate) fn first(&self) -> &str {
         self.actions().first().copied().unwrap_or_default()
     }
 
-    /// Returns the [suggested action](Self::first), followed by its alternatives.
+    /// Returns the suggested action, followed by its alternatives. Any one of them is enough. If there is
+    /// nothing to do, the list or its only action is empty.
     pub fn actions(&self) -> Vec<&str> {
         let deferred = self.deferred.iter().flat_map(|help| help.actions());
         deferred

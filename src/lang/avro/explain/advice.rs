@@ -352,7 +352,7 @@ pub(in crate::lang::avro) fn also_restore<'n>(
         _ => "its types".to_owned(),
     };
     let action = format!("{}; also restore {types}", description.help.first());
-    description.help = description.help.with_first(action);
+    description.help.replace_first(action);
     description
 }
 

@@ -29,8 +29,9 @@ pub(super) const MIN_PARALLEL_FILES: usize = 64;
 pub struct AvroIndex {
     /// Includes every imported file, regardless of its name or location.
     ///
-    /// Sorted by path, once the index is complete. A `BTreeMap` would compare paths component by component for
-    /// each use of a type, which can take half of the time of a check.
+    /// Sorted by path once the index is complete, which [`Self::is_same`] and the order of findings rely on. A
+    /// `BTreeMap` would compare paths component by component for each use of a type, which can take half of
+    /// the time of a check.
     pub files: IndexMap<PathBuf, IndexEntry, RandomState>,
     /// Set if unchanged files are missing from a sparse partial clone.
     pub unfetched: Option<Incomplete>,

@@ -242,6 +242,7 @@ impl<'a> Indexer<'a> {
 
     /// Resolves IDL imports and adds any imported files that are not yet indexed.
     fn finish(mut self) -> Result<Arc<AvroIndex>> {
+        // The order of the importers decides which error is reported, and the form of a file that two import.
         self.index.files.sort_unstable_keys();
         let idl_files = self
             .index

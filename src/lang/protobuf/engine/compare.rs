@@ -8,7 +8,6 @@ use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved};
 use crate::lang::node::AnyViolation;
-use crate::lang::protobuf::annotations::http::RoutedTypes;
 use crate::lang::protobuf::compare::diff::{Diff, Earlier};
 use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
 use crate::lang::protobuf::load::files::FileSet;
@@ -17,7 +16,6 @@ use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::{added, not_compared};
 use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
-use crate::vfs::memoized;
 
 const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
     and a descriptor; to include them, use the same kind of input on both sides";
@@ -114,7 +112,7 @@ impl ProtobufEngine {
                 earlier
             },
             find_reuse: &|types, member| self.find_reuse(request, types, member),
-            routed_types: &|| self.routed_types(request.indices.old, diff.pools.old),
+            routed_types: &self.routed_types[request.indices.old],
         };
         let compared = checker(&diff, options);
 
@@ -136,13 +134,6 @@ impl ProtobufEngine {
             result.fail(error);
         }
         result
-    }
-
-    /// Returns the types that the routes of a `version` expose. `pool` has the declarations of that version.
-    pub(super) fn routed_types(&self, version: usize, pool: &Pool) -> Arc<RoutedTypes> {
-        memoized(&self.routed_types, version, || {
-            RoutedTypes::new(pool).into()
-        })
     }
 
     /// Builds the result of a comparison from its violations, and offers a fix for each removed member.

@@ -102,8 +102,8 @@ pub struct ProtobufEngine {
     redirected: Cache<OldNew<usize>, HashSet<String>>,
     /// Caches [`Pool::enums_by_value`] for each version.
     enums_by_value: Cache<usize, Arc<EnumsByValue>>,
-    /// Caches [`Self::routed_types()`].
-    routed_types: Cache<usize, Arc<RoutedTypes>>,
+    /// For each version, the types that its HTTP routes expose.
+    routed_types: Vec<OnceLock<RoutedTypes>>,
     /// For each pair of versions, the old methods whose HTTP routes now belong to other methods.
     taken_routes: Cache<OldNew<usize>, Arc<HashSet<ElementId>>>,
     suggestions: Mutex<Suggestions>,
@@ -120,6 +120,7 @@ impl ProtobufEngine {
         Arc::new(Self {
             options: Arc::clone(options),
             packages: PackageHistory::new(files),
+            routed_types: versions.iter().map(|_| OnceLock::new()).collect(),
             versions,
             no_files: FileSet::default(),
             lineage: Lineage::default(),
@@ -129,7 +130,6 @@ impl ProtobufEngine {
             users: Mutex::default(),
             redirected: Mutex::default(),
             enums_by_value: Mutex::default(),
-            routed_types: Mutex::default(),
             taken_routes: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),

@@ -4,7 +4,7 @@
 //! HTTP route implies JSON clients, so the JSON rules apply to its types in every profile.
 
 use std::cell::OnceCell;
-use std::sync::Arc;
+use std::sync::OnceLock;
 
 use foldhash::HashSet;
 
@@ -22,7 +22,7 @@ pub struct Audience<'a> {
     protects_json: bool,
     /// The types reachable from the responses of methods that exist in both versions.
     in_responses: OnceCell<OldNew<HashSet<Target>>>,
-    routed_types: &'a dyn Fn() -> Arc<RoutedTypes>,
+    routed: &'a OnceLock<RoutedTypes>,
 }
 
 impl<'a> Audience<'a> {
@@ -36,7 +36,7 @@ impl<'a> Audience<'a> {
             matching,
             protects_json: json_rules.into_iter().any(options.is_wanted),
             in_responses: OnceCell::new(),
-            routed_types: options.routed_types,
+            routed: options.routed_types,
         }
     }
 
@@ -45,7 +45,7 @@ impl<'a> Audience<'a> {
         if self.protects_json {
             return true;
         }
-        let routed = (self.routed_types)();
+        let routed = self.routed();
         routed.whole.contains(&old)
             || old
                 .message()
@@ -58,6 +58,11 @@ impl<'a> Audience<'a> {
             .in_responses
             .get_or_init(|| types_in_responses(self.matching));
         reached.old.contains(&types.old) && reached.new.contains(&types.new)
+    }
+
+    fn routed(&self) -> &RoutedTypes {
+        self.routed
+            .get_or_init(|| RoutedTypes::new(self.matching.pools.old))
     }
 
     /// Adjusts a violation to account for all readers of its declaration. Rules see only one writer
@@ -120,7 +125,7 @@ impl<'a> Audience<'a> {
             return http::has_route(method);
         }
 
-        let routed = (self.routed_types)();
+        let routed = self.routed();
         let owner = pool.owner(declaration);
         if routed.whole.contains(&owner) {
             return true;

@@ -9,7 +9,6 @@ use super::route::{fields_without_json_name, has_route};
 use crate::compiler::schema::{MessageId, Pool, Target};
 
 /// The types of one version that are exposed to HTTP clients.
-#[derive(Default)]
 pub struct RoutedTypes {
     /// The types reachable from a response or from a request field.
     pub whole: HashSet<Target>,

@@ -1,6 +1,6 @@
 //! Collects violations and tracks which changes have been handled.
 
-use std::sync::Arc;
+use std::sync::OnceLock;
 
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -28,8 +28,8 @@ pub struct RuleOptions<'r> {
     /// Returns `Some` if a member of the new type took its number after a version between the two had left
     /// it free. To the diff, that looks like a rename.
     pub find_reuse: FindReuse<'r>,
-    /// Returns the old version's types that HTTP clients use. Called for each violation, so it should be cached.
-    pub routed_types: &'r dyn Fn() -> Arc<RoutedTypes>,
+    /// The old version's routed types, once they are needed. All comparisons with that version share them.
+    pub routed_types: &'r OnceLock<RoutedTypes>,
 }
 
 /// See [`RuleOptions::earlier`].
