@@ -204,9 +204,14 @@ pub fn cut_utf16(text: &str, max_units: usize) -> String {
 }
 
 /// Elides the middle of a long message, such as one that quotes a large input.
+///
+/// If the gap would have a delimiter, the end is dropped too. A suggested command could otherwise lose a
+/// quote, and a shell would run the rest of a path.
 pub fn shorten(text: String) -> String {
     const HEAD_CHARS: usize = 600;
     const TAIL_CHARS: usize = 300;
+    /// The backslash counts because of `'\''`, which is how a shell spells a quote within quotes.
+    const DELIMITERS: [char; 3] = ['`', '\'', '\\'];
 
     // The byte length is an upper bound, which usually avoids counting characters.
     if text.len() <= HEAD_CHARS + TAIL_CHARS {
@@ -217,7 +222,9 @@ pub fn shorten(text: String) -> String {
     let first_of_tail = text.char_indices().nth_back(TAIL_CHARS - 1);
     match (first_after_head, first_of_tail) {
         (Some((head_end, _)), Some((tail_start, _))) if head_end < tail_start => {
-            format!("{}…{}", &text[..head_end], &text[tail_start..])
+            let keeps_tail = !text[head_end..tail_start].contains(DELIMITERS);
+            let tail = if keeps_tail { &text[tail_start..] } else { "" };
+            format!("{}…{tail}", &text[..head_end])
         }
         _ => text,
     }
@@ -269,6 +276,14 @@ mod tests {
             "{long}"
         );
         assert_eq!(long.chars().count(), 901);
+    }
+
+    #[test]
+    fn nothing_follows_a_gap_with_a_delimiter() {
+        let (head, tail) = ("a".repeat(600), "b".repeat(300));
+        for gap in ["`", "'", "\\"] {
+            assert_eq!(shorten(format!("{head}{gap}{tail}")), format!("{head}…"));
+        }
     }
 
     #[test]

@@ -185,7 +185,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let rollout = Rollout::from_results(&results);
     let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
-    diagnostics.extend(old_reuse::note(context, rollout, &findings));
+    diagnostics.extend(old_reuse::note(context, &results, &findings));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
@@ -204,7 +204,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         ),
         compared_with: context.history.provenance.compared_with.clone(),
         // An inherited reuse of a number is an old break that the engine itself leaves out.
-        omits_old_breaks: all.omits_old_breaks || rollout.has_inherited_reuse,
+        omits_old_breaks: all.omits_old_breaks || rollout.inherited_reuse.is_some(),
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         is_topic: context.versions().topic().is_some(),

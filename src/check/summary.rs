@@ -84,7 +84,7 @@ fn for_clean_check(
     }
 
     let rollout = Rollout::from_results(results);
-    let order = upgrade_order(context, rollout)?;
+    let order = upgrade_order(context, &rollout)?;
     if rollout.adds_json_names {
         return Some(Summary::OrderWithLenientJson(order));
     }
@@ -92,7 +92,7 @@ fn for_clean_check(
 }
 
 /// Returns the upgrade order that both the strategy and the changes allow, if there is one.
-fn upgrade_order(context: &CheckContext<'_>, rollout: Rollout) -> Option<UpgradeOrder> {
+fn upgrade_order(context: &CheckContext<'_>, rollout: &Rollout) -> Option<UpgradeOrder> {
     if rollout.forbids_order(context.options.strategy.directions()) {
         return None;
     }

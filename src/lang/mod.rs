@@ -32,7 +32,7 @@ pub use loader::{
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;
-pub use result::{ComparisonResult, Removals, Rollout};
+pub use result::{ComparisonResult, InheritedReuse, Removals, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 

@@ -10,13 +10,12 @@ use crate::model::{
 
 /// Changes that restrict the upgrade order, even if they pass the check or their rules are
 /// disabled.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Rollout {
     pub removals: Removals,
-    /// Whether a member took the number of another one in an earlier version. No later version can undo
-    /// that, so it does not fail the check, but the oldest data is still misread.
-    pub has_inherited_reuse: bool,
+    /// One of the inherited reuses, if there are any.
+    pub inherited_reuse: Option<InheritedReuse>,
     /// Whether the values of an old field are lost in any order.
     ///
     /// If a Protobuf field changes both its name and its type, another field has probably taken its number,
@@ -39,6 +38,17 @@ pub struct Rollout {
     pub extends_oneof_in_response: bool,
 }
 
+/// A member that took the number of another one in an earlier version. No later version can undo that, so
+/// it does not fail the check, but the oldest data is still misread.
+#[derive(Clone)]
+pub struct InheritedReuse {
+    /// The full name of the field or enum value that has the number now.
+    pub element: String,
+    pub number: i32,
+    /// The simple name of the member that had the number in the existing version.
+    pub former_name: String,
+}
+
 /// The declarations that were removed, from least to most restrictive.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Removals {
@@ -56,19 +66,19 @@ impl Rollout {
     pub fn from_results(results: &[ComparisonResult]) -> Self {
         results
             .iter()
-            .map(|result| result.rollout)
+            .map(|result| result.rollout.clone())
             .fold(Self::default(), Self::join)
     }
 
     /// Whether no upgrade order is known to be safe under a strategy that checks `directions`.
-    pub fn forbids_order(self, directions: &[Direction]) -> bool {
+    pub fn forbids_order(&self, directions: &[Direction]) -> bool {
         let has_unsafe_removal = match self.removals {
             Removals::None => false,
             Removals::RequiredAvroFields => directions != [Direction::Backward],
             Removals::Other => true,
         };
         has_unsafe_removal
-            || self.has_inherited_reuse
+            || self.inherited_reuse.is_some()
             || self.loses_field_values
             || self.changes_union
     }
@@ -76,7 +86,7 @@ impl Rollout {
     fn join(self, other: Self) -> Self {
         Self {
             removals: self.removals.max(other.removals),
-            has_inherited_reuse: self.has_inherited_reuse || other.has_inherited_reuse,
+            inherited_reuse: other.inherited_reuse.or(self.inherited_reuse),
             loses_field_values: self.loses_field_values || other.loses_field_values,
             changes_union: self.changes_union || other.changes_union,
             adds_endpoints: self.adds_endpoints || other.adds_endpoints,
@@ -160,6 +170,7 @@ impl ComparisonResult {
             work: self.work.clone(),
             violations: Vec::new(),
             opposite: Vec::new(),
+            rollout: self.rollout.clone(),
             ..*self
         })
     }

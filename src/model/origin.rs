@@ -38,6 +38,8 @@ impl Origin {
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),
+            // A file named `--output=x.proto` must not become an option.
+            Self::Path(path) if path.starts_with('-') => format!("./{path}"),
             Self::Path(path) | Self::Registry(path) => path.clone(),
             Self::Staged(path) => format!("git::{path}"),
             Self::Commit { revision, path } => format!("git:{revision}:{path}"),

@@ -49,7 +49,7 @@ impl<'a> Advice<'a> {
         // earlier version. The exception is a removal that is among these violations, since the suggested
         // order accounts for it.
         let has_unsafe_removal = (rollout.removals != Removals::None
-            || rollout.has_inherited_reuse)
+            || rollout.inherited_reuse.is_some())
             && !all.iter().any(|violation| has_removal(violation));
         let mut steps = HashMap::default();
         let mut safe_for_responses = Vec::new();

@@ -14,8 +14,8 @@ use crate::cli::terminal::print_note;
 use crate::lang::is_schema;
 use crate::model::rules::settings_changed;
 use crate::model::{
-    AcceptFile, AcceptedBreak, AcceptedChange, CheckReport, Finding, Level, Status, SuppressionKey,
-    Verdict, with_slashes,
+    AcceptFile, AcceptedBreak, AcceptedChange, CheckReport, Finding, Level, Origin, Status,
+    SuppressionKey, Verdict, with_slashes,
 };
 use crate::output::count;
 use crate::source::{Source, is_upload_file};
@@ -243,7 +243,7 @@ fn write_accept_file(
     let next_step = match commit {
         Some(_) => format!(
             "run `git add {}`, and ",
-            shell_quote(&with_slashes(directory))
+            shell_quote(&Origin::from(directory).argument())
         ),
         None => String::new(),
     };

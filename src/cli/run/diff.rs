@@ -14,7 +14,7 @@ use crate::lang::is_schema;
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
 use crate::source::{BranchChanges, Inputs, NameResolver, Source, holds_histories, place_of};
-use crate::vfs::{Revision, absolute_path, name_or_head, path_below};
+use crate::vfs::{Revision, absolute_path, name_or_head, path_below, shell_quote};
 
 /// Compares the two given versions.
 ///
@@ -148,7 +148,8 @@ fn in_working_tree(old: &Source) -> Result<Option<Source>> {
     if let Some(path) = old.path()
         && (is_schema(path) || is_directory_below(&here, path))
     {
-        let help = format!("run `protoward diff {old} NEW`, or `protoward diff HEAD {old}`");
+        let path = shell_quote(&old.to_string());
+        let help = format!("run `protoward diff {path} NEW`, or `protoward diff HEAD {path}`");
         return Err(usage(old, "needs a second version").help(help));
     }
     Ok(Some(Source::Path(here)))

@@ -46,6 +46,7 @@ fn reject_merge_base(proposed: &Source) -> Result<()> {
     let help = if is_head(end) {
         format!("make it the baseline instead, with `--against {baseline}`")
     } else {
+        let end = shell_quote(end);
         format!("replace it with `{end}`, and add `--against {baseline}`")
     };
     Err(refusal(proposed, message).help(help))

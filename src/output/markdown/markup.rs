@@ -103,9 +103,14 @@ pub(super) fn code(text: &str) -> String {
 
 /// Escapes text so that it cannot be interpreted as Markdown, HTML or a user mention.
 fn escape_markup(text: &str) -> String {
+    // GitHub ignores the escapes in what it takes for a URL. It would show `'\''` with two backslashes, which
+    // ends the quoting of a suggested command, so such text must have no `www.` or `://`.
+    let has_shell_escape = text.contains(r"'\''");
+
     let mut escaped = String::new();
     for c in escape(text).chars() {
         match c {
+            '.' | ':' if has_shell_escape => escaped.extend(['\\', c]),
             '<' | '>' | '&' | '|' | '`' => {
                 let entity = format!("&#{};", u32::from(c));
                 escaped.push_str(&entity);

@@ -114,10 +114,11 @@ pub fn put_headline<'p>(out: &'p mut Printer, entry: &Entry<'_>) -> &'p mut Prin
 }
 
 /// Escapes text and wraps it to the width remaining after `indent` columns. The renderer indents
-/// the continuation lines.
+/// the continuation lines, and [`Printer::raw_line`] restores the spaces in commands.
 fn wrap(text: &str, indent: usize, style: Style) -> String {
     let room = style.width.map(|width| width.saturating_sub(indent));
-    textwrap::fill(&escape(text), printer::wrap_options(room))
+    let text = printer::protect_commands(&escape(text));
+    textwrap::fill(&text, printer::wrap_options(room))
 }
 
 /// Returns the body of a diagnostic: its source lines or input names, followed by a note such as `=

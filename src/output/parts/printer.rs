@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use itertools::Itertools;
 use textwrap::core::{Word, display_width};
 use textwrap::{Options, WordSeparator, WordSplitter};
 
@@ -175,23 +176,35 @@ impl Printer {
         let options = wrap_options(self.style.width)
             .word_separator(separator)
             .subsequent_indent(&indent);
-        // A command stays on one line, so that it can be pasted.
-        let is_command = |span: &str| span.starts_with("protoward ") || span.starts_with("git ");
-        let spans: Vec<_> = line
-            .split('`')
-            .zip([false, true].into_iter().cycle())
-            .map(|(span, is_code)| {
-                if is_code && is_command(span) {
-                    span.replace(' ', UNBREAKABLE)
-                } else {
-                    span.to_owned()
-                }
-            })
-            .collect();
-        for part in textwrap::wrap(&spans.join("`"), options) {
+        for part in textwrap::wrap(&protect_commands(&line), options) {
             self.raw_line(&part);
         }
     }
+}
+
+/// Makes the spaces in each command, option and quoted argument [`UNBREAKABLE`], because a shell would run
+/// each pasted line on its own.
+///
+/// Backticks are not paired up, since a name earlier in the `text` can contain one.
+pub fn protect_commands(text: &str) -> String {
+    const STARTS: [&str; 7] = [
+        "protoward ",
+        "git ",
+        "buf ",
+        "protoc ",
+        "pulsar-admin ",
+        "-",
+        "'",
+    ];
+
+    let mut spans = text.split('`').enumerate().map(|(index, span)| {
+        if index > 0 && STARTS.iter().any(|start| span.starts_with(start)) {
+            span.replace(' ', UNBREAKABLE)
+        } else {
+            span.to_owned()
+        }
+    });
+    spans.join("`")
 }
 
 /// Returns the options for wrapping prose to `width` columns.

@@ -267,9 +267,15 @@ fn describe_broker(result: ResultView<'_>) -> Option<String> {
 }
 
 fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
-    let since = match ComparedScope::new(result) {
-        ComparedScope::Found(commit) => format!(" since {commit}"),
-        compared => compared.after_changes(),
+    // If old breaks are left out, the versions before the latest one can differ.
+    let latest = result
+        .as_check()
+        .filter(|check| check.omits_old_breaks)
+        .and_then(|check| check.subject.comparisons.last());
+    let since = match (ComparedScope::new(result), latest) {
+        (ComparedScope::Found(commit), _) => format!(" since {commit}"),
+        (ComparedScope::Several(_), Some(latest)) => format!(" since {}", latest.existing.name()),
+        (compared, _) => compared.after_changes(),
     };
     VerdictSentence {
         verdict: Verdict::Compatible,

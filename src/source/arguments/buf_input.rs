@@ -3,6 +3,8 @@
 //! Teams copy these arguments from their CI jobs. Treating them as paths would only produce a
 //! missing file error.
 
+use crate::vfs::shell_quote;
+
 /// The options after `#` that name a commit.
 const REVISION_OPTIONS: [&str; 3] = ["ref", "tag", "branch"];
 
@@ -36,7 +38,8 @@ pub fn correction(argument: &str) -> Option<String> {
         && let Some(source) = registry_source(location)
     {
         return Some(format!(
-            "use `--against {source} --registry URL`, with the base URL of the registry"
+            "use `--against {} --registry URL`, with the base URL of the registry",
+            shell_quote(&source)
         ));
     }
     let advice = if input.is_repository() {
@@ -48,6 +51,7 @@ pub fn correction(argument: &str) -> Option<String> {
     } else if input.is_remote() {
         "compare with a commit, as in `git:main`, or download it and pass the local path".to_owned()
     } else if input.first_of(&OTHER_OPTIONS).is_some() {
+        let location = shell_quote(location);
         format!("write `{location}` without options, and unpack it if it is an archive")
     } else {
         return None;
@@ -91,17 +95,17 @@ impl<'a> BufInput<'a> {
         let default = if self.is_remote() { "main" } else { "HEAD" };
         let revision = self.first_of(&REVISION_OPTIONS).unwrap_or(default);
 
-        let mut advice = format!("write `git:{revision}`");
+        let mut advice = format!("write `{}`", shell_quote(&format!("git:{revision}")));
         if let Some(directory) = self.first_of(&["subdir"]) {
             advice = format!(
-                "{advice} for the same paths in that commit, or `git:{revision}:{directory}` for \
-                 only that directory"
+                "{advice} for the same paths in that commit, or `{}` for only that directory",
+                shell_quote(&format!("git:{revision}:{directory}"))
             );
         }
         if self.is_remote() && self.first_of(&["ref", "tag"]).is_none() {
             advice = format!(
-                "{advice}; nothing is cloned, so a branch that was only fetched is \
-                 `git:origin/{revision}`"
+                "{advice}; nothing is cloned, so a branch that was only fetched is `{}`",
+                shell_quote(&format!("git:origin/{revision}"))
             );
         }
         advice

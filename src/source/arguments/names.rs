@@ -10,7 +10,7 @@ use super::input_type::is_input_name;
 use super::inputs::Inputs;
 use super::source::Source;
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
-use crate::vfs::{Repository, Revision, Snapshot, Workspace, name_or_head};
+use crate::vfs::{Repository, Revision, Snapshot, Workspace, name_or_head, shell_quote};
 
 /// Looks up names on disk and in the repository of the proposed schemas.
 pub struct NameResolver<'a> {
@@ -143,6 +143,7 @@ fn is_plausible(revision: &Revision, repository: &Repository) -> Result<bool> {
 fn ambiguous_name(path: &Path) -> InputError {
     let name = with_slashes(path);
     let message = format!("`{name}` is both a path and a revision");
+    let [on_disk, in_git] = ["./", "git:"].map(|prefix| shell_quote(&format!("{prefix}{name}")));
     InputError::new(ErrorKind::Usage, &path.into(), message)
-        .help(format!("write `./{name}` or `git:{name}`"))
+        .help(format!("write `{on_disk}` or `{in_git}`"))
 }

@@ -56,8 +56,9 @@ pub fn reject_unread(bytes: &[u8], input: &Origin, tree: &FileTree) -> Result<()
 
 /// Returns the command that converts `input` to the binary encoding.
 ///
-/// The output has the input's whole name, as in `image.json.binpb`. A plain `image.binpb` could be the other
-/// side of the check, and overwriting that would hide a break.
+/// The user chooses the output, because any name that follows from the input could be the other side of the
+/// check, and overwriting that would hide a break. The input is piped, because buf rejects names such as
+/// `api.pb.gz` and `a#b.json`.
 fn conversion(encoding: Encoding, input: &Origin, tree: &FileTree) -> String {
     let is_pipe = *input == Origin::Stdin || tree.is_pipe(input.path().as_ref());
     let path = if is_pipe { "FILE" } else { input.path() };
@@ -66,32 +67,16 @@ fn conversion(encoding: Encoding, input: &Origin, tree: &FileTree) -> String {
     let mut formats = ["json", "txtpb", "yaml"].into_iter();
     let inner = formats.find(|format| file_name(path).contains(&format!(".{format}.")));
     let inner = inner.unwrap_or("binpb");
-    let (format, suffix, compression) = match encoding {
-        Encoding::Gzip => (inner, ".gz", ",compression=gzip"),
-        Encoding::Zstd => (inner, ".zst", ",compression=zstd"),
-        Encoding::Json => ("json", "", ""),
-        Encoding::Text => ("txtpb", "", ""),
+    let (format, compression) = match encoding {
+        Encoding::Gzip => (inner, ",compression=gzip"),
+        Encoding::Zstd => (inner, ",compression=zstd"),
+        Encoding::Json => ("json", ""),
+        Encoding::Text => ("txtpb", ""),
     };
-    let options = format!("#format={format}{compression}");
 
-    let build = |source: &str, name: &str| {
-        let output = shell_quote(&format!("{name}.binpb"));
-        format!("buf build {} -o {output}", shell_quote(source))
-    };
-    let piped = format!("-{options}");
-    if let Some(object) = input.path_in_git().and_then(|path| tree.object_name(path)) {
-        let name = input.to_string().replace([' ', ':', '/'], "-");
-        format!(
-            "git show {} | {}",
-            shell_quote(&object),
-            build(&piped, &name)
-        )
-    } else if path.ends_with(&format!(".{format}{suffix}")) {
-        build(path, path)
-    } else if compression.is_empty() {
-        build(&format!("{path}{options}"), path)
-    } else {
-        // buf rejects a name such as `api.pb.gz`, whatever the options say.
-        format!("{} < {}", build(&piped, path), shell_quote(path))
+    let build = format!("buf build '-#format={format}{compression}' -o NAME.binpb");
+    match input.path_in_git().and_then(|path| tree.object_name(path)) {
+        Some(object) => format!("git show {} | {build}", shell_quote(&object)),
+        None => format!("{build} < {}", shell_quote(path)),
     }
 }

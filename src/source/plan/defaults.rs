@@ -12,7 +12,7 @@ use crate::source::arguments::{NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{
     BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
-    absolute_path, repository_top,
+    absolute_path, repository_top, shell_quote,
 };
 
 /// The sources of a check, with all defaults filled in.
@@ -151,7 +151,8 @@ fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseC
     let help = match source {
         Source::Stdin => Some("pass `--against OLD`".to_owned()),
         Source::Registry(_) => Some(format!(
-            "to check a schema, pass `SCHEMA --against {source}`"
+            "to check a schema, pass `SCHEMA --against {}`",
+            shell_quote(&source.to_string())
         )),
         _ => None,
     };

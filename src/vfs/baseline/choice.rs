@@ -487,7 +487,8 @@ impl CheckedBranch<'_> {
             && !self.is_built_by_ci()?
         {
             let message = format!("`{}` already contains `{name}`", tip.name);
-            let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
+            let parent = shell_quote(&format!("git:{name}~1"));
+            let help = format!("compare it with an earlier commit: `--against {parent}`");
             return Err(self.repository.revision_error(message).help(help));
         }
         self.base_without_own_commits(&tip, target_branch)

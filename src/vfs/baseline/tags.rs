@@ -390,9 +390,8 @@ impl<'a> ReleaseSearch<'a> {
         }
         if let Some(CheckedTag { name, .. }) = &self.checked_tag {
             message = format!("{message} before `{name}`");
-            help = format!(
-                "{help}; if this is the first release, start at it: `git:{name}..{pattern}`"
-            );
+            let range = shell_quote(&format!("git:{name}..{}", self.pattern));
+            help = format!("{help}; if this is the first release, start at it: `{range}`");
         } else if self.has_checked_commit && self.first.is_none() {
             help = format!("{help}; if there is no release yet, compare with `HEAD~1`");
         }

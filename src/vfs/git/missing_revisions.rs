@@ -170,8 +170,9 @@ impl Repository {
         let Some(remote) = self.main_remote()? else {
             return Ok(self.revision_error(message));
         };
-        // Don't suggest a command in which git would parse the name as an option.
-        if revision.starts_with('-') {
+        // Don't suggest a command in which git would parse the name as an option. For `origin/-x`, the
+        // command would name the branch `-x`.
+        if revision.starts_with('-') || revision.contains("/-") {
             return Ok(self.revision_error(message));
         }
 
@@ -198,8 +199,9 @@ impl Repository {
 
     /// Returns help text for fetching a missing branch, tag or commit from `remote`.
     fn missing_name_help(&self, name: &str, remote: &str, depth: FetchDepth) -> Result<String> {
-        if self.object_id(&format!("{remote}/{name}"))?.is_some() {
-            return Ok(format!("did you mean `{remote}/{name}`?"));
+        let remote_branch = format!("{remote}/{name}");
+        if self.object_id(&remote_branch)?.is_some() {
+            return Ok(format!("did you mean `{}`?", shell_quote(&remote_branch)));
         }
 
         if is_commit_id(name) {

@@ -9,6 +9,8 @@ mod sizes;
 mod filesystem;
 #[cfg(unix)]
 mod runner_commands;
+#[cfg(unix)]
+mod suggestions;
 
 use std::fs;
 use std::process::{Command, Stdio};

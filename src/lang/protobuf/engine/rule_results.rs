@@ -56,7 +56,7 @@ impl RuleResults {
         Self {
             unlisted_additions: additions.count(),
             rollout: Rollout {
-                has_inherited_reuse: violations.has_inherited_reuse,
+                inherited_reuse: violations.inherited_reuse.take(),
                 ..rollout::from_diff(diff, &audience, options.directions)
             },
             skips_options: has_uncompared_options(matching.pools),

@@ -3,6 +3,7 @@
 //! This rule is shared by all languages. See `model/rules/NUMBER_REUSED.md`.
 
 use super::prelude::*;
+use crate::lang::InheritedReuse;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
 use crate::lang::protobuf::rules::violation::Reuse;
 use crate::model::RuleClass;
@@ -51,7 +52,15 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
                     Some(Reuse::Break) => {
                         violations.add(misread(diff, edit, [former, member].into()));
                     }
-                    Some(Reuse::Inherited) => violations.has_inherited_reuse = true,
+                    Some(Reuse::Inherited) => {
+                        violations
+                            .inherited_reuse
+                            .get_or_insert_with(|| InheritedReuse {
+                                element: edit.node.element(diff.pools),
+                                number,
+                                former_name: former.name.to_owned(),
+                            });
+                    }
                     None => {}
                 }
             }

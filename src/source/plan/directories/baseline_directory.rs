@@ -13,10 +13,10 @@ use super::layout::{
 use crate::compiler::schema::FileId;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Job, PlannedVersion};
-use crate::vfs::{Child, DirectoryFile, TreePath, trailing_paths};
+use crate::vfs::{Child, DirectoryFile, TreePath, shell_quote, trailing_paths};
 use crate::wording;
 
 /// How many trailing components of a name in a descriptor set are matched with files. Without a limit, a long
@@ -76,6 +76,7 @@ impl BaselineDirectory<'_> {
             }
             return Ok(false);
         };
+        self.ensure_no_sources_beside(history, &series)?;
         history
             .ensure_ordered()
             .map_err(|error| self.with_usable_help(error))?;
@@ -224,14 +225,42 @@ impl BaselineDirectory<'_> {
                 let origin = self.directory.origin();
                 let message = "contains both sources and saved sets of the proposed schema";
                 let help = format!(
-                    "name a saved set, such as `{}`, or the sources: `tree:{}`",
-                    place.origin().argument(),
-                    origin.argument()
+                    "name a saved set, such as `{}`, or the sources: `{}`",
+                    shell_quote(&place.origin().argument()),
+                    shell_quote(&format!("tree:{}", origin.argument()))
                 );
                 return Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help));
             }
         }
         Ok(())
+    }
+
+    /// Fails if a commit has one of the proposed set's top files outside all `series`.
+    ///
+    /// `proto/shop_v1.pb` beside `proto/shop/` can be the release to compare with, or a stale copy for a proxy,
+    /// which would hide a break in the sources. On disk and in the index, those can be the set's own sources.
+    fn ensure_no_sources_beside(&self, history: &Series, series: &[Series]) -> Result<()> {
+        let origin = self.directory.origin();
+        let (Origin::Commit { .. }, Some(set)) = (&origin, &*self.proposed_set) else {
+            return Ok(());
+        };
+
+        let entries = series.iter().flat_map(|series| &series.entries);
+        let forms = entries.flat_map(VersionEntry::forms);
+        let labels = forms.map(|form| (&form.label).into()).collect();
+        let mut files = self.directory.tree.files_below(&self.directory.path)?;
+        files.retain(|file| !is_within(file.name.as_ref(), &labels));
+        let sources = files_among(set, &files);
+        if !set.top_files().iter().any(|file| sources.contains(file)) {
+            return Ok(());
+        }
+
+        let message = "contains both sources and numbered versions of the proposed schema";
+        let help = format!(
+            "to compare with the sources, put `tree:` before the baseline, or else name a version, such as `{}`",
+            shell_quote(&history.latest().place.origin().argument())
+        );
+        Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help))
     }
 
     /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.

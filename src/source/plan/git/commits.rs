@@ -15,7 +15,7 @@ use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
-use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, is_file_of_type};
+use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, is_file_of_type, shell_quote};
 use crate::wording;
 
 /// Looks up a path in several commits.
@@ -283,10 +283,10 @@ impl CommitPlanner<'_> {
             _ => "moved, pass its old path",
         };
         self.job.notes.diagnostics.note(format!(
-            "`{}` is new: it does not exist in {}; if it was {advice}: `--against {}:OLD-PATH`",
+            "`{}` is new: it does not exist in {}; if it was {advice}: `--against {}`",
             with_slashes(&self.tracked.path),
             latest.name,
-            self.source
+            shell_quote(&format!("{}:OLD-PATH", self.source))
         ));
         Ok(())
     }

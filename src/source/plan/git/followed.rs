@@ -11,7 +11,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::vfs::{NamedCommits, Snapshot, TrackedPath};
+use crate::vfs::{NamedCommits, Snapshot, TrackedPath, shell_quote};
 use crate::wording::NAME_A_BASELINE;
 
 /// A proposed path and its baseline commits.
@@ -137,7 +137,7 @@ impl FollowedPath {
                 let origin = self.new.repository.origin_on_disk(&self.new.path);
                 let message = format!("`{origin}` differs in case from the path in git");
                 let error = InputError::new(ErrorKind::NotFound, &origin, message);
-                return Err(error.help(format!("use `{tracked}`")));
+                return Err(error.help(format!("use `{}`", shell_quote(&tracked.argument()))));
             }
         }
         Ok(())

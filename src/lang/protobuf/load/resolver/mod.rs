@@ -411,10 +411,12 @@ impl<'a> ImportResolver<'a> {
             if workspace.ignores_schemas_in(on_disk, &options.project_directory)? {
                 return Ok(None);
             }
-            let message = format!(
-                "the import directory `{}` does not exist",
-                with_slashes(on_disk)
-            );
+            let path = with_slashes(on_disk);
+            let message = if workspace.disk().exists(on_disk)? {
+                format!("the import path `{path}` is not a directory")
+            } else {
+                format!("the import directory `{path}` does not exist")
+            };
             return Err(InputError::new(ErrorKind::Usage, &on_disk.into(), message));
         };
 

@@ -7,6 +7,7 @@ use itertools::Itertools;
 
 use super::node::ProtobufViolation;
 use crate::compiler::schema::{ElementId, Target};
+use crate::lang::InheritedReuse;
 use crate::lang::protobuf::annotations::http::RoutedTypes;
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
 use crate::lang::protobuf::compare::matching::Member;
@@ -75,8 +76,8 @@ pub struct Collector<'r> {
     options: RuleOptions<'r>,
     wanted: Vec<ProtobufViolation>,
     treatments: OldNew<Treatments>,
-    /// Whether a member has a [`Reuse::Inherited`], which is not a violation.
-    pub has_inherited_reuse: bool,
+    /// The first member with a [`Reuse::Inherited`], which is not a violation.
+    pub inherited_reuse: Option<InheritedReuse>,
 }
 
 impl<'r> Collector<'r> {
@@ -85,7 +86,7 @@ impl<'r> Collector<'r> {
             options,
             wanted: Vec::new(),
             treatments: OldNew::default(),
-            has_inherited_reuse: false,
+            inherited_reuse: None,
         }
     }
 

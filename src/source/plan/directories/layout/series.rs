@@ -557,8 +557,8 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
 pub fn naming_error(directory: &TreePath, message: impl Into<String>) -> InputError {
     let origin = directory.origin();
     let help = format!(
-        "{NAMING_HELP}; if the directory is a single version, use `tree:{}`",
-        origin.argument()
+        "{NAMING_HELP}; if the directory is a single version, use `{}`",
+        shell_quote(&format!("tree:{}", origin.argument()))
     );
     InputError::new(ErrorKind::InvalidInput, &origin, message).help(help)
 }

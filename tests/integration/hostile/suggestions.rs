@@ -1,0 +1,252 @@
+//! A suggested command or argument can be pasted into a shell, whatever the names in it.
+//!
+//! The tests paste what the program prints into `sh`, where stubs record their arguments.
+
+use std::fs;
+use std::os::unix::fs::PermissionsExt;
+
+use pulldown_cmark::{Event, Options, Parser};
+
+use super::SMALL;
+use crate::support::scratch::Scratch;
+
+/// Names that a shell, a program or Markdown would interpret. No paste may run `pwned`.
+const NAMES: [&str; 8] = [
+    "old schemas",
+    "it's;pwned;#",
+    "$(pwned)\"\\*",
+    "a`pwned`",
+    "a`;pwned;'",
+    "--output=x",
+    "a www.b.c';pwned #",
+    "é|pwned&",
+];
+
+/// Names that git also allows for a branch.
+const REVISIONS: [&str; 3] = ["it's;pwned;#", "$(pwned)", "a`pwned`"];
+
+const JSON_IMAGE: &str = r#"{"file":[]}"#;
+const UPLOAD: &str = r#"{"type": "AVRO", "schema": "\"string\"", "properties": {}}"#;
+
+/// A repository with one commit, and a shell in which all programs are stubs.
+struct Shell(Scratch);
+
+impl Shell {
+    fn new() -> Self {
+        let scratch = Scratch::with_repository();
+        scratch.commit(&[("new/a.proto", SMALL)]);
+        for program in ["protoward", "git", "buf", "pwned"] {
+            let stub = format!("#!/bin/sh\nprintf '%s\\n' \"$@\" > \"$CALLS/{program}\"\n");
+            scratch.write(&format!("stubs/{program}"), &stub);
+            let file = scratch.path.join("stubs").join(program);
+            fs::set_permissions(file, fs::Permissions::from_mode(0o755)).expect("a stub");
+        }
+        Self(scratch)
+    }
+
+    /// Runs the real program, and returns its output.
+    fn protoward(&self, args: &[&str]) -> String {
+        self.0.run("repo", args, &[]).text
+    }
+
+    /// Pastes a line, and returns the arguments that `program` gets, if it runs.
+    #[track_caller]
+    fn paste(&self, line: &str, program: &str) -> Option<Vec<String>> {
+        let calls = tempfile::tempdir().expect("a directory");
+        let mut shell = self.0.command("/bin/sh", "repo");
+        shell
+            .env("PATH", self.0.path.join("stubs"))
+            .env("CALLS", calls.path());
+        shell.args(["-c", line]).output().expect("it runs");
+
+        assert!(!calls.path().join("pwned").exists(), "ran a name: {line}");
+        let arguments = fs::read_to_string(calls.path().join(program)).ok()?;
+        Some(arguments.lines().map(str::to_owned).collect())
+    }
+
+    /// Pastes a command that has a gap. It need not work, but must run no part of a name.
+    #[track_caller]
+    fn paste_shortened(&self, command: &str) {
+        assert!(command.contains('…'), "{command}");
+        self.paste(command, "protoward");
+    }
+
+    /// Asserts the arguments of the command that `text` suggests after the words `lead`.
+    #[track_caller]
+    fn assert_command(&self, text: &str, lead: &str, expected: &[&str]) {
+        let arguments = self.paste(code_after(text, lead), expected[0]);
+        assert_eq!(arguments.expect(text), expected[1..], "{text}");
+    }
+
+    /// Asserts the arguments that `text` suggests after the words `lead`.
+    #[track_caller]
+    fn assert_arguments(&self, text: &str, lead: &str, expected: &[&str]) {
+        let line = format!("protoward {}", code_after(text, lead));
+        assert_eq!(self.paste(&line, "protoward").expect(text), expected);
+    }
+}
+
+/// Returns the code span that follows `lead`. A shortened one ends with its line.
+#[track_caller]
+fn code_after<'a>(text: &'a str, lead: &str) -> &'a str {
+    let (_, rest) = text.split_once(&format!("{lead} `")).expect(text);
+    rest.split(['`', '\n']).next().unwrap_or_default()
+}
+
+/// Returns what a browser shows for `markdown`, with backticks around code.
+fn render(markdown: &str) -> String {
+    let mut shown = String::new();
+    for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
+        match event {
+            Event::Text(text) => shown += &text,
+            Event::Code(code) => shown.extend(["`", &code, "`"]),
+            Event::InlineHtml(tag) if tag.ends_with("code>") => shown.push('`'),
+            _ => shown.push('\n'),
+        }
+    }
+    shown
+}
+
+/// Returns the strings in a JSON report, one per line.
+fn strings(json: &serde_json::Value) -> String {
+    match json {
+        serde_json::Value::String(text) => format!("{text}\n"),
+        serde_json::Value::Array(items) => items.iter().map(strings).collect(),
+        serde_json::Value::Object(members) => members.values().map(strings).collect(),
+        _ => String::new(),
+    }
+}
+
+#[test]
+fn the_command_for_an_added_file_is_the_same_in_each_format() {
+    for name in NAMES {
+        let shell = Shell::new();
+        let file = format!("{name}.json");
+        shell.0.git("repo", &["checkout", "-qb", "topic"]);
+        shell.0.commit(&[(&file, UPLOAD)]);
+
+        let report = |format| shell.0.check("repo", &["--format", format]);
+        let markdown = report("markdown").text;
+        let mut lines = markdown.lines();
+        assert!(
+            !lines.any(|line| line.contains("protoward check") && line.contains(r"www.b.c'\")),
+            "GitHub would take a part of the command for a URL: {markdown}"
+        );
+
+        let path = if name.starts_with('-') {
+            format!("./{file}")
+        } else {
+            file
+        };
+        let topic = "pulsar:TENANT/NAMESPACE/TOPIC";
+        let expected = ["protoward", "check", &path, "--against", topic];
+        for text in [
+            report("text").text,
+            report("github").text,
+            strings(&report("json").json()),
+            render(&markdown),
+        ] {
+            shell.assert_command(&text, "run", &expected);
+        }
+    }
+}
+
+#[test]
+fn no_name_reaches_buf() {
+    let build = ["buf", "build", "-#format=json", "-o", "NAME.binpb"];
+    let shell = Shell::new();
+    for name in NAMES {
+        let file = format!("{name}.json");
+        shell.0.commit(&[(&file, JSON_IMAGE)]);
+
+        // The shell only starts buf if the redirected file exists.
+        let text = shell.protoward(&["check", "new", "--against", &format!("./{file}")]);
+        shell.assert_command(&text, "convert it:", &build);
+
+        let text = shell.protoward(&["check", "new", "--against", &format!("git:main:{file}")]);
+        let commit = shell.0.git("repo", &["rev-parse", "--short=12", "main"]);
+        shell.assert_command(&text, "convert it:", &build);
+        let show = ["git", "show", &format!("{commit}:{file}")];
+        shell.assert_command(&text, "convert it:", &show);
+    }
+}
+
+#[test]
+fn suggested_paths_are_quoted() {
+    let shell = Shell::new();
+    for name in NAMES {
+        let directory = format!("./{name}");
+        let file = format!("{directory}/first.proto");
+        let copy = format!("{directory}/second.proto");
+        shell.0.commit(&[(&file, SMALL), (&copy, SMALL)]);
+
+        let text = shell.protoward(&["check", "new/a.proto", "--against", &directory]);
+        shell.assert_arguments(&text, "use", &[&format!("tree:{directory}")]);
+
+        let text = shell.protoward(&["diff", &file]);
+        shell.assert_command(&text, "run", &["protoward", "diff", &file, "NEW"]);
+        shell.assert_command(&text, ", or", &["protoward", "diff", "HEAD", &file]);
+    }
+}
+
+#[test]
+fn suggested_revisions_are_quoted() {
+    for name in REVISIONS {
+        let shell = Shell::new();
+        let in_git = format!("git:{name}");
+        shell.0.git("repo", &["branch", name]);
+        shell.0.commit(&[("later.binpb", "")]);
+
+        let text = shell.protoward(&["check", &in_git]);
+        shell.assert_arguments(&text, "commit:", &["--against", &format!("{in_git}~1")]);
+
+        let text = shell.protoward(&["check", "later.binpb", "--against", &in_git]);
+        let old_path = format!("{in_git}:OLD-PATH");
+        shell.assert_arguments(&text, "old path:", &["--against", &old_path]);
+
+        let text = shell.protoward(&["check", &format!("git:main...{name}")]);
+        shell.assert_arguments(&text, "replace it with", &[name]);
+
+        let buf_input = format!(".git#tag={name},subdir=a b");
+        let text = shell.protoward(&["check", "--against", &buf_input]);
+        shell.assert_arguments(&text, "write", &[&in_git]);
+        shell.assert_arguments(&text, ", or", &[&format!("{in_git}:a b")]);
+
+        shell.0.write(&format!("repo/{name}/a.proto"), SMALL);
+        let text = shell.protoward(&["check", "new", "--against", name]);
+        shell.assert_arguments(&text, "write", &[&format!("./{name}")]);
+        shell.assert_arguments(&text, " or", &[&in_git]);
+    }
+}
+
+#[test]
+fn no_branch_becomes_an_option_of_git() {
+    let shell = Shell::new();
+    shell.0.git("repo", &["remote", "add", "origin", "."]);
+    let against = "git:origin/--upload-pack=pwned;";
+    let output = shell.0.check("repo", &["new", "--against", against]);
+    output
+        .exits_with(2, &["unknown revision"])
+        .lacks("git fetch");
+}
+
+#[test]
+fn a_shortened_command_runs_no_part_of_a_path() {
+    let shell = Shell::new();
+    shell.0.git("repo", &["checkout", "-qb", "topic"]);
+
+    // The place of the gap depends on the wording, so the quote takes many places.
+    let start = format!("{0}/{0}", "a".repeat(199));
+    let end = format!("{}/{}/;pwned;: #.json", "b".repeat(200), "c".repeat(150));
+    for length in (100..200).step_by(20) {
+        let file = format!("{start}/{}'/{end}", "a".repeat(length));
+        shell.0.commit(&[(&file, JSON_IMAGE)]);
+        let text = shell.protoward(&["check", "new", "--against", &file]);
+        shell.paste_shortened(code_after(&text, "convert it:"));
+
+        shell.0.commit(&[(&file, UPLOAD)]);
+        let text = render(&shell.protoward(&["check", "--format", "markdown"]));
+        shell.paste_shortened(code_after(&text, "run"));
+        shell.0.git("repo", &["reset", "-q", "--hard", "main"]);
+    }
+}
