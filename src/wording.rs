@@ -205,13 +205,14 @@ pub fn cut_utf16(text: &str, max_units: usize) -> String {
 
 /// Elides the middle of a long message, such as one that quotes a large input.
 ///
-/// If the gap would have a delimiter, the end is dropped too. A suggested command could otherwise lose a
-/// quote, and a shell would run the rest of a path.
+/// If the gap would have a quote or a backtick, the end is dropped too. A suggested command could otherwise
+/// lose a quote, and a shell would run the rest of a path.
 pub fn shorten(text: String) -> String {
     const HEAD_CHARS: usize = 600;
     const TAIL_CHARS: usize = 300;
-    /// The backslash counts because of `'\''`, which is how a shell spells a quote within quotes.
-    const DELIMITERS: [char; 3] = ['`', '\'', '\\'];
+    /// A shorter gap could fit between the quotes of an escape in a suggested command, as the backslash of
+    /// `'\''` does.
+    const MIN_GAP_BYTES: usize = 16;
 
     // The byte length is an upper bound, which usually avoids counting characters.
     if text.len() <= HEAD_CHARS + TAIL_CHARS {
@@ -221,8 +222,8 @@ pub fn shorten(text: String) -> String {
     let first_after_head = text.char_indices().nth(HEAD_CHARS);
     let first_of_tail = text.char_indices().nth_back(TAIL_CHARS - 1);
     match (first_after_head, first_of_tail) {
-        (Some((head_end, _)), Some((tail_start, _))) if head_end < tail_start => {
-            let keeps_tail = !text[head_end..tail_start].contains(DELIMITERS);
+        (Some((head_end, _)), Some((tail_start, _))) if head_end + MIN_GAP_BYTES <= tail_start => {
+            let keeps_tail = !text[head_end..tail_start].contains(['\'', '`']);
             let tail = if keeps_tail { &text[tail_start..] } else { "" };
             format!("{}…{tail}", &text[..head_end])
         }
@@ -279,10 +280,13 @@ mod tests {
     }
 
     #[test]
-    fn nothing_follows_a_gap_with_a_delimiter() {
-        let (head, tail) = ("a".repeat(600), "b".repeat(300));
-        for gap in ["`", "'", "\\"] {
-            assert_eq!(shorten(format!("{head}{gap}{tail}")), format!("{head}…"));
+    fn nothing_follows_a_gap_in_a_delimiter() {
+        for delimiter in ["`", "'", r"'\''", r#"'"$(printf '\140')"'"#] {
+            for (before, after) in itertools::iproduct!(575..625, 275..325) {
+                let text = "a".repeat(before) + delimiter + &"b".repeat(after);
+                let short = shorten(text);
+                assert!(short.contains(delimiter) || short.ends_with('…'), "{short}");
+            }
         }
     }
 

@@ -38,12 +38,19 @@ impl Origin {
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),
-            // A file named `--output=x.proto` must not become an option.
-            Self::Path(path) if path.starts_with('-') => format!("./{path}"),
             Self::Path(path) | Self::Registry(path) => path.clone(),
             Self::Staged(path) => format!("git::{path}"),
             Self::Commit { revision, path } => format!("git:{revision}:{path}"),
             Self::Embedded { response, suffix } => response.argument() + suffix,
+        }
+    }
+
+    /// Returns the argument for a suggested command, where a file named `--output=x.proto` must not become
+    /// an option.
+    pub(crate) fn operand(&self) -> String {
+        match self {
+            Self::Path(path) if path.starts_with('-') => format!("./{path}"),
+            _ => self.argument(),
         }
     }
 

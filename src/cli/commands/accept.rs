@@ -243,7 +243,7 @@ fn write_accept_file(
     let next_step = match commit {
         Some(_) => format!(
             "run `git add {}`, and ",
-            shell_quote(&Origin::from(directory).argument())
+            shell_quote(&Origin::from(directory).operand())
         ),
         None => String::new(),
     };

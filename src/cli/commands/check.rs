@@ -73,7 +73,7 @@ fn notes_on_unstaged(
         .is_partial_commit();
     let help = |file: &Origin| {
         let also = if is_partial { " and name it, too" } else { "" };
-        format!("run `git add {}`{also}", shell_quote(&file.argument()))
+        format!("run `git add {}`{also}", shell_quote(&file.operand()))
     };
 
     let mut notes = Vec::new();

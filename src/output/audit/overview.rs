@@ -235,7 +235,7 @@ fn describe_counts(report: &AuditReport, kind: OverviewKind) -> String {
 
 /// Returns the command that audits one topic or subject.
 fn audit_command(result: &AuditResult) -> String {
-    let argument = result.subject.proposed.origin.argument();
+    let argument = result.subject.proposed.origin.operand();
     format!("protoward audit {}", shell_quote(&argument))
 }
 

@@ -104,7 +104,7 @@ pub(super) fn code(text: &str) -> String {
 /// Escapes text so that it cannot be interpreted as Markdown, HTML or a user mention.
 fn escape_markup(text: &str) -> String {
     // GitHub ignores the escapes in what it takes for a URL. It would show `'\''` with two backslashes, which
-    // ends the quoting of a suggested command, so such text must have no `www.` or `://`.
+    // ends the quoting of a suggested command. Escaping `.` and `:` keeps GitHub from seeing a URL.
     let has_shell_escape = text.contains(r"'\''");
 
     let mut escaped = String::new();

@@ -182,23 +182,18 @@ impl Printer {
     }
 }
 
-/// Makes the spaces in each command, option and quoted argument [`UNBREAKABLE`], because a shell would run
-/// each pasted line on its own.
+/// Makes the spaces in each command or list of arguments [`UNBREAKABLE`], because a shell would run each
+/// pasted line on its own.
 ///
-/// Backticks are not paired up, since a name earlier in the `text` can contain one.
+/// Backticks are not paired up, since a name earlier in the `text` can contain one. The prose after a closing
+/// backtick starts with a space or punctuation, so it is not taken for a command.
 pub fn protect_commands(text: &str) -> String {
-    const STARTS: [&str; 7] = [
-        "protoward ",
-        "git ",
-        "buf ",
-        "protoc ",
-        "pulsar-admin ",
-        "-",
-        "'",
-    ];
+    const PROGRAMS: [&str; 5] = ["protoward", "git", "buf", "protoc", "pulsar-admin"];
 
     let mut spans = text.split('`').enumerate().map(|(index, span)| {
-        if index > 0 && STARTS.iter().any(|start| span.starts_with(start)) {
+        let word = span.split(' ').next().unwrap_or_default();
+        let is_argument = word.starts_with(['-', '\'']) || word.contains('/');
+        if index > 0 && (is_argument || PROGRAMS.contains(&word)) {
             span.replace(' ', UNBREAKABLE)
         } else {
             span.to_owned()

@@ -143,7 +143,8 @@ fn is_plausible(revision: &Revision, repository: &Repository) -> Result<bool> {
 fn ambiguous_name(path: &Path) -> InputError {
     let name = with_slashes(path);
     let message = format!("`{name}` is both a path and a revision");
-    let [on_disk, in_git] = ["./", "git:"].map(|prefix| shell_quote(&format!("{prefix}{name}")));
+    let on_disk = shell_quote(&format!("./{name}"));
+    let in_git = shell_quote(&format!("git:{name}"));
     InputError::new(ErrorKind::Usage, &path.into(), message)
         .help(format!("write `{on_disk}` or `{in_git}`"))
 }

@@ -169,7 +169,7 @@ fn arguments(series: &[Series]) -> Result<String> {
     let visible = children.iter().filter(|child| !child.name.starts_with('.'));
     let entry_count: usize = series.iter().map(|series| series.entries.len()).sum();
     if visible.count() == entry_count && !directory.origin().is_in_git() {
-        return Ok(format!("{}/*", shell_quote(&directory.origin().argument())));
+        return Ok(format!("{}/*", shell_quote(&directory.origin().operand())));
     }
     Ok(series.iter().map(Series::arguments).join(" "))
 }

@@ -206,7 +206,7 @@ fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
         && let Ok(tracked) = context.workspace().track(path)
         && tracked.place().exists() == Ok(true)
     {
-        let [proposed, baseline] = [tracked.place().origin().argument(), baseline.to_string()];
+        let [proposed, baseline] = [tracked.place().origin().operand(), baseline.to_string()];
         let command = context
             .inputs
             .suggest(&["check", &proposed, "--against", &baseline]);

@@ -79,7 +79,7 @@ impl BaselinePlanner<'_> {
             }
             Source::Path(path) => {
                 let place = self.context.workspace().disk().at(path);
-                if self.add_if_history(&place)? {
+                if self.add_if_history(source, &place)? {
                     return Ok(());
                 }
                 if !place.exists()? {
@@ -97,7 +97,7 @@ impl BaselinePlanner<'_> {
 
     /// Adds the versions in a history directory. Returns whether `place` is one. An empty directory counts
     /// as a history without versions.
-    fn add_if_history(&mut self, place: &TreePath) -> Result<bool> {
+    fn add_if_history(&mut self, source: &Source, place: &TreePath) -> Result<bool> {
         if !place.is_dir()? {
             return Ok(false);
         }
@@ -109,6 +109,7 @@ impl BaselinePlanner<'_> {
         let read_set = || PlannedVersion::of_source(context, self.proposed?).read_set(context);
         BaselineDirectory {
             context: &named_versions::context_within(context, place),
+            source,
             directory: place,
             proposed,
             proposed_set: LazyCell::new(&read_set),
@@ -166,7 +167,7 @@ impl BaselinePlanner<'_> {
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()
-            && self.add_if_history(&tracked.in_snapshot(only).place())?
+            && self.add_if_history(source, &tracked.in_snapshot(only).place())?
         {
             return Ok(());
         }

@@ -190,7 +190,7 @@ fn note(inputs: &Inputs, pair: OldNew<VersionEntry>, other_count: usize) -> Stri
         if entry.is_dir {
             return format!("tree:{}", origin.argument());
         }
-        origin.argument()
+        origin.operand()
     };
     let OldNew { old, new } = pair;
     let command = inputs.suggest(&["check", &argument(&new), "--against", &argument(&old)]);

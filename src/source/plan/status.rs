@@ -237,12 +237,12 @@ impl<'p> ChangedSchema<'p> {
                 .filter(|source| source.bare_revision().is_some());
             revisions.map(ToString::to_string).collect()
         } else {
-            vec![old.argument()]
+            vec![old.operand()]
         };
 
         let mut command = vec![
             "protoward check".to_owned(),
-            shell_quote(&self.origin().argument()),
+            shell_quote(&self.origin().operand()),
         ];
         for baseline in baselines {
             command.extend(["--against".to_owned(), shell_quote(&baseline)]);

@@ -172,11 +172,11 @@ impl Repository {
         };
         // Don't suggest a command in which git would parse the name as an option. For `origin/-x`, the
         // command would name the branch `-x`.
-        if revision.starts_with('-') || revision.contains("/-") {
+        let name = starting_name(revision);
+        if name.starts_with('-') || name.starts_with(&format!("{remote}/-")) {
             return Ok(self.revision_error(message));
         }
 
-        let name = starting_name(revision);
         let lacks_history = if is_commit_id(name) {
             // An abbreviated id cannot be fetched, but its commit may be in the missing history.
             name.len() < FULL_ID_LENGTH

@@ -231,6 +231,7 @@ fn no_branch_becomes_an_option_of_git() {
 }
 
 #[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs paths of over 1,024 bytes")]
 fn a_shortened_command_runs_no_part_of_a_path() {
     let shell = Shell::new();
     shell.0.git("repo", &["checkout", "-qb", "topic"]);

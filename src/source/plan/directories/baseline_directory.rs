@@ -14,6 +14,7 @@ use crate::compiler::schema::FileId;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Job, PlannedVersion};
 use crate::vfs::{Child, DirectoryFile, TreePath, shell_quote, trailing_paths};
@@ -27,6 +28,8 @@ type ReadSet<'a> = dyn Fn() -> Option<FileSet> + 'a;
 
 pub struct BaselineDirectory<'a> {
     pub context: &'a LoadContext<'a>,
+    /// The argument that names the `directory`.
+    pub source: &'a Source,
     pub directory: &'a TreePath,
     /// `None` for standard input, and in an audit.
     pub proposed: Option<TreePath>,
@@ -76,7 +79,6 @@ impl BaselineDirectory<'_> {
             }
             return Ok(false);
         };
-        self.ensure_no_sources_beside(history, &series)?;
         history
             .ensure_ordered()
             .map_err(|error| self.with_usable_help(error))?;
@@ -87,6 +89,7 @@ impl BaselineDirectory<'_> {
             Some(index) if !context.inputs.is_deployment => index,
             _ => history.entries.len(),
         };
+        self.ensure_no_sources_beside(&series, &history.entries[end.saturating_sub(1)])?;
         job.versions
             .extend(history.entries[..end].iter().map(plan_entry));
 
@@ -226,7 +229,7 @@ impl BaselineDirectory<'_> {
                 let message = "contains both sources and saved sets of the proposed schema";
                 let help = format!(
                     "name a saved set, such as `{}`, or the sources: `{}`",
-                    shell_quote(&place.origin().argument()),
+                    shell_quote(&place.origin().operand()),
                     shell_quote(&format!("tree:{}", origin.argument()))
                 );
                 return Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help));
@@ -235,16 +238,19 @@ impl BaselineDirectory<'_> {
         Ok(())
     }
 
-    /// Fails if a commit has one of the proposed set's top files outside all `series`.
+    /// Fails if a commit has one of the proposed set's top files outside all `series`. `baseline` is the entry
+    /// that the check would compare with.
     ///
     /// `proto/shop_v1.pb` beside `proto/shop/` can be the release to compare with, or a stale copy for a proxy,
-    /// which would hide a break in the sources. On disk and in the index, those can be the set's own sources.
-    fn ensure_no_sources_beside(&self, history: &Series, series: &[Series]) -> Result<()> {
+    /// which would hide a break in the sources. A directory on disk or in the index is left alone, because it
+    /// can hold the sources that the set was built from.
+    fn ensure_no_sources_beside(&self, series: &[Series], baseline: &VersionEntry) -> Result<()> {
         let origin = self.directory.origin();
         let (Origin::Commit { .. }, Some(set)) = (&origin, &*self.proposed_set) else {
             return Ok(());
         };
 
+        // A `v2.proto` is numbered, even if `v2.binpb` stands for that version.
         let entries = series.iter().flat_map(|series| &series.entries);
         let forms = entries.flat_map(VersionEntry::forms);
         let labels = forms.map(|form| (&form.label).into()).collect();
@@ -256,9 +262,11 @@ impl BaselineDirectory<'_> {
         }
 
         let message = "contains both sources and numbered versions of the proposed schema";
+        let version = self.source.with_path(baseline.place.path.clone());
         let help = format!(
-            "to compare with the sources, put `tree:` before the baseline, or else name a version, such as `{}`",
-            shell_quote(&history.latest().place.origin().argument())
+            "to compare with the sources, put `tree:` before the baseline: `{}`; or name a version, such as `{}`",
+            shell_quote(&format!("tree:{}", self.source)),
+            shell_quote(&version.to_string())
         );
         Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help))
     }

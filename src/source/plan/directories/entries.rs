@@ -69,7 +69,7 @@ pub fn notes_on_unnumbered(
         let types = DeclaredTypes::scan(context, &place)?;
         // A subdirectory with copies of a type is not one version, so the suggested command would not fit.
         if !types.has_copies && direct.iter().any(|history| history.overlaps(&types)) {
-            let [schema, history] = [&place, directory].map(|place| place.origin().argument());
+            let [schema, history] = [&place, directory].map(|place| place.origin().operand());
             let command = context
                 .inputs
                 .suggest(&["check", &schema, "--against", &history]);

@@ -183,7 +183,7 @@ impl<'a> HistoryPlanner<'a> {
             let command = self
                 .context
                 .inputs
-                .suggest(&["audit", &directory.origin().argument()]);
+                .suggest(&["audit", &directory.origin().operand()]);
             let note = format!("older versions were not checked: run `{command}`");
             notes.push(Diagnostic::suggestion(note));
         }

@@ -137,7 +137,7 @@ impl FollowedPath {
                 let origin = self.new.repository.origin_on_disk(&self.new.path);
                 let message = format!("`{origin}` differs in case from the path in git");
                 let error = InputError::new(ErrorKind::NotFound, &origin, message);
-                return Err(error.help(format!("use `{}`", shell_quote(&tracked.argument()))));
+                return Err(error.help(format!("use `{}`", shell_quote(&tracked.operand()))));
             }
         }
         Ok(())

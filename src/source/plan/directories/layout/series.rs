@@ -227,7 +227,7 @@ impl Series {
     pub fn arguments(&self) -> String {
         self.entries
             .iter()
-            .map(|entry| shell_quote(&entry.place.origin().argument()))
+            .map(|entry| shell_quote(&entry.place.origin().operand()))
             .join(" ")
     }
 }
