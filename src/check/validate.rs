@@ -13,7 +13,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, Origin, Rule, Version,
+    MissingData, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
 use crate::source::Source;
@@ -148,7 +148,7 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
             Origin::Registry(_) | Origin::Stdin => String::new(),
             Origin::Path(path) if repository_top(path.as_ref()).is_none() => format!(
                 "; list the earlier ones, as in `protoward audit OLD {}`",
-                shell_quote(path)
+                shell_quote(&operand(path))
             ),
             Origin::Path(path) if repository_top(path.as_ref()) != repository_top(".".as_ref()) => {
                 "; for its releases, run `protoward audit 'git:v*'` inside its repository"

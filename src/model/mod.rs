@@ -47,7 +47,7 @@ pub use options::profile::{Level, Profile};
 pub(crate) use options::rule::rule;
 pub use options::rule::{Rule, RuleClass};
 pub use options::strategy::{Direction, Strategy};
-pub use origin::{Origin, Version, with_slashes};
+pub use origin::{Origin, Version, operand, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
 pub use report::baseline::GitBaseline;
 pub use report::check::{CheckReport, CheckResult, DeclaredNames};

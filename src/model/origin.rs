@@ -45,11 +45,10 @@ impl Origin {
         }
     }
 
-    /// Returns the argument for a suggested command, where a file named `--output=x.proto` must not become
-    /// an option.
+    /// Returns the argument for a suggested command. See [`operand`].
     pub(crate) fn operand(&self) -> String {
         match self {
-            Self::Path(path) if path.starts_with('-') => format!("./{path}"),
+            Self::Path(path) => operand(path),
             _ => self.argument(),
         }
     }
@@ -224,6 +223,15 @@ fn may_be_named_after_topic(file_name: &str) -> bool {
     let without_prefix = file_name.trim_start_matches('v');
     let starts_with_number = without_prefix.starts_with(|c: char| c.is_ascii_digit());
     is_json && !starts_with_number
+}
+
+/// Spells a path for a suggested command, where a file named `--output=x.proto` must not become an option.
+///
+/// Quoting does not prevent that, because the shell removes the quotes. The result still needs them.
+pub fn operand(path: impl AsRef<Path>) -> String {
+    let path = path.as_ref().to_string_lossy();
+    let prefix = if path.starts_with('-') { "./" } else { "" };
+    format!("{prefix}{path}")
 }
 
 /// Formats a path with `/` as the separator on every platform, as git does.

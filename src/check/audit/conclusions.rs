@@ -2,7 +2,7 @@
 //! broker rejects.
 
 use crate::check::context::CheckContext;
-use crate::model::{Finding, Matrix, Origin, RejectedClients};
+use crate::model::{Finding, Matrix, Origin, RejectedClients, operand};
 
 /// Returns the `protoward accept` command for the latest break. `None` if there is no break, or if its
 /// two versions are not separate paths on disk.
@@ -28,7 +28,7 @@ pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Optio
 
     // Also pass the version just before `new`. If `v2` removes a field of `v1` and `v3` reuses its
     // number, a comparison of `v3` with `v1` alone would take the reuse for a rename.
-    let mut arguments = vec!["accept", new, "--against", old];
+    let mut baselines = vec![operand(old)];
     if latest.rule.fails_transitively {
         let origins = context
             .options
@@ -36,8 +36,14 @@ pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Optio
             .iter()
             .map(|version| &version.origin);
         let previous = origins.take_while(|origin| origin.path() != new).last()?;
-        arguments.extend(Some(previous.path()).filter(|previous| previous != old));
+        if previous.path() != old {
+            baselines.push(operand(previous.path()));
+        }
     }
+
+    let proposed = operand(new);
+    let mut arguments = vec!["accept", &proposed, "--against"];
+    arguments.extend(baselines.iter().map(String::as_str));
     arguments.extend(["--reason", "TEXT"]);
     Some(context.subject.inputs.suggest(&arguments))
 }

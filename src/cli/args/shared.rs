@@ -13,7 +13,7 @@ use crate::check::Subject;
 use crate::cli::terminal::Stream;
 use crate::client::Registries;
 use crate::model::rules::settings_changed;
-use crate::model::{Level, Profile, Rule, Strategy};
+use crate::model::{Level, Profile, Rule, Strategy, operand};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
 use crate::source::{FILE_TYPES, InputType, Inputs, Source};
@@ -143,17 +143,14 @@ impl ComparisonArgs {
             option("--deny", denials),
             option("--root", root),
             option("--exclude", exclude),
-            option("--config", config.iter().map(|path| path.display())),
+            option("--config", config.iter().map(operand)),
             no_config.then(|| "--no-config".to_owned()),
-            option("-I", proto_path.iter().map(|path| path.display())),
+            option("-I", proto_path.iter().map(operand)),
             option("--input-type", input_type),
             option("--max-input-size", size),
             // A URL can contain credentials.
             option("--registry", registry.as_ref().map(|_| "URL")),
-            option(
-                "--client-cert",
-                client_cert.iter().map(|path| path.display())
-            ),
+            option("--client-cert", client_cert.iter().map(operand)),
             option("--timeout", timeout)
         )
         .collect()

@@ -15,7 +15,7 @@ use crate::lang::is_schema;
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, AcceptedBreak, AcceptedChange, CheckReport, Finding, Level, Origin, Status,
-    SuppressionKey, Verdict, with_slashes,
+    SuppressionKey, Verdict, operand, with_slashes,
 };
 use crate::output::count;
 use crate::source::{Source, is_upload_file};
@@ -73,7 +73,7 @@ fn why_nothing_is_accepted(report: &CheckReport, args: &CheckArgs) -> String {
         return NOTHING_NEW.to_owned();
     };
     let arguments = [
-        vec![shell_quote(element)],
+        vec![shell_quote(&operand(element))],
         args.for_accept().unwrap_or_default(),
     ]
     .concat()
@@ -138,8 +138,11 @@ fn only_directory(directories: &[PathBuf]) -> anyhow::Result<PathBuf> {
 /// `args.proposed` holds the preceding inputs. `report` comes from a check without arguments.
 fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool {
     let name = argument.to_string();
-    let mut results = report.subjects.iter();
-    let is_subject = results.any(|result| result.subject.name.as_ref() == Some(&name));
+    let mut subjects = report
+        .subjects
+        .iter()
+        .flat_map(|result| &result.subject.name);
+    let is_subject = subjects.any(|subject| operand(subject) == name);
     // Without arguments, an upload file only has a warning that asks to name it.
     if is_subject || is_upload_file(argument, &args.comparison.reading.inputs()) {
         return false;
@@ -147,7 +150,7 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     if args.against.contains(argument)
         || report
             .findings()
-            .any(|finding| finding.level >= Level::Warning && finding.element == name)
+            .any(|finding| finding.level >= Level::Warning && operand(&finding.element) == name)
     {
         return true;
     }
@@ -176,7 +179,7 @@ fn ensure_known(elements: &[String], report: &CheckReport) -> anyhow::Result<()>
         .collect();
 
     for element in elements {
-        if known.iter().any(|name| wording::matches(element, name)) {
+        if known.iter().any(|name| selects(element, name)) {
             continue;
         }
         let problem = format!("no file, subject, error or warning matches `{element}`");
@@ -281,6 +284,11 @@ fn free_path(directory: &Path, reason: &str, identity: &str) -> PathBuf {
     }
 }
 
+/// Whether a `pattern` from the command line matches `element`. The file `-a.proto` is named `./-a.proto` there.
+fn selects(pattern: &str, element: &str) -> bool {
+    wording::matches(pattern, &operand(element))
+}
+
 /// Whether `elements` selects `finding`. An empty list selects all open errors.
 fn is_chosen(finding: &Finding, elements: &[String]) -> bool {
     if elements.is_empty() {
@@ -288,6 +296,6 @@ fn is_chosen(finding: &Finding, elements: &[String]) -> bool {
     }
     let is_named = elements
         .iter()
-        .any(|element| wording::matches(element, &finding.element));
+        .any(|element| selects(element, &finding.element));
     is_named && finding.level >= Level::Warning && finding.accepted().is_none()
 }

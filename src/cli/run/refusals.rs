@@ -43,7 +43,8 @@ fn reject_merge_base(proposed: &Source) -> Result<()> {
     };
     let message = format!("`{revision}` is a merge base, so it has none of the branch's changes");
     let baseline = shell_quote(&format!("git:{revision}"));
-    let help = if is_head(end) {
+    // No branch starts with a hyphen, and such an `end` from untrusted settings would become an option.
+    let help = if is_head(end) || end.starts_with('-') {
         format!("make it the baseline instead, with `--against {baseline}`")
     } else {
         let end = shell_quote(end);

@@ -58,7 +58,7 @@ pub(super) fn prose(sentence: &str) -> String {
         if span.is_code {
             markdown += &code(span.text);
         } else {
-            markdown += &escape_markup(span.text);
+            markdown += &escape_words(span.text);
         }
     }
     markdown
@@ -75,7 +75,7 @@ pub fn plain_prose(sentence: &str) -> String {
         // Use backticks only at the start or after a space. Elsewhere, a preceding URL could absorb
         // the opening backtick.
         let part = if !span.is_code {
-            escape_markup(span.text)
+            escape_words(span.text)
         } else if markdown.is_empty() || markdown.ends_with(' ') {
             format!("`{}`", escape(span.text))
         } else {
@@ -101,16 +101,16 @@ pub(super) fn code(text: &str) -> String {
     }
 }
 
+/// Escapes each word on its own, so that a plain URL stays a link, as in the reason for an accepted break.
+fn escape_words(text: &str) -> String {
+    text.split_inclusive(' ').map(escape_markup).collect()
+}
+
 /// Escapes text so that it cannot be interpreted as Markdown, HTML or a user mention.
 fn escape_markup(text: &str) -> String {
-    // GitHub ignores the escapes in what it takes for a URL. It would show `'\''` with two backslashes, which
-    // ends the quoting of a suggested command. Escaping `.` and `:` keeps GitHub from seeing a URL.
-    let has_shell_escape = text.contains(r"'\''");
-
     let mut escaped = String::new();
     for c in escape(text).chars() {
         match c {
-            '.' | ':' if has_shell_escape => escaped.extend(['\\', c]),
             '<' | '>' | '&' | '|' | '`' => {
                 let entity = format!("&#{};", u32::from(c));
                 escaped.push_str(&entity);
@@ -125,6 +125,13 @@ fn escape_markup(text: &str) -> String {
             '@' => escaped.push_str("@&#8203;"),
             _ => escaped.push(c),
         }
+    }
+
+    // GitHub does not decode the escapes in what it takes for a URL. In a suggested command, the doubled backslash
+    // of `'\''` would end the quoting, and a shell would run what follows the `;` of an entity. Escaping `.` and
+    // `:` keeps GitHub from seeing a URL. See <https://github.github.com/gfm/#autolinks-extension->.
+    if escaped != text && (text.contains("://") || text.to_lowercase().contains("www.")) {
+        return escaped.replace('.', r"\.").replace(':', r"\:");
     }
     escaped
 }

@@ -3,6 +3,7 @@
 //! Teams copy these arguments from their CI jobs. Treating them as paths would only produce a
 //! missing file error.
 
+use crate::model::operand;
 use crate::vfs::shell_quote;
 
 /// The options after `#` that name a commit.
@@ -51,7 +52,7 @@ pub fn correction(argument: &str) -> Option<String> {
     } else if input.is_remote() {
         "compare with a commit, as in `git:main`, or download it and pass the local path".to_owned()
     } else if input.first_of(&OTHER_OPTIONS).is_some() {
-        let location = shell_quote(location);
+        let location = shell_quote(&operand(location));
         format!("write `{location}` without options, and unpack it if it is an archive")
     } else {
         return None;

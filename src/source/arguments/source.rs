@@ -276,6 +276,8 @@ impl FromStr for Source {
     }
 }
 
+/// Formats the source as a command-line argument. A path with a leading hyphen gets `./`, so that a baseline
+/// from untrusted settings, such as `--registry=URL`, is no option in a suggested command.
 impl fmt::Display for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_tree() {
@@ -287,6 +289,7 @@ impl fmt::Display for Source {
                 path: None,
                 ..
             } => write!(f, "git:{revision}"),
+            Self::Path(_) => f.write_str(&self.origin().operand()),
             _ => f.write_str(&self.origin().argument()),
         }
     }

@@ -14,9 +14,7 @@ use super::{found, json_files, links};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
-use crate::model::{
-    Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version, with_slashes,
-};
+use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -507,7 +505,7 @@ fn note_on_order(inputs: &Inputs, message: String) -> Diagnostic {
     let (None, Ok(Some(parent))) = (inputs.proposed.first(), parents.all_equal_value()) else {
         return Diagnostic::note(message);
     };
-    let parent = with_slashes(parent);
+    let parent = Origin::from(parent).operand();
     let command = inputs.suggest(&["audit", if parent.is_empty() { "." } else { &parent }]);
     Diagnostic::suggestion(format!(
         "{message}; to audit each history alone, run `{command}`"

@@ -20,7 +20,7 @@ use state::{RepositoryState, SymlinkPath};
 use crate::history::LoadedVersion;
 use crate::lang::{Language, Schemas, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
-use crate::model::{FileViolation, OldNew, Result, SourceFile, with_slashes};
+use crate::model::{FileViolation, OldNew, Result, SourceFile, operand, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
 use crate::vfs::{FileChange, TreePath, shell_quote};
@@ -285,7 +285,7 @@ fn undecided(link: &Link) -> FileViolation {
         }
         LinkChange::UpdatedSubmodule if link.schemas.is_incomplete => {
             let message = format!("schemas may have changed in submodule `{path}`");
-            let pattern = shell_quote(&format!("{path}/"));
+            let pattern = shell_quote(&operand(format!("{path}/")));
             let help =
                 format!("check out the submodule with its history, or pass `--exclude {pattern}`");
             not_compared::change(path, message, help)

@@ -15,7 +15,7 @@ use super::{ImportResolver, TreePlace};
 use crate::compiler;
 use crate::compiler::schema::{LinkError, possible_full_names, scopes};
 use crate::lang::protobuf::{FileSet, MAX_ERRORS};
-use crate::model::{Origin, with_slashes};
+use crate::model::{Origin, operand, with_slashes};
 use crate::vfs::{TreeIndex, directories, relative_to_here, shell_quote, trailing_paths};
 
 /// Another file that an import could mean.
@@ -117,7 +117,7 @@ impl ImportResolver<'_> {
                 .ok()
                 .filter(|text| text.origin != *taken)?;
             let root = Path::new(".").join(self.input_tree().path_to_read(&top.join(root).path));
-            let root = shell_quote(&with_slashes(&relative_to_here(&root)));
+            let root = shell_quote(&operand(with_slashes(&relative_to_here(&root))));
             let help = format!(
                 "the import `{import}` was resolved to `{taken}`; to use `{}`, \
                  pass `-I {root}` before any other `-I`",
