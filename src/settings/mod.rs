@@ -2,16 +2,18 @@
 //!
 //! The command line, a `[[subject]]` and the file's top level are three layers of [`Settings`], in
 //! order of precedence. `layer` defines the keys, `file` parses them, `precedence` merges the
-//! layers for one subject, and `selection` picks the subjects for a run. `buf` generates a settings
-//! file from a buf configuration.
+//! layers for one subject, and `selection` picks the subjects for a run. `notes` explains a
+//! surprising selection. `buf` generates a settings file from a buf configuration.
 
 mod layer;
 mod file;
 mod precedence;
 mod selection;
+mod notes;
 mod buf;
 
 pub use buf::{BufRule, Translation};
 pub use file::{FILE_NAME, NEW_FILE, parse};
 pub use layer::{NonBlank, Settings};
+pub use notes::note_on_shared_baseline;
 pub use selection::{Selection, are_same_sources};

@@ -214,6 +214,32 @@ impl SubjectLayers<'_> {
     }
 }
 
+impl Settings {
+    /// Whether this `[[subject]]` has a setting that the `command_line` does not replace. Its name and inputs
+    /// are no settings.
+    pub(super) fn adds_to(&self, command_line: &Self) -> bool {
+        let is_denied = |rule| command_line.rules.contains(&(rule, Level::Error));
+        self.exclude.is_some()
+            || !self.allow.is_empty()
+            || self.rules.iter().any(|&(rule, _)| !is_denied(rule))
+            || (self.profile.is_some() && command_line.profile.is_none())
+            || (self.strategy.is_some() && command_line.strategy.is_none())
+            || (self.proto_path.is_some() && command_line.proto_path.is_none())
+            || (self.operation.is_some() && command_line.operation.is_none())
+            || (self.checker.is_some() && command_line.checker.is_none())
+            || (self.auto_update.is_some() && command_line.auto_update.is_none())
+            || (!self.root.is_empty() && command_line.root.is_empty())
+    }
+
+    /// Whether this `[[subject]]` is about one message or a registry, rather than a directory of sources.
+    pub(super) fn describes_topic(&self) -> bool {
+        !self.root.is_empty()
+            || asks_broker(self)
+            || matches!(self.profile, Some(Profile::Pulsar | Profile::Confluent))
+            || self.against.iter().any(|source| source.locator().is_some())
+    }
+}
+
 /// Whether a layer requests broker emulation by setting `as` or `checker`.
 fn asks_broker(layer: &Settings) -> bool {
     layer.operation.is_some() || layer.checker.is_some()

@@ -12,7 +12,7 @@ use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
 use crate::lang::is_schema;
-use crate::source::{Source, is_saved_history, place_of};
+use crate::source::{Source, is_saved_history, may_be_set, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
 
@@ -41,7 +41,7 @@ struct CheckArguments<'a> {
 enum Selected {
     /// The entire subject.
     Whole,
-    /// Only the given path within the subject.
+    /// Only the given path within the subject, or a descriptor set that was built from such a path.
     Part,
     /// The entire subject, because the argument is an enclosing directory with other schemas.
     Enclosed,
@@ -238,7 +238,8 @@ impl Selection {
     }
 
     /// Returns the subject named `argument`, or else all subjects that overlap with that path.
-    /// Returns an empty list for an unrelated schema.
+    /// A descriptor set outside them gets the subject of its sources. Returns an empty list for an
+    /// unrelated schema.
     ///
     /// Fails on a likely typo: subjects are configured, none matches, and the path does not exist.
     fn subjects_for(&self, argument: &Source) -> Result<Vec<SubjectMatch<'_>>, String> {
@@ -256,6 +257,10 @@ impl Selection {
         if !matches.is_empty() || !self.has_configured_subjects() {
             return Ok(matches);
         }
+        if let Some(subject) = self.subject_of_set() {
+            let selected = Selected::Part;
+            return Ok(vec![SubjectMatch { subject, selected }]);
+        }
 
         // With `--against`, a missing path may be a schema that was deleted.
         if self.command_line.against.is_empty() && is_missing_path(argument) {
@@ -268,6 +273,32 @@ impl Selection {
             ));
         }
         Ok(Vec::new())
+    }
+
+    /// Returns the subject that contains `proto` in `check image.binpb --against git:main:proto`.
+    ///
+    /// The conditions are narrow on purpose. A second argument could select the whole subject, which would
+    /// leave the set unread, and a second subject would read a pipe twice. The settings of a topic can stop an
+    /// unchanged set that lacks their `root`, and their `checker` can pass a break.
+    fn subject_of_set(&self) -> Option<&Settings> {
+        let Settings {
+            proposed, against, ..
+        } = &self.command_line;
+        let ([argument], [baseline @ Source::Git { .. }]) = (&proposed[..], &against[..]) else {
+            return None;
+        };
+
+        let path = place_of(baseline)?;
+        let overlaps = |subject: &&Settings| self.overlaps(subject, &path);
+        let subject = self
+            .configured_subjects()
+            .filter(overlaps)
+            .exactly_one()
+            .ok()?;
+        let applies = self.contains(subject, &path)
+            && !subject.describes_topic()
+            && may_be_set(&self.template.inputs, argument);
+        applies.then_some(subject)
     }
 
     /// Returns how much of `subject` a path argument selects.
@@ -297,9 +328,7 @@ impl Selection {
 
         // Select a subject inside the argument's directory only if the baselines are whole commits.
         // A baseline such as `--against old/` mirrors the argument, not the nested subject.
-        let mut paths = subject.proposed.iter().filter_map(Source::path);
-        if Source::are_bare_revisions(&self.command_line.against)
-            && paths.any(|path| is_within(path, &place))
+        if Source::are_bare_revisions(&self.command_line.against) && self.overlaps(subject, &place)
         {
             return Some(Selected::Enclosed);
         }
@@ -313,6 +342,12 @@ impl Selection {
         }
         let top = repository_top(&self.template.inputs.project_directory);
         top.is_some() && top == repository_top(path)
+    }
+
+    /// Whether `subject` covers `path`, or something below it.
+    pub(super) fn overlaps(&self, subject: &Settings, path: &Path) -> bool {
+        let mut proposed = subject.proposed.iter().filter_map(Source::path);
+        self.contains(subject, path) || proposed.any(|inner| is_within(inner, path))
     }
 
     /// Whether a file or directory in a subject can be checked without the rest.

@@ -8,6 +8,7 @@
 //! | `arguments` | the inputs as specified by the user |
 //! | `formats` | detects and parses the format of a file |
 //! | `project` | settings files, and the branch or commit being checked |
+//! | `sets` | tells descriptor sets from sources, without reading them |
 //! | `plan` | chooses the versions, and accounts for every changed file |
 //! | `load` | reads the versions of a plan |
 
@@ -15,6 +16,7 @@ mod arguments;
 mod context;
 mod formats;
 mod project;
+mod sets;
 mod plan;
 mod load;
 
@@ -32,3 +34,4 @@ pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,
     schema_files_in, settings_place,
 };
+pub use sets::{has_only_sets, may_be_set};

@@ -99,7 +99,10 @@ fn audit_selection(
         return audit_each(&locators, selection, progress);
     }
     let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-    Ok(check::audit_with_progress(&subject, progress))
+    let mut report = check::audit_with_progress(&subject, progress);
+    let note = selection.note_on_unused_settings(&[subject]);
+    report.diagnostics.extend(note);
+    Ok(report)
 }
 
 /// Returns the registry topics or subjects to audit separately, if `sources` lists several or

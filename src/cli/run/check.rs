@@ -18,7 +18,7 @@ use crate::cli::progress::show_progress;
 use crate::lang::Language;
 use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
-use crate::settings::{Selection, Settings};
+use crate::settings::{Selection, Settings, note_on_shared_baseline};
 use crate::source::{
     BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
 };
@@ -208,6 +208,10 @@ impl ProjectChecker<'_> {
         let verbosity = self.args.output.verbosity();
         let command_line = &selection.command_line;
         let mut report = check_all(command_line, &subjects, branch, verbosity, self.progress);
+
+        let unused = selection.note_on_unused_settings(&subjects);
+        let shared = note_on_shared_baseline(&subjects, &report);
+        report.diagnostics.extend(chain(unused, shared));
         if settings_file.is_none()
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)

@@ -277,7 +277,7 @@ impl Policy {
                 "unlike buf, changed Google API signatures, resources and operation types fail",
             );
         } else {
-            notes.add("unlike buf, type changes that can lose data fail, such as int32 to int64");
+            notes.add("unlike buf, type changes that can lose data fail, such as int32 to uint32");
         }
         if self.profile == Profile::Wire {
             notes.add(

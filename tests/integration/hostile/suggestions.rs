@@ -93,6 +93,12 @@ fn code_after<'a>(text: &'a str, lead: &str) -> &'a str {
     rest.split(['`', '\n']).next().unwrap_or_default()
 }
 
+/// Returns the argument that a command must have for `path`.
+fn operand(path: &str) -> String {
+    let prefix = if path.starts_with('-') { "./" } else { "" };
+    format!("{prefix}{path}")
+}
+
 /// Returns what a browser shows for `markdown`, with backticks around code.
 fn render(markdown: &str) -> String {
     let mut shown = String::new();
@@ -127,17 +133,7 @@ fn the_command_for_an_added_file_is_the_same_in_each_format() {
 
         let report = |format| shell.0.check("repo", &["--format", format]);
         let markdown = report("markdown").text;
-        let mut lines = markdown.lines();
-        assert!(
-            !lines.any(|line| line.contains("protoward check") && line.contains(r"www.b.c'\")),
-            "GitHub would take a part of the command for a URL: {markdown}"
-        );
-
-        let path = if name.starts_with('-') {
-            format!("./{file}")
-        } else {
-            file
-        };
+        let path = operand(&file);
         let topic = "pulsar:TENANT/NAMESPACE/TOPIC";
         let expected = ["protoward", "check", &path, "--against", topic];
         for text in [
@@ -148,6 +144,74 @@ fn the_command_for_an_added_file_is_the_same_in_each_format() {
         ] {
             shell.assert_command(&text, "run", &expected);
         }
+    }
+}
+
+/// GitHub does not decode the escapes in a URL. Our renderer finds no URLs, so this reads the Markdown itself.
+#[test]
+fn no_part_of_a_command_is_a_url_in_markdown() {
+    let shell = Shell::new();
+    for name in ["www.b.c/@pwned", "a www.b.c';pwned #", "http://b.c/@pwned"] {
+        let file = format!("./a {name}.json");
+        shell.0.write(&format!("repo/{file}"), JSON_IMAGE);
+
+        let text = shell.protoward(&["check", "new", "--against", &file, "--format", "markdown"]);
+        let (_, rest) = text.split_once("<code>buf build").expect(&text);
+        let (command, _) = rest.split_once("</code>").expect(&text);
+        assert!(command.contains("pwned"), "{command}");
+        assert!(
+            !command.contains("www.") && !command.contains("http:"),
+            "{command}"
+        );
+    }
+}
+
+#[test]
+fn no_source_in_the_settings_becomes_an_option() {
+    let shell = Shell::new();
+    let check_subject = |keys: &str| {
+        shell.0.write(
+            "repo/protoward.toml",
+            &format!("[[subject]]\nname = 's'\n{keys}"),
+        );
+        shell.protoward(&["check"])
+    };
+
+    for name in NAMES {
+        let file = format!("{name}.proto");
+        let text = check_subject(&format!("proposed = 'new'\nagainst = [{file:?}, 'new']"));
+        let expected = ["protoward", "check", "new", "--against", &operand(&file)];
+        shell.assert_command(&text, "as in", &expected);
+    }
+
+    let text = check_subject("proposed = '--output=x#format=json'");
+    shell.assert_arguments(&text, "write", &["./--output=x"]);
+
+    let text = check_subject("proposed = 'git:main...--output=x'");
+    shell.assert_arguments(&text, "with", &["--against", "git:main...--output=x"]);
+}
+
+#[test]
+fn no_element_becomes_an_option() {
+    for name in NAMES {
+        let shell = Shell::new();
+        let file = format!("{name}.proto");
+        shell.0.commit(&[
+            (
+                "protoward.toml",
+                "[[subject]]\nname = 's'\nproposed = 'new'",
+            ),
+            (&file, "message B {}"),
+        ]);
+        shell.0.git("repo", &["checkout", "-qb", "topic"]);
+        shell.0.commit(&[(&file, "message C {}")]);
+
+        let text = shell.protoward(&["accept", "--reason", "x"]);
+        let expected = ["protoward", "accept", &operand(&file), "--reason", "TEXT"];
+        shell.assert_command(&text, "as in", &expected);
+
+        let text = shell.protoward(&expected[1..]);
+        assert!(text.contains("accepted 1 break"), "{text}");
     }
 }
 

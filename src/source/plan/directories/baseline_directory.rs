@@ -1,6 +1,7 @@
 //! Decides whether a directory in `--against` is one version, or holds the history of the proposed schema.
 
 use std::cell::LazyCell;
+use std::slice;
 
 use foldhash::HashSet;
 use itertools::{Itertools, iproduct};
@@ -89,16 +90,13 @@ impl BaselineDirectory<'_> {
             Some(index) if !context.inputs.is_deployment => index,
             _ => history.entries.len(),
         };
-        self.ensure_no_sources_beside(&series, &history.entries[end.saturating_sub(1)])?;
+        self.ensure_no_sources_beside(&series, history, &history.entries[end.saturating_sub(1)])?;
         job.versions
             .extend(history.entries[..end].iter().map(plan_entry));
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
         if !proposes_source_file && !self.contains_proposed() {
-            notes.extend(note_on_other_files(
-                directory,
-                std::slice::from_ref(history),
-            )?);
+            notes.extend(note_on_other_files(directory, slice::from_ref(history))?);
         }
         job.notes.diagnostics.extend(notes);
         Ok(true)
@@ -238,26 +236,39 @@ impl BaselineDirectory<'_> {
         Ok(())
     }
 
-    /// Fails if a commit has one of the proposed set's top files outside all `series`. `baseline` is the entry
+    /// Fails if a commit has sources of the proposed set beside its `history`. `baseline` is the entry
     /// that the check would compare with.
     ///
     /// `proto/shop_v1.pb` beside `proto/shop/` can be the release to compare with, or a stale copy for a proxy,
     /// which would hide a break in the sources. A directory on disk or in the index is left alone, because it
     /// can hold the sources that the set was built from.
-    fn ensure_no_sources_beside(&self, series: &[Series], baseline: &VersionEntry) -> Result<()> {
+    fn ensure_no_sources_beside(
+        &self,
+        series: &[Series],
+        history: &Series,
+        baseline: &VersionEntry,
+    ) -> Result<()> {
         let origin = self.directory.origin();
         let (Origin::Commit { .. }, Some(set)) = (&origin, &*self.proposed_set) else {
             return Ok(());
         };
 
+        // Releases of sources can have their imports beside them, so only an unnumbered top file counts. A saved
+        // set needs no imports, so any file counts, even in a `v1/` that is not part of its history.
+        let (versions, telling_files) = if baseline.types.has_sources {
+            (series, set.top_files())
+        } else {
+            (slice::from_ref(history), set.pool().file_ids().collect())
+        };
+
         // A `v2.proto` is numbered, even if `v2.binpb` stands for that version.
-        let entries = series.iter().flat_map(|series| &series.entries);
+        let entries = versions.iter().flat_map(|series| &series.entries);
         let forms = entries.flat_map(VersionEntry::forms);
         let labels = forms.map(|form| (&form.label).into()).collect();
         let mut files = self.directory.tree.files_below(&self.directory.path)?;
         files.retain(|file| !is_within(file.name.as_ref(), &labels));
         let sources = files_among(set, &files);
-        if !set.top_files().iter().any(|file| sources.contains(file)) {
+        if !telling_files.iter().any(|file| sources.contains(file)) {
             return Ok(());
         }
 
