@@ -13,7 +13,7 @@ use super::selection::{Selection, are_same_sources};
 use crate::check::Subject;
 use crate::lang::protobuf::rules::{enum_removed, service_removed};
 use crate::model::rules::message_removed;
-use crate::model::{CheckReport, Diagnostic};
+use crate::model::{CheckReport, Diagnostic, Finding};
 use crate::source::{Inputs, Source, has_only_sets, place_of};
 use crate::wording;
 
@@ -21,19 +21,15 @@ impl Selection {
     /// Names the `[[subject]]` tables whose settings may have been meant for an input that selected none.
     /// `checked` has all subjects of the check or audit.
     pub fn note_on_unused_settings(&self, checked: &[Subject]) -> Option<Diagnostic> {
-        let inputs = &checked
-            .iter()
-            .find(|subject| subject.name.is_none())?
-            .inputs;
+        let unnamed = checked.iter().find(|subject| subject.name.is_none())?;
+        let is_checked = |name| checked.iter().any(|other| other.name.as_deref() == name);
+
         let mut unused = self.top_level.subjects().collect_vec();
-        unused.retain(|table| {
-            table.adds_to(&self.command_line)
-                && !checked
-                    .iter()
-                    .any(|subject| subject.name.as_deref() == table.subject_name())
-        });
+        unused.retain(|table| !is_checked(table.subject_name()));
+        unused.retain(|table| table.adds_to(&self.command_line));
+        // Finding the paths can run git, which most runs can do without.
         if !unused.is_empty()
-            && let Some(paths) = paths_of_sources(inputs)
+            && let Some(paths) = paths_of_sources(&unnamed.inputs)
         {
             unused.retain(|table| paths.iter().any(|path| self.overlaps(table, path)));
         }
@@ -43,13 +39,16 @@ impl Selection {
 
         let names = wording::list(unused.into_iter().filter_map(Settings::subject_name));
         Some(Diagnostic::note(format!(
-            "only the top-level settings apply, not those of {names}: to use a subject's settings, \
-             copy the settings file, move them to its top level, and pass the copy to `--config`"
+            "only the top-level settings apply, not those of {names}: to use those, give `--config` a copy of \
+             the settings that has them at its top level (in a descriptor set, paths start at the import root)"
         )))
     }
 }
 
 /// Returns where the sources of a check or audit are, or `None` if they can be anywhere.
+///
+/// A bare revision covers the whole repository, and a registry no part of it. Only a baseline of sources in git
+/// tells where a set was built from. If there are several, the latest has the current path.
 fn paths_of_sources(inputs: &Inputs) -> Option<Vec<PathBuf>> {
     // An audit proposes nothing.
     let arguments = if inputs.proposed.is_empty() {
@@ -74,29 +73,41 @@ fn paths_of_sources(inputs: &Inputs) -> Option<Vec<PathBuf>> {
 
 /// Explains the removals in `check --against release.binpb`, where that image has the schemas of several `subjects`.
 pub fn note_on_shared_baseline(subjects: &[Subject], report: &CheckReport) -> Option<Diagnostic> {
-    // A removed field or method is the subject's own.
-    let removals = [
-        &message_removed::RULE,
-        &enum_removed::RULE,
-        &service_removed::RULE,
-    ];
-    let mut rules = report.findings().map(|finding| finding.rule);
-    if !rules.any(|rule| removals.contains(&rule)) {
+    let baseline = shared_baseline(subjects)?;
+    let mut findings = report.findings();
+    if !findings.any(|finding| may_be_of_other_subject(finding, report)) {
         return None;
     }
+    Some(Diagnostic::note(format!(
+        "each subject is compared with all of `{baseline}`, so the schemas of another can count as \
+         removed: check their common directory, or each subject against its own baseline"
+    )))
+}
 
-    // A root or a bare revision selects the subject's own part of the baseline.
-    let mut first_users = HashMap::default();
+/// Finds a baseline of subjects with different paths. A root or a bare revision selects a subject's own part of it.
+fn shared_baseline(subjects: &[Subject]) -> Option<&Source> {
+    let mut first_paths = HashMap::default();
     for Subject { inputs, .. } in subjects.iter().filter(|subject| subject.roots.is_empty()) {
         for baseline in &inputs.against {
-            let first = first_users.entry(baseline).or_insert(&inputs.proposed);
+            let first = first_paths.entry(baseline).or_insert(&inputs.proposed);
             if baseline.bare_revision().is_none() && !are_same_sources(first, &inputs.proposed) {
-                return Some(Diagnostic::note(format!(
-                    "each subject is compared with all of `{baseline}`, so the schemas of another can count as \
-                     removed: check their common directory, or each subject against its own baseline"
-                )));
+                return Some(baseline);
             }
         }
     }
     None
+}
+
+/// Whether `finding` removes a whole type or service from a version that another subject was compared with too.
+/// In a shared `history/`, each subject can have its own versions, and then its removals are real.
+fn may_be_of_other_subject(finding: &Finding, report: &CheckReport) -> bool {
+    let is_removal = *finding.rule == message_removed::RULE
+        || *finding.rule == enum_removed::RULE
+        || *finding.rule == service_removed::RULE;
+    let existing = finding.newest().existing.as_ref();
+    let sharing = report.subjects.iter().filter(|result| {
+        let mut comparisons = result.subject.comparisons.iter();
+        comparisons.any(|comparison| Some(&comparison.existing) == existing)
+    });
+    is_removal && sharing.count() > 1
 }

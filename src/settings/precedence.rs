@@ -216,7 +216,7 @@ impl SubjectLayers<'_> {
 
 impl Settings {
     /// Whether this `[[subject]]` has a setting that the `command_line` does not replace. Its name and inputs
-    /// are no settings.
+    /// do not count.
     pub(super) fn adds_to(&self, command_line: &Self) -> bool {
         let is_denied = |rule| command_line.rules.contains(&(rule, Level::Error));
         self.exclude.is_some()

@@ -281,21 +281,17 @@ impl Selection {
     /// leave the set unread, and a second subject would read a pipe twice. The settings of a topic can stop an
     /// unchanged set that lacks their `root`, and their `checker` can pass a break.
     fn subject_of_set(&self) -> Option<&Settings> {
-        let Settings {
-            proposed, against, ..
-        } = &self.command_line;
-        let ([argument], [baseline @ Source::Git { .. }]) = (&proposed[..], &against[..]) else {
+        let options = &self.command_line;
+        let ([argument], [baseline]) = (&options.proposed[..], &options.against[..]) else {
             return None;
         };
 
         let path = place_of(baseline)?;
         let overlaps = |subject: &&Settings| self.overlaps(subject, &path);
-        let subject = self
-            .configured_subjects()
-            .filter(overlaps)
-            .exactly_one()
-            .ok()?;
-        let applies = self.contains(subject, &path)
+        let overlapping = self.configured_subjects().filter(overlaps);
+        let subject = overlapping.exactly_one().ok()?;
+        let applies = baseline.revision().is_some()
+            && self.contains(subject, &path)
             && !subject.describes_topic()
             && may_be_set(&self.template.inputs, argument);
         applies.then_some(subject)

@@ -22,10 +22,13 @@ pub fn may_be_set(inputs: &Inputs, source: &Source) -> bool {
     }
 }
 
-/// Whether `source` [may be a set](may_be_set), or is a directory that has sets and no sources.
+/// Whether `source` [may be a set](may_be_set), or is a directory that has sets and no sources. A file of another
+/// known type, such as an Avro schema in `order.json`, does not count.
 pub fn has_only_sets(inputs: &Inputs, source: &Source) -> bool {
     if may_be_set(inputs, source) {
-        return true;
+        let by_name = || InputType::of_name(&place_of(source)?);
+        let input_type = inputs.input_type.or_else(by_name);
+        return matches!(input_type, None | Some(InputType::DescriptorSet));
     }
     let files = locate(inputs, source).and_then(|place| place.tree.files_below(&place.path).ok());
     let names = || files.iter().flatten().map(|file| Path::new(&file.name));

@@ -22,7 +22,7 @@ use values::{command_name, explain_query, one_of, parse_reason};
 
 use super::examples;
 use crate::compiler::PROTOC;
-use crate::model::{Checker, Operation, operand};
+use crate::model::{Checker, Operation};
 use crate::output::{AuditFormat, Format};
 use crate::settings::{NonBlank, Settings};
 use crate::source::{Source, in_version_order};
@@ -227,7 +227,10 @@ impl CheckArgs {
             self.fix.then(|| "--fix".to_owned()),
             option("--format", format),
             option("--report", reports),
-            option("--output", self.output.file.iter().map(operand)),
+            option(
+                "--output",
+                self.output.file.iter().map(|path| path.display())
+            ),
         );
         format!(
             "protoward check {}",

@@ -143,14 +143,17 @@ impl ComparisonArgs {
             option("--deny", denials),
             option("--root", root),
             option("--exclude", exclude),
-            option("--config", config.iter().map(operand)),
+            option("--config", config.iter().map(|path| path.display())),
             no_config.then(|| "--no-config".to_owned()),
-            option("-I", proto_path.iter().map(operand)),
+            option("-I", proto_path.iter().map(|path| path.display())),
             option("--input-type", input_type),
             option("--max-input-size", size),
             // A URL can contain credentials.
             option("--registry", registry.as_ref().map(|_| "URL")),
-            option("--client-cert", client_cert.iter().map(operand)),
+            option(
+                "--client-cert",
+                client_cert.iter().map(|path| path.display())
+            ),
             option("--timeout", timeout)
         )
         .collect()
@@ -292,5 +295,5 @@ pub(super) fn option(
 ) -> impl Iterator<Item = String> {
     values
         .into_iter()
-        .flat_map(|value| [name.to_owned(), value.to_string()])
+        .flat_map(|value| [name.to_owned(), operand(value.to_string())])
 }

@@ -138,10 +138,8 @@ fn only_directory(directories: &[PathBuf]) -> anyhow::Result<PathBuf> {
 /// `args.proposed` holds the preceding inputs. `report` comes from a check without arguments.
 fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool {
     let name = argument.to_string();
-    let mut subjects = report
-        .subjects
-        .iter()
-        .flat_map(|result| &result.subject.name);
+    let results = report.subjects.iter();
+    let mut subjects = results.filter_map(|result| result.subject.name.as_ref());
     let is_subject = subjects.any(|subject| operand(subject) == name);
     // Without arguments, an upload file only has a warning that asks to name it.
     if is_subject || is_upload_file(argument, &args.comparison.reading.inputs()) {

@@ -55,10 +55,14 @@ pub(super) fn prose(sentence: &str) -> String {
 
     let mut markdown = String::new();
     for span in words::split_at_backticks(&sentence) {
-        if span.is_code {
-            markdown += &code(span.text);
-        } else {
+        // A URL or a closing backtick would absorb the opening backtick, and turn all later code spans inside out.
+        let last_word = markdown.rsplit(' ').next().unwrap_or_default();
+        if !span.is_code {
             markdown += &escape_words(span.text);
+        } else if may_have_url(last_word) || last_word.ends_with('`') {
+            markdown += &html_code(span.text);
+        } else {
+            markdown += &code(span.text);
         }
     }
     markdown
@@ -79,7 +83,7 @@ pub fn plain_prose(sentence: &str) -> String {
         } else if markdown.is_empty() || markdown.ends_with(' ') {
             format!("`{}`", escape(span.text))
         } else {
-            format!("<code>{}</code>", escape_markup(span.text))
+            html_code(span.text)
         };
         markdown += &part;
     }
@@ -97,8 +101,12 @@ pub(super) fn code(text: &str) -> String {
     if is_safe {
         format!("`{}`", escape(&text))
     } else {
-        format!("<code>{}</code>", escape_markup(&text))
+        html_code(&text)
     }
+}
+
+fn html_code(text: &str) -> String {
+    format!("<code>{}</code>", escape_markup(text))
 }
 
 /// Escapes each word on its own, so that a plain URL stays a link, as in the reason for an accepted break.
@@ -129,9 +137,14 @@ fn escape_markup(text: &str) -> String {
 
     // GitHub does not decode the escapes in what it takes for a URL. In a suggested command, the doubled backslash
     // of `'\''` would end the quoting, and a shell would run what follows the `;` of an entity. Escaping `.` and
-    // `:` keeps GitHub from seeing a URL. See <https://github.github.com/gfm/#autolinks-extension->.
-    if escaped != text && (text.contains("://") || text.to_lowercase().contains("www.")) {
+    // `:` keeps GitHub from seeing a URL. A URL without escapes is shown as it is, so it can stay a link.
+    if escaped != text && may_have_url(text) {
         return escaped.replace('.', r"\.").replace(':', r"\:");
     }
     escaped
+}
+
+/// Whether GitHub could [make a link](https://github.github.com/gfm/#autolinks-extension-) of a part of `text`.
+fn may_have_url(text: &str) -> bool {
+    text.contains("://") || text.to_lowercase().contains("www.")
 }

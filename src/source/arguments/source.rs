@@ -277,7 +277,7 @@ impl FromStr for Source {
 }
 
 /// Formats the source as a command-line argument. A path with a leading hyphen gets `./`, so that a baseline
-/// from untrusted settings, such as `--registry=URL`, is no option in a suggested command.
+/// from untrusted settings, such as `--registry=URL`, cannot become an option in a suggested command.
 impl fmt::Display for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_tree() {

@@ -167,6 +167,22 @@ fn no_part_of_a_command_is_a_url_in_markdown() {
 }
 
 #[test]
+fn no_name_absorbs_a_backtick_in_markdown() {
+    let shell = Shell::new();
+    shell.0.git("repo", &["remote", "add", "origin", "."]);
+    for end in ["` www.b.c/`x y", "``x y"] {
+        let against = format!("git:&#39;;pwned;&#39;~{end}");
+        let text = shell.protoward(&["check", "--against", &against, "--format", "markdown"]);
+        assert!(text.contains("<code>x y</code>"), "{text}");
+        assert!(
+            shell
+                .paste(code_after(&render(&text), "branch with"), "git")
+                .is_some()
+        );
+    }
+}
+
+#[test]
 fn no_source_in_the_settings_becomes_an_option() {
     let shell = Shell::new();
     let check_subject = |keys: &str| {

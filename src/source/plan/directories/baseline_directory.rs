@@ -255,7 +255,7 @@ impl BaselineDirectory<'_> {
 
         // Releases of sources can have their imports beside them, so only an unnumbered top file counts. A saved
         // set needs no imports, so any file counts, even in a `v1/` that is not part of its history.
-        let (versions, telling_files) = if baseline.types.has_sources {
+        let (versions, decisive_files) = if baseline.types.has_sources {
             (series, set.top_files())
         } else {
             (slice::from_ref(history), set.pool().file_ids().collect())
@@ -268,7 +268,7 @@ impl BaselineDirectory<'_> {
         let mut files = self.directory.tree.files_below(&self.directory.path)?;
         files.retain(|file| !is_within(file.name.as_ref(), &labels));
         let sources = files_among(set, &files);
-        if !telling_files.iter().any(|file| sources.contains(file)) {
+        if !decisive_files.iter().any(|file| sources.contains(file)) {
             return Ok(());
         }
 
