@@ -228,8 +228,7 @@ fn may_be_named_after_topic(file_name: &str) -> bool {
 /// Spells a path for a suggested command, where a file named `--output=x.proto` must not become an option.
 ///
 /// Quoting does not prevent that, because the shell removes the quotes. The result still needs them.
-pub fn operand(path: impl AsRef<Path>) -> String {
-    let path = path.as_ref().to_string_lossy();
+pub fn operand(path: &str) -> String {
     let prefix = if path.starts_with('-') { "./" } else { "" };
     format!("{prefix}{path}")
 }

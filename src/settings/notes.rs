@@ -26,7 +26,7 @@ impl Selection {
 
         let mut unused = self.top_level.subjects().collect_vec();
         unused.retain(|table| !is_checked(table.subject_name()));
-        unused.retain(|table| table.adds_to(&self.command_line));
+        unused.retain(|table| table.has_settings_beyond(&self.command_line));
         // Finding the paths can run git, which most runs can do without.
         if !unused.is_empty()
             && let Some(paths) = paths_of_sources(&unnamed.inputs)
@@ -39,8 +39,8 @@ impl Selection {
 
         let names = wording::list(unused.into_iter().filter_map(Settings::subject_name));
         Some(Diagnostic::note(format!(
-            "only the top-level settings apply, not those of {names}: to use those, give `--config` a copy of \
-             the settings that has them at its top level (in a descriptor set, paths start at the import root)"
+            "only the top-level settings apply, not those of {names}: to use a subject's settings, put them at \
+             the top level of a `--config` file, and pass only that subject's schemas"
         )))
     }
 }
@@ -80,7 +80,7 @@ pub fn note_on_shared_baseline(subjects: &[Subject], report: &CheckReport) -> Op
     }
     Some(Diagnostic::note(format!(
         "each subject is compared with all of `{baseline}`, so the schemas of another can count as \
-         removed: check their common directory, or each subject against its own baseline"
+         removed: check each subject against its own baseline, or check their common directory"
     )))
 }
 
@@ -88,7 +88,8 @@ pub fn note_on_shared_baseline(subjects: &[Subject], report: &CheckReport) -> Op
 fn shared_baseline(subjects: &[Subject]) -> Option<&Source> {
     let mut first_paths = HashMap::default();
     for Subject { inputs, .. } in subjects.iter().filter(|subject| subject.roots.is_empty()) {
-        for baseline in &inputs.against {
+        // Unless the strategy is transitive, only the latest baseline is compared.
+        for baseline in inputs.against.iter().rev() {
             let first = first_paths.entry(baseline).or_insert(&inputs.proposed);
             if baseline.bare_revision().is_none() && !are_same_sources(first, &inputs.proposed) {
                 return Some(baseline);
@@ -98,8 +99,8 @@ fn shared_baseline(subjects: &[Subject]) -> Option<&Source> {
     None
 }
 
-/// Whether `finding` removes a whole type or service from a version that another subject was compared with too.
-/// In a shared `history/`, each subject can have its own versions, and then its removals are real.
+/// Whether `finding` reports the removal of a whole type or service from a version that another subject was
+/// compared with too. In a shared `history/`, each subject can have its own versions, and then its removals are real.
 fn may_be_of_other_subject(finding: &Finding, report: &CheckReport) -> bool {
     let is_removal = *finding.rule == message_removed::RULE
         || *finding.rule == enum_removed::RULE

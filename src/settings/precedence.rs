@@ -217,7 +217,7 @@ impl SubjectLayers<'_> {
 impl Settings {
     /// Whether this `[[subject]]` has a setting that the `command_line` does not replace. Its name and inputs
     /// do not count.
-    pub(super) fn adds_to(&self, command_line: &Self) -> bool {
+    pub(super) fn has_settings_beyond(&self, command_line: &Self) -> bool {
         let is_denied = |rule| command_line.rules.contains(&(rule, Level::Error));
         self.exclude.is_some()
             || !self.allow.is_empty()

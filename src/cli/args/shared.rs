@@ -295,5 +295,5 @@ pub(super) fn option(
 ) -> impl Iterator<Item = String> {
     values
         .into_iter()
-        .flat_map(|value| [name.to_owned(), operand(value.to_string())])
+        .flat_map(|value| [name.to_owned(), operand(&value.to_string())])
 }

@@ -285,7 +285,7 @@ fn undecided(link: &Link) -> FileViolation {
         }
         LinkChange::UpdatedSubmodule if link.schemas.is_incomplete => {
             let message = format!("schemas may have changed in submodule `{path}`");
-            let pattern = shell_quote(&operand(format!("{path}/")));
+            let pattern = shell_quote(&operand(&format!("{path}/")));
             let help =
                 format!("check out the submodule with its history, or pass `--exclude {pattern}`");
             not_compared::change(path, message, help)

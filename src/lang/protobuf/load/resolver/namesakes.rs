@@ -117,7 +117,7 @@ impl ImportResolver<'_> {
                 .ok()
                 .filter(|text| text.origin != *taken)?;
             let root = Path::new(".").join(self.input_tree().path_to_read(&top.join(root).path));
-            let root = shell_quote(&operand(with_slashes(&relative_to_here(&root))));
+            let root = shell_quote(&operand(&with_slashes(&relative_to_here(&root))));
             let help = format!(
                 "the import `{import}` was resolved to `{taken}`; to use `{}`, \
                  pass `-I {root}` before any other `-I`",
