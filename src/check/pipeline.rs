@@ -134,7 +134,7 @@ fn report_uncompared_files(
     let request = context.request(0);
     let mut diagnostics =
         validate::enforce_denied_rules(context.history.notes.diagnostics.clone(), context);
-    let results = validate::uncompared(context, &request, &mut diagnostics);
+    let results = validate::uncompared(context, &request, None, &mut diagnostics);
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
     (findings, diagnostics)
 }
@@ -179,7 +179,9 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         results.push(found_versions::stopped_at(context, oldest));
     }
     results.extend(validate::missing_history(context, &results));
-    results.extend(validate::uncompared(context, &request, &mut diagnostics));
+    let missing_input = evaluation.missing_input.as_ref();
+    let uncompared = validate::uncompared(context, &request, missing_input, &mut diagnostics);
+    results.extend(uncompared);
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
     let rollout = Rollout::from_results(&results);
@@ -209,6 +211,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         is_topic: context.versions().topic().is_some(),
         missing_imports: validate::missing_imports(context),
+        missing_input: evaluation.missing_input,
         forbids_order: rollout.forbids_order(context.options.strategy.directions()),
         broker_line: summary::broker_line(context, &results),
         assumes_pip_246: evaluation.assumes_pip_246,
@@ -290,7 +293,8 @@ fn check_every_version(
         if proposed == context.last() {
             results.extend(validate::missing_history(context, &results));
         }
-        results.extend(validate::uncompared(context, &request, &mut diagnostics));
+        let uncompared = validate::uncompared(context, &request, None, &mut diagnostics);
+        results.extend(uncompared);
         let introduced = findings(context, describer, &request, &results, &mut diagnostics);
         all_findings.extend(introduced);
     }

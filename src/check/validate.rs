@@ -13,7 +13,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, Origin, Rule, Version, operand,
+    MissingData, MissingInput, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
 use crate::source::Source;
@@ -169,16 +169,27 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 /// Returns the violations for what a `request` could not compare, such as a changed submodule or an invalid
 /// file in an existing version. The errors in the proposed version's files go to `diagnostics` instead,
 /// except those in test and vendor files.
+///
+/// If `missing_input` names types, the check asks for their imports in a note of its own, so the notes on
+/// one-sided imports are left out.
 pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
+    missing_input: Option<&MissingInput>,
     diagnostics: &mut Diagnostics,
 ) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
+    // A changelog has no verdict, so it does not get the note on types.
+    let asks_for_imports =
+        matches!(missing_input, Some(MissingInput::Types(_))) && !context.subject.is_changelog;
+
     let mut results = load_time_results(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
         results.extend(validation.results);
+        if !asks_for_imports {
+            diagnostics.extend(validation.one_sided_imports);
+        }
         diagnostics.extend(validation.diagnostics);
 
         for InvalidFile {

@@ -41,6 +41,8 @@ pub struct Validation {
     pub invalid_files: Vec<InvalidFile>,
     /// Violations found outside a comparison, such as a type that no longer resolves.
     pub results: Vec<ComparisonResult>,
+    /// The notes on imports that only one of two compared versions resolves.
+    pub one_sided_imports: Diagnostics,
     pub diagnostics: Diagnostics,
 }
 

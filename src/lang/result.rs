@@ -216,6 +216,12 @@ impl ComparisonResult {
 
     /// Returns the compatibility verdict for `direction`, based only on the profile.
     pub fn cell(&self, levels: &LevelPolicy, direction: Direction) -> Cell {
+        // If a response's `int32` becomes an `int64`, the new version still reads all old data. That only
+        // counts as a backward break because old clients misread the new server.
+        let is_about_calls = |violation: &AnyViolation| {
+            violation.node.is_about_calls() || !violation.is_asked_directly(&[direction])
+        };
+
         // Pick the violation that best explains the verdict. Prefer violations that are known to be
         // harmful, and then violations about data over those about RPCs.
         let worst = self
@@ -225,7 +231,7 @@ impl ComparisonResult {
                 (
                     violation.is_undecided,
                     is_harmless,
-                    violation.node.is_about_calls(),
+                    is_about_calls(violation),
                 )
             });
         let verdict = match worst {
@@ -236,10 +242,10 @@ impl ComparisonResult {
         };
 
         // A failed call says nothing about what happens to the data.
-        let is_about_data = worst.is_some_and(|violation| !violation.node.is_about_calls());
+        let is_about_data = worst.is_some_and(|violation| !is_about_calls(violation));
         let known_impact = self
             .violations_about_reading(direction)
-            .filter(|violation| !(is_about_data && violation.node.is_about_calls()))
+            .filter(|violation| !(is_about_data && is_about_calls(violation)))
             .filter_map(|violation| violation.impact)
             .max();
         let impact = match known_impact {
@@ -251,7 +257,7 @@ impl ComparisonResult {
             verdict,
             impact,
             rule: worst.map(|violation| violation.rule),
-            is_about_calls: worst.is_some_and(|violation| violation.node.is_about_calls()),
+            is_about_calls: worst.is_some_and(is_about_calls),
         }
     }
 

@@ -89,7 +89,10 @@ pub fn select_registry(
         (Some(LiveRegistry::Pulsar(strategy)), _) => Arc::new(pulsar::LiveTopic { strategy }),
         (Some(LiveRegistry::Confluent(response)), _) => Arc::new(Confluent::new(response)),
         (None, Profile::Confluent) => Arc::new(Confluent::new(None)),
-        (None, Profile::Pulsar) => Arc::new(Pulsar { broker }),
+        (None, Profile::Pulsar) => Arc::new(Pulsar {
+            broker,
+            topic_strategy: None,
+        }),
         (None, _) => Arc::new(NoRegistry),
     }
 }

@@ -1,7 +1,7 @@
 //! The verdict of a registry on a proposed schema.
 
 use crate::lang::ComparisonResult;
-use crate::model::{Diagnostics, FileViolation, Rejection};
+use crate::model::{Diagnostics, FileViolation, MissingInput, Rejection};
 
 /// Whether a registry accepts a proposed schema. Variants are ordered from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,6 +55,8 @@ impl RegistryVerdict {
 /// A registry's verdict, with the rejections and warnings behind it.
 pub struct Evaluation {
     pub verdict: RegistryVerdict,
+    /// Set if the verdict is unknown for lack of an input that the user can supply.
+    pub missing_input: Option<MissingInput>,
     /// The rejections that are not already part of the comparisons.
     pub rejections: Vec<ComparisonResult>,
     /// Breaks that the registry overlooks because it reuses an old version.
@@ -70,6 +72,7 @@ impl From<RegistryVerdict> for Evaluation {
     fn from(verdict: RegistryVerdict) -> Self {
         Self {
             verdict,
+            missing_input: None,
             rejections: Vec::new(),
             warnings: Vec::new(),
             diagnostics: Diagnostics::default(),

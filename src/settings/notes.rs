@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use foldhash::HashMap;
 use itertools::Itertools;
 
+use super::file::FILE_NAME;
 use super::layer::Settings;
 use super::selection::{Selection, are_same_sources};
 use crate::check::Subject;
@@ -37,10 +38,13 @@ impl Selection {
             return None;
         }
 
+        // A file with only the subject's settings would lack the top-level `profile`, which is where `init` puts it.
         let names = wording::list(unused.into_iter().filter_map(Settings::subject_name));
         Some(Diagnostic::note(format!(
-            "only the top-level settings apply, not those of {names}: to use a subject's settings, put them at \
-             the top level of a `--config` file, and pass only that subject's schemas"
+            "only the top-level settings apply, not those of {names}: to use a subject's settings, copy \
+             `{FILE_NAME}`, move those settings to the top level of the copy, delete its subjects, and pass it with \
+             `--config` and only that subject's schemas; for sets, make the copy's paths relative to the \
+             import root, as in `./drafts`"
         )))
     }
 }
@@ -80,7 +84,7 @@ pub fn note_on_shared_baseline(subjects: &[Subject], report: &CheckReport) -> Op
     }
     Some(Diagnostic::note(format!(
         "each subject is compared with all of `{baseline}`, so the schemas of another can count as \
-         removed: check each subject against its own baseline, or check their common directory"
+         removed: check each subject against its own baseline"
     )))
 }
 

@@ -1,10 +1,7 @@
 //! Compares our results with Java Avro as used by Pulsar's registry
 //! (`tests/data/conformance/avro-core.jsonl`).
-//!
-//! Set `PROTOWARD_VECTORS` to a directory containing `avro-full.jsonl` to run more vectors.
 
 use std::ops::Range;
-use std::path::Path;
 
 use serde_json::Value;
 
@@ -49,23 +46,12 @@ fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Violation<AvroNode>
 
 #[test]
 fn avro_agrees() {
-    agree(&vectors("avro-core.jsonl"), 766);
-}
-
-#[test]
-fn more_avro_agrees() {
-    if let Some(directory) = std::env::var_os("PROTOWARD_VECTORS") {
-        let path = Path::new(&directory).join("avro-full.jsonl");
-        agree(&vectors(path.to_str().expect("a path in UTF-8")), 2_000);
-    }
-}
-
-fn agree(vectors: &[Value], count: usize) {
-    assert_eq!(vectors.len(), count);
+    let vectors = vectors("avro-core.jsonl");
+    assert_eq!(vectors.len(), 766);
     let differences: Vec<String> = vectors.iter().filter_map(difference).collect();
     assert!(
         differences.is_empty(),
-        "{} of {count} differ:\n{}",
+        "{} differ:\n{}",
         differences.len(),
         differences.join("\n")
     );

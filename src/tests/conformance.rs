@@ -36,6 +36,17 @@ fn pairs_agree() {
     agree("pairs-core.jsonl", 838, checker);
 }
 
+/// [`differences`] only compares the work that both a vector and a report have.
+#[test]
+fn work_is_reported_as_in_the_vectors() {
+    let has_same_work = |vector: &Value| {
+        let comparison = &to_json(&check(&checker(vector)))["comparisons"][0];
+        let total = &vector["work"][comparison["direction"].as_str().unwrap_or_default()][1];
+        total.is_number() && *total == comparison["work"]["total"]
+    };
+    assert!(vectors("pairs-core.jsonl").iter().any(has_same_work));
+}
+
 #[test]
 fn edge_cases_agree() {
     agree("edge.jsonl", 271, checker);

@@ -37,6 +37,8 @@ const SAFE: [&str; 4] = [
 
 #[test]
 fn command_lines() {
+    // trycmd passes if its pattern matches nothing.
+    assert!(crate_root().join("tests/data/cmd/check.md").is_file());
     let cases = trycmd::TestCases::new();
     cases
         .env("COLUMNS", "80")
@@ -59,6 +61,7 @@ fn short_help_fits_on_a_screen() {
     .map(|command| vec![command, "-h"]);
     for args in commands.iter().chain([&vec!["-h"]]) {
         let help = String::from_utf8(output(args).stdout).expect("text");
+        assert!(help.contains("Usage:"), "{args:?} prints no help");
         assert!(
             help.lines().count() <= 24,
             "{args:?} takes {} lines",

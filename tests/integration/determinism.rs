@@ -64,6 +64,7 @@ fn the_environment_does_not_matter() {
         let directory = root().join(directory);
         let first = run(&directory, &line, &[]);
         assert!(first.0.is_some_and(|exit| exit < 4), "{line}: {}", first.2);
+        assert!(!first.1.is_empty(), "{line}: {}", first.2);
         for env in environments {
             assert_eq!(run(&directory, &line, env), first, "{line} with {env:?}");
         }
@@ -105,6 +106,7 @@ fn neither_threads_nor_the_order_of_files_matter() {
         "inspect tree:tree --format json",
     ] {
         let first = run(&one.path, line, &[("RAYON_NUM_THREADS", "1")]);
+        assert!(!first.1.is_empty(), "{line}: {}", first.2);
         assert_eq!(
             run(&other.path, line, &[("RAYON_NUM_THREADS", "4")]),
             first,
@@ -127,6 +129,7 @@ fn the_working_directory_changes_only_the_names_of_files() {
         "inspect @order.proto @safe.proto --root shop.Order",
     ] {
         let here = run(&orders, &line.replace('@', ""), &[]);
+        assert!(!here.1.is_empty(), "{line}: {}", here.2);
         let there = run(Path::new("/"), &line.replace('@', &quoted), &[]);
         assert_eq!(relative(there), relative(here), "{line}");
     }

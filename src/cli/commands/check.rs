@@ -1,16 +1,16 @@
 //! `protoward check`: checks the subjects, optionally applies fixes, and writes the reports.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
-use itertools::Itertools;
 
 use super::reports;
 use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
 use crate::model::rules::settings_changed;
-use crate::model::{AcceptFile, CheckReport, CheckResult, Origin, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, MissingInput, Origin, Profile, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::source::{NextCommit, Source};
@@ -177,25 +177,61 @@ pub fn finish(args: &CheckArgs, run: Run, untracked_imports: &[Origin]) -> anyho
         bail!("the `broker` format requires a topic: add `--profile pulsar --root MESSAGE`");
     }
 
-    if let Some(note) = note_on_missing_imports(&report, untracked_imports) {
+    let root = note_on_missing_root(&report);
+    let imports = notes_on_missing_imports(&report, untracked_imports);
+    for note in root.into_iter().chain(imports) {
         report.diagnostics.note(note);
     }
     reports::write_check(report, args)
 }
 
-/// Names the new imports of all subjects that were not found, except for those that are merely `untracked`.
-fn note_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Option<String> {
+fn note_on_missing_root(report: &CheckReport) -> Option<String> {
+    let remedy = match report.subjects.len() {
+        1 => "add `--root MESSAGE`",
+        // The option replaces the root of every subject, which would hide the breaks of the other topics.
+        _ => "add `--root MESSAGE` to a check of one topic, or `root` to each subject",
+    };
+    let mut results = report.subjects.iter();
+    let lacks_root = results.any(|result| result.missing_input == Some(MissingInput::Root));
+    lacks_root.then(|| format!("the broker's verdict depends on the topic's message: {remedy}"))
+}
+
+/// Names the missing types that the broker's verdict depends on, and the other new imports that were not
+/// found. Each import gets one note, and the `untracked` ones already have one.
+fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<String> {
     let paths = || untracked.iter().map(|file| Path::new(file.path()));
-    let imports = report
+    let mut imports: BTreeSet<&String> = report
         .subjects
         .iter()
         .flat_map(|result| &result.missing_imports)
-        .filter(|import| !paths().any(|path| path.ends_with(import)));
-    let names = wording::list(imports.sorted().dedup());
-    let note = format!(
-        "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"
-    );
-    (!names.is_empty()).then_some(note)
+        .filter(|import| !paths().any(|path| path.ends_with(import)))
+        .collect();
+
+    let mut types = BTreeSet::new();
+    for result in &report.subjects {
+        // The types may be in an untracked file, and `-I` would then be the wrong advice.
+        if let Some(MissingInput::Types(missing)) = &result.missing_input
+            && untracked.is_empty()
+        {
+            types.extend(missing);
+            imports.retain(|import| !result.missing_imports.contains(import));
+        }
+    }
+
+    let mut notes = Vec::new();
+    if !types.is_empty() {
+        let names = wording::list(types);
+        notes.push(format!(
+            "the broker's verdict depends on types that were not found: {names}; pass their directory with `-I DIR`"
+        ));
+    }
+    if !imports.is_empty() {
+        let names = wording::list(imports);
+        notes.push(format!(
+            "new imports were not found, so their types were not checked: {names}; add the files, or pass their directory with `-I DIR`"
+        ));
+    }
+    notes
 }
 
 /// Whether `result` is a topic check: a single root message under the `pulsar` profile.

@@ -1,5 +1,7 @@
 //! The report of a check, which compares proposed schemas with their baselines.
 
+use std::collections::BTreeSet;
+
 use foldhash::HashSet;
 use itertools::Itertools;
 
@@ -118,6 +120,8 @@ pub struct CheckResult {
     pub(crate) is_topic: bool,
     /// The new imports that were not found, although new fields or methods may use their types.
     pub(crate) missing_imports: Vec<String>,
+    /// Set if the broker's verdict is unknown for lack of an input that the user can supply.
+    pub(crate) missing_input: Option<MissingInput>,
     /// Whether a change such as a removal rules out every upgrade order, even if no finding reports it.
     pub(crate) forbids_order: bool,
     /// The packages and types declared in the baseline and in the proposed version. Only set for
@@ -130,6 +134,15 @@ impl CheckResult {
     pub fn verdict(&self) -> Verdict {
         self.subject.verdict()
     }
+}
+
+/// An input that the verdict of Pulsar's broker depends on, but that a check does not have.
+#[derive(Debug, PartialEq, Eq)]
+pub enum MissingInput {
+    /// The topic's message. Whole files were compared instead.
+    Root,
+    /// The types that the root reaches, but whose imports were not found. Never empty.
+    Types(BTreeSet<String>),
 }
 
 /// The packages and top-level types of a version. Unchanged packages may be missing.

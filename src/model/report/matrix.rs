@@ -67,16 +67,23 @@ impl Matrix {
     /// Returns the indices of the latest two versions, adjacent or not, that are not compatible in
     /// a direction checked by `strategy`. All versions after the older of the two are compatible
     /// with each other.
+    ///
+    /// If that older version has several conflicts, one in which a reader fails is preferred.
     pub(crate) fn latest_conflict(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let count = self.versions.len();
         for old in (0..count).rev() {
-            for new in old + 1..count {
-                for direction in strategy.directions() {
-                    let pair = WriterReader::from_versions(OldNew { old, new }, *direction);
-                    if self.verdict(pair) != Verdict::Compatible {
-                        return Some(pair);
-                    }
+            let mut first_conflict = None;
+            for (new, &direction) in (old + 1..count).cartesian_product(strategy.directions()) {
+                let pair = WriterReader::from_versions(OldNew { old, new }, direction);
+                if self.cell(pair).is_some_and(Cell::reader_fails) {
+                    return Some(pair);
                 }
+                if self.verdict(pair) != Verdict::Compatible {
+                    first_conflict = first_conflict.or(Some(pair));
+                }
+            }
+            if first_conflict.is_some() {
+                return first_conflict;
             }
         }
         None
@@ -144,7 +151,16 @@ pub struct Cell {
     pub impact: Option<Impact>,
     /// The rule responsible for the verdict. `None` if the pair is compatible.
     pub rule: Option<&'static Rule>,
-    /// Whether `rule` concerns a service or method. If so, no other rule found an unreadable
-    /// message.
+    /// Whether `rule` concerns a service, a method, or a response that only fails in the other direction.
+    /// If so, no other rule found an unreadable message.
     pub is_about_calls: bool,
+}
+
+impl Cell {
+    /// Whether the reader may fail on the writer's data. Broken calls and conservative rules do not count.
+    pub(crate) fn reader_fails(self) -> bool {
+        self.verdict == Verdict::Incompatible
+            && self.impact != Some(Impact::None)
+            && !self.is_about_calls
+    }
 }

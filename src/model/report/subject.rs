@@ -40,7 +40,8 @@ pub struct SubjectResult {
     pub diagnostics: Diagnostics,
     /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
     /// and accepted breaks. `None` if the profile models no registry and none was queried, if the
-    /// history was not named, or if errors prevented a result.
+    /// history was not named, if errors prevented a result, or if the verdict of Pulsar's broker is unknown,
+    /// for example for lack of a root or an import.
     pub registry_accepts: Option<bool>,
     /// Additional information about a compatible verdict, such as the upgrade order.
     pub summary: Option<Summary>,

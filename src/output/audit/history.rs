@@ -270,13 +270,8 @@ fn describe_neighbor(result: &AuditResult, matrix: &Matrix, index: usize) -> Str
 /// A version without failing changes can have one: the strategy does not compare the two, the break is
 /// accepted, or the version inherited it.
 fn describe_conflict(result: &AuditResult, matrix: &Matrix, index: usize) -> Option<String> {
-    let fails = |writer: usize, reader: usize| {
-        let sign = GridSign::from_cell(matrix.cells[writer][reader]);
-        matches!(
-            sign,
-            GridSign::Rejected | GridSign::Loses | GridSign::Breaks
-        )
-    };
+    let fails =
+        |writer: usize, reader: usize| matrix.cells[writer][reader].is_some_and(Cell::reader_fails);
     let checks_forward = result
         .subject
         .strategy
@@ -331,7 +326,7 @@ pub enum GridSign {
     Reads,
     /// No value is affected, but a conservative rule rejects the reader.
     Policy,
-    /// Messages are readable, but a service or method change breaks old clients.
+    /// Messages are readable, but a change to a service, a method or a response breaks clients.
     Calls,
     /// A rule rejects the reader, and the effect on values is unknown.
     Rejected,

@@ -13,8 +13,8 @@ use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::rules::{added, file_skipped, settings_changed};
 use crate::model::{
-    ChangeKind, Diagnostics, Finding, Level, Origin, Property, Rejection, SubjectResult, Summary,
-    UpgradeOrder, Verdict,
+    ChangeKind, Diagnostics, Finding, Impact, Level, Origin, Property, Rejection, SubjectResult,
+    Summary, UpgradeOrder, Verdict,
 };
 use crate::wording;
 
@@ -253,6 +253,7 @@ fn describe_broker(result: ResultView<'_>) -> Option<String> {
         None if subject.summary == Some(Summary::Unchanged) || subject.comparisons.is_empty() => {
             return None;
         }
+        // Without a root, the verdict is only known if no Protobuf file changed, or an Avro schema is rejected.
         None => "these changes",
     };
     let condition = if check.assumes_pip_246 {
@@ -366,9 +367,17 @@ fn describe_distant_conflict(result: ResultView<'_>) -> Option<String> {
     let matrix = result.matrix()?;
     let pair = matrix.latest_conflict(result.subject().strategy)?;
     let [reader, writer] = [pair.reader, pair.writer].map(|index| matrix.versions[index].name());
-    Some(format!(
-        " with the previous one, but {reader} cannot read {writer}"
-    ))
+    // The wording follows the sign of the cell in the grid.
+    let cell = matrix.cell(pair);
+    let conflict = match cell.filter(|cell| cell.verdict == Verdict::Incompatible) {
+        Some(cell) if cell.reader_fails() => format!("{reader} cannot read {writer}"),
+        Some(cell) if cell.impact == Some(Impact::None) => {
+            format!("a conservative rule rejects {reader} as a reader of {writer}")
+        }
+        Some(_) => format!("calls between {writer} and {reader} break"),
+        None => format!("{reader} could not be fully compared with {writer}"),
+    };
+    Some(format!(" with the previous one, but {conflict}"))
 }
 
 fn describe_failure(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence {

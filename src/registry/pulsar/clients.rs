@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use super::stored::StoredSchema;
 use super::topic::TopicHistory;
 use crate::lang::AnyViolation;
 use crate::model::{
@@ -66,8 +67,9 @@ struct RejectedViolation {
 /// Finds the clients that the broker would reject on this topic: consumers using any registered
 /// version, and producers that serialize the latest schema differently.
 ///
-/// Returns `None` if any version is unreadable. The audit's `matrix` only saves time: pairs that it shows
-/// as compatible are not compared again. The audit's `findings` tell which breaks the user has accepted.
+/// Returns `None` if any version is unreadable, or if nobody is rejected but a type that was not found could
+/// change that. The audit's `matrix` only saves time: pairs that it shows as compatible are not compared
+/// again. The audit's `findings` tell which breaks the user has accepted.
 pub fn rejected_clients(
     topic: &TopicHistory,
     matrix: Option<&Matrix>,
@@ -75,10 +77,8 @@ pub fn rejected_clients(
 ) -> Option<RejectedClients> {
     let last = topic.options().versions.len() - 1;
     let versions: Vec<usize> = (0..=last).collect();
-    let is_stored = |&index: &usize| topic.stored(index, None).is_some();
-    if !versions.iter().all(is_stored) {
-        return None;
-    }
+    let schemas = versions.iter().map(|&index| topic.stored(index, None));
+    let schemas: Vec<&StoredSchema> = schemas.collect::<Option<_>>()?;
 
     let rejection_of = |client, index| {
         let request = request_of_client(topic, client, index, Checker::Advanced);
@@ -89,18 +89,25 @@ pub fn rejected_clients(
     });
 
     // A primitive type has no schema definition that a producer could serialize differently.
-    let blocked = if topic.stored(last, None)?.is_primitive() {
+    let blocked = if schemas[last].is_primitive() {
         None
     } else {
         rejection_of(ReturningClient::ProducerWithOtherBytes, last)
     };
-    Some(RejectedClients {
+    let rejected = RejectedClients {
         rejected_consumers: consumers.into_iter().flatten().collect(),
         blocked,
-    })
+    };
+
+    // Only a value can come from files, and so lack a type.
+    let is_complete = |schema: &&StoredSchema| schema.value().missing_types().is_empty();
+    let is_known = rejected.rejections().next().is_some()
+        || topic.options().strategy.directions().is_empty()
+        || schemas.iter().all(is_complete);
+    is_known.then_some(rejected)
 }
 
-fn rejections(compared: &SelectedComparisons) -> Vec<&BrokerFacts> {
+pub(super) fn rejections(compared: &SelectedComparisons) -> Vec<&BrokerFacts> {
     let violations = compared
         .results
         .iter()

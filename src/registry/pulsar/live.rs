@@ -37,10 +37,13 @@ impl Registry for LiveTopic {
             };
         }
 
-        let broker = request.broker;
+        let pulsar = Pulsar {
+            broker: request.broker,
+            topic_strategy: self.strategy,
+        };
         Evaluation {
             assumes_pip_246: clients::needs_pip_246(versions.topic(), request, compared),
-            ..Pulsar { broker }.evaluate(versions, request, compared)
+            ..pulsar.evaluate(versions, request, compared)
         }
     }
 }

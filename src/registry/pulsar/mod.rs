@@ -17,6 +17,7 @@ mod avro_checker;
 mod notes;
 mod topic;
 mod clients;
+mod missing_input;
 mod rollback;
 mod live;
 
@@ -32,11 +33,13 @@ use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::Mode;
-use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients};
+use crate::model::{Broker, Checker, Finding, Matrix, MissingInput, RejectedClients, Strategy};
 
 /// Pulsar's registry. Its checkers run as part of the comparisons.
 pub struct Pulsar {
     pub broker: Broker,
+    /// The strategy of a live topic, which the broker applies whatever the request asks for.
+    pub topic_strategy: Option<Strategy>,
 }
 
 impl Registry for Pulsar {
@@ -66,11 +69,27 @@ impl Registry for Pulsar {
             return evaluation;
         }
 
+        let request_to_broker = CheckRequest {
+            strategy: self.topic_strategy.unwrap_or(request.strategy),
+            applies_edit_rules: false,
+            ..request.clone()
+        };
+        let has_other_strategy = request_to_broker.strategy != request.strategy;
+        evaluation.missing_input = missing_input::find(versions, &request_to_broker, compared);
         evaluation.verdict = match RegistryVerdict::from_results(&compared.results) {
+            _ if evaluation.missing_input.is_some() => RegistryVerdict::Unknown,
+            // A break under `--strategy FULL_TRANSITIVE` fails the check, but a topic with `FULL` may not see it.
+            RegistryVerdict::Rejected
+                if has_other_strategy && !broker_rejects(versions, &request_to_broker) =>
+            {
+                RegistryVerdict::Unknown
+            }
             RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
             verdict => verdict,
         };
-        if versions.options().mode == Mode::Check {
+        // The advice on other clients presumes that the broker accepts this one.
+        let lacks_types = matches!(evaluation.missing_input, Some(MissingInput::Types(_)));
+        if versions.options().mode == Mode::Check && !lacks_types {
             let (notes, rejected_consumer) = clients::advice(versions.topic(), request, compared);
             evaluation.diagnostics.extend(notes);
             evaluation.rejected_consumer = rejected_consumer;
@@ -96,4 +115,10 @@ impl Registry for Pulsar {
         let matrix = if uses_pip_246 { matrix } else { None };
         clients::rejected_clients(topic, matrix, findings)
     }
+}
+
+/// Whether the broker rejects `request`, whatever the user's profile.
+fn broker_rejects(versions: &ComparedVersions, request: &CheckRequest) -> bool {
+    let topic = versions.topic().map(TopicHistory::with_broker_profile);
+    topic.is_some_and(|topic| clients::rejection(&topic, request, None, &[]).is_some())
 }

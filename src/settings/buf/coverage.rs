@@ -61,10 +61,12 @@ fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
     Some(outermost.to_owned())
 }
 
-/// Returns the outermost paths that contain any of `files` but no module.
-pub fn paths_outside(modules: &[BufModule], files: &[PathBuf]) -> BTreeSet<PathBuf> {
-    let directories = modules.iter().flat_map(BufModule::directories);
-    let checked: HashSet<&Path> = directories.map(PathBuf::as_path).collect();
+/// Returns the outermost paths that contain any of `files`, but none of the `module_directories`.
+pub fn paths_outside<'a>(
+    module_directories: impl Iterator<Item = &'a PathBuf>,
+    files: &[PathBuf],
+) -> BTreeSet<PathBuf> {
+    let checked: HashSet<&Path> = module_directories.map(PathBuf::as_path).collect();
     let above: HashSet<&Path> = checked.iter().flat_map(|path| path.ancestors()).collect();
 
     let mut outside = BTreeSet::new();

@@ -205,7 +205,7 @@ fn unique_name(path: &Path, taken: &mut HashSet<String>) -> String {
 }
 
 /// Formats a directory so that it parses as a path, even if it is named like `git:a`.
-fn source_text(directory: &Path) -> String {
+pub fn source_text(directory: &Path) -> String {
     let text = with_slashes(directory);
     if text.is_empty() {
         return ".".to_owned();

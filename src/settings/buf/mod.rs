@@ -52,7 +52,7 @@ impl Translation {
         workspace.drop_empty_directories()?;
 
         let avro_files = workspace.schemas_in(Path::new("."), Language::Avro)?;
-        let unchecked = coverage::paths_outside(&workspace.modules, &avro_files);
+        let unchecked = coverage::paths_outside(workspace.directories(), &avro_files);
         if !unchecked.is_empty() {
             let paths = wording::list(unchecked.iter().map(|path| with_slashes(path)));
             workspace.notes.add(&format!(
@@ -73,7 +73,18 @@ impl Translation {
     }
 
     /// Translates a workspace. `schemas` are all `.proto` files below the working directory.
-    fn new(workspace: BufWorkspace, schemas: &[PathBuf]) -> Self {
+    fn new(mut workspace: BufWorkspace, schemas: &[PathBuf]) -> Self {
+        // The settings allow every change in the `outside` paths, but a change in an unlisted module must warn.
+        let unlisted = workspace.unlisted_modules(schemas);
+        let outside = coverage::paths_outside(workspace.directories().chain(&unlisted), schemas);
+        if !unlisted.is_empty() {
+            let paths = wording::list(unlisted.iter().map(|path| document::source_text(path)));
+            workspace.notes.add(&format!(
+                "modules outside the workspace are not checked: add a `[[subject]]` with a `profile` for {paths}, \
+                 and set `proposed` to its directory"
+            ));
+        }
+
         let BufWorkspace {
             files,
             modules,
@@ -86,7 +97,6 @@ impl Translation {
             .iter()
             .map(|module| subject_for(module, schemas, &mut notes))
             .collect();
-        let outside = coverage::paths_outside(&modules, schemas);
         let notes = notes.lines();
 
         let mut text = format!("# {TITLE}\n");

@@ -12,7 +12,7 @@ use serde::de::IgnoredAny;
 use super::notes::TranslationNotes;
 use super::rules::BufVersion;
 use crate::lang::Language;
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile, schema_files_in};
 
 const MODULE_FILE: &str = "buf.yaml";
@@ -166,6 +166,32 @@ impl BufWorkspace {
             module.includes.retain(has_schemas);
         }
         Ok(())
+    }
+
+    /// Returns the directories that contain the files of all modules.
+    pub fn directories(&self) -> impl Iterator<Item = &PathBuf> {
+        self.modules.iter().flat_map(BufModule::directories)
+    }
+
+    /// Returns the directories whose `buf.yaml` was not read, and that have `schemas` outside all modules and
+    /// all test and third-party directories.
+    ///
+    /// A team can check such a module on its own, although `buf.work.yaml` does not list it. But it can also hold
+    /// examples, so it is not translated.
+    pub fn unlisted_modules(&self, schemas: &[PathBuf]) -> BTreeSet<PathBuf> {
+        let is_unread = |file: PathBuf| file.is_file() && !self.files.contains(&file);
+
+        let mut unlisted = BTreeSet::new();
+        for schema in schemas {
+            let is_in_module = self.directories().any(|path| schema.starts_with(path));
+            if is_in_module || is_test_or_third_party(&with_slashes(schema), "") {
+                continue;
+            }
+            let mut directories = schema.ancestors().skip(1);
+            let module = directories.find(|directory| is_unread(directory.join(MODULE_FILE)));
+            unlisted.extend(module.map(Path::to_owned));
+        }
+        unlisted
     }
 
     /// Returns the files of one `language` below a directory, relative to it.

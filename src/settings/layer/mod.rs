@@ -18,7 +18,6 @@ use crate::source::Source;
 
 /// One layer of settings: the command line, a `[[subject]]`, or the top level of the file. Unset
 /// keys fall through to the next layer.
-// A new key also belongs in `has_settings_beyond`, or it could be left out of a check without a note.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(

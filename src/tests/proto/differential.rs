@@ -339,6 +339,7 @@ fn micro_sources() {
         .filter(|line| line.ends_with("\taccept\t") || line.split('\t').nth(1) == Some("accept"))
     {
         let name = line.split('\t').next().unwrap_or_default();
+        protoc(&directory, name).expect(name);
         wrong.extend(disagreement(&directory, name).map(|why| format!("{name}: {why}")));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
@@ -493,7 +494,7 @@ fn examples_or_another_corpus() {
                 .expect("below the root")
                 .to_string_lossy()
                 .into_owned();
-            count += 1;
+            count += usize::from(protoc(root, &name).is_ok());
             wrong.extend(disagreement(root, &name).map(|why| format!("{name}: {why}")));
         }
     }

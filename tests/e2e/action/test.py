@@ -98,7 +98,9 @@ class Action(unittest.TestCase):
         self.assertRegex(summary, r"\(https://github.com/shop/schemas/blob/abc123/.*order.proto#L7\)")
 
     def test_a_verified_release_is_not_built(self):
-        self.assertNotIn("from source", self.run_action(args=PASSES)[0].stdout)
+        check = self.run_action(args=PASSES)[0]
+        self.assertEqual(check.returncode, 0, check.stderr)
+        self.assertNotIn("from source", check.stdout)
 
     def test_a_modified_release_is_not_run(self):
         self.archive.write_bytes(self.archive.read_bytes() + b"\0")

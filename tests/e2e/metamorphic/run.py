@@ -7,7 +7,7 @@ A case is one edit to one declaration, at most one background (in both versions)
   break   a certain break still fails            order   stricter settings never pass more; FULL is BACKWARD and FORWARD
   safe    a safe edit still passes               accept  `accept` makes the check pass, and a second break fails it again
   routes  all ways to pass the pair agree        fix     `--fix` makes nothing worse, and hides no break
-Failures are shrunk and grouped. --keep DIR saves old/, new/ and commands.txt for each group. Descriptor sets need `protoc`.
+Failures are shrunk and grouped. --keep DIR saves old/, new/ and commands.txt for each group. Needs the package grpcio-tools.
 `is_ambiguous` and `still_fails` say what is deliberately not asserted.
 """
 import argparse, json, os, posixpath, random, shutil, subprocess, sys, tempfile
@@ -293,9 +293,11 @@ class Sandbox:
         return self.run("check")
 
     def compile(self, folder, tree):
-        if tree.form != "proto" or tree.frozen or tree.mirrors or not shutil.which("protoc"):
+        if tree.form != "proto" or tree.frozen or tree.mirrors:
             return False
-        return self.start("protoc", f"-I {folder}/{tree.root} -o {folder}.binpb {' '.join(tree.below(''))}", ".").returncode == 0
+        args = f"-m grpc_tools.protoc -I {folder}/{tree.root} -o {folder}.binpb {' '.join(tree.below(''))}"
+        self.start(sys.executable, args, ".").check_returncode()
+        return True
 
 
 # Each relation returns what went wrong, or None.

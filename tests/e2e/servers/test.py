@@ -48,6 +48,12 @@ IN_JAVA_PACKAGE = ORDER | {
     "fileDescriptorSet": "CnMKC29yZGVyLnByb3RvEgRzaG9wIkoKBU9yZGVyEg4KAmlkGAEgASgFUgJpZBIUCgRjYXJkGAIgASgJSABSBGNhcmQSFAoEaWJhbhgDIAEoCUgA"
     "UgRpYmFuQgUKA3BheUIKCghjb20uc2hvcGIGcHJvdG8z",
 }
+# In proto2, `message Order { optional int32 id = 1; }`, and the same with a second field, whose enum is from a proto3 file.
+WITHOUT_TONE = ORDER | {"fileDescriptorSet": "CiwKC29yZGVyLnByb3RvEgRzaG9wIhcKBU9yZGVyEg4KAmlkGAEgASgFUgJpZA=="}
+WITH_TONE = ORDER | {
+    "fileDescriptorSet": "CjMKEHRvbmVzL3RvbmUucHJvdG8SBXRvbmVzKhAKBFRvbmUSCAoEUEFMRRAAYgZwcm90bzMKXwoLb3JkZXIucHJvdG8SBHNob3AaEHRvbmVzL3"
+    "RvbmUucHJvdG8iOAoFT3JkZXISDgoCaWQYASABKAVSAmlkEh8KBHRvbmUYAiABKA4yCy50b25lcy5Ub25lUgR0b25l",
+}
 
 
 def native(data):
@@ -156,6 +162,19 @@ class Pulsar(Case):
         self.check(added, "pulsar:shop/prod/orders", 2, "PULSAR_TOKEN", PULSAR_TOKEN="")
         self.check(added, "pulsar:shop/prod/orders", 2, "--strategy", PULSAR_TOKEN=self.consumer)
         self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED", "--strategy", "FULL", PULSAR_TOKEN=self.consumer)
+
+    def test_a_missing_type_leaves_the_verdict_open(self):
+        source = 'syntax = "proto2"; package shop; import "tones/tone.proto"; message Order { optional int32 id = 1; optional tones.Tone tone = 2; }'
+        files = {"order.proto": source}
+        servers.create_topic(self.broker, "shop/prod/toned", [native(WITHOUT_TONE)], "FULL")
+        self.check(files, "pulsar:shop/prod/toned", 0, '"registry_accepts": null')
+        self.check(files, "pulsar:shop/prod/toned", 0, "types that were not found: `tones.Tone`")
+
+        files["tones/tone.proto"] = 'syntax = "proto3"; package tones; enum Tone { PALE = 0; }'
+        self.check(files, "pulsar:shop/prod/toned", 3, '"registry_accepts": false')
+        with self.assertRaises(urllib.error.HTTPError) as rejection:
+            self.broker.call("POST", "/schemas/shop/prod/toned/schema", native(WITH_TONE) | {"properties": {}})
+        self.assertIn("UNSUPPORTED_FEATURE", rejection.exception.read().decode())
 
     def registers(self, topic, fields):
         try:

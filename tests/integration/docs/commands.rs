@@ -14,6 +14,8 @@ use crate::support::snapshot::snapshot;
 struct Shell {
     scratch: Scratch,
     directory: PathBuf,
+    /// The abbreviated ID of the clone's `HEAD`, which changes with every edit of an example.
+    commit: String,
     /// The exit code of the last command, for `echo $?`.
     exit: i32,
 }
@@ -28,7 +30,10 @@ impl Shell {
             fs::copy(file, copy).expect("a copy");
         }
         scratch.commit(&[(".gitignore", "/target\n")]);
+        // A page can then tag `HEAD~1` as a release.
+        scratch.commit(&[]);
         Self {
+            commit: scratch.git("repo", &["rev-parse", "--short=7", "HEAD"]),
             scratch,
             directory,
             exit: 0,
@@ -70,7 +75,7 @@ impl Shell {
             self.exit == 0 || (self.exit == 1 && line.starts_with("protoward ")),
             "{line}\n{text}"
         );
-        text
+        text.replace(&self.commit, "4f2a91c")
     }
 
     fn write(&self, name: &str, block: &Block) {

@@ -56,6 +56,7 @@ fn check(scratch: &Scratch, args: &[&str], victim: &str, fault: &str) -> (Output
         ],
     );
     let commands = fs::read_to_string(log).expect("a log");
+    assert!(!commands.is_empty(), "the wrapper did not run");
     (output, commands.lines().map(str::to_owned).collect())
 }
 

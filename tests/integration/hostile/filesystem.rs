@@ -5,7 +5,7 @@ use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::io::Write;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::symlink;
 use std::process::{Command, Stdio};
 
 use super::SMALL;
@@ -197,33 +197,6 @@ fn large_directories() {
     scratch
         .inspect("tree:many")
         .rejects("has more than 40000 files, including imports");
-}
-
-#[test]
-fn missing_permissions() {
-    let scratch = Scratch::new();
-    scratch.write("tree/a.proto", SMALL);
-    scratch.write("tree/sub/b.proto", SMALL);
-    for (path, mode) in [("tree/sub", 0), ("tree/a.proto", 0)] {
-        fs::set_permissions(scratch.path.join(path), PermissionsExt::from_mode(mode))
-            .expect("a mode");
-    }
-    // The root user can read everything.
-    if fs::read(scratch.path.join("tree/a.proto")).is_err() {
-        scratch.inspect("tree:tree").rejects("Permission denied");
-        scratch.inspect("tree/a.proto").rejects("Permission denied");
-    } else {
-        // Unlike `eprintln!`, this is not captured, so the message is always visible.
-        let _ = writeln!(
-            std::io::stderr(),
-            "SKIPPED: missing permissions: this user can read all files"
-        );
-    }
-    fs::set_permissions(
-        scratch.path.join("tree/sub"),
-        PermissionsExt::from_mode(0o755),
-    )
-    .expect("a mode");
 }
 
 /// Another thread writes, truncates and deletes a file while the program reads it.

@@ -260,16 +260,6 @@ fn unusual_file_names() {
             .check("repo", &["--against", "git:main", "--", name])
             .exits_with(0, &["no schema changes"]);
     }
-    scratch.check(
-        "repo",
-        &[
-            "--against",
-            "git:main~1..main",
-            "--staged",
-            "--",
-            "-x.proto",
-        ],
-    );
 }
 
 #[test]

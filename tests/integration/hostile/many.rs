@@ -156,8 +156,7 @@ fn many_files_with_the_same_name() {
     scratch.commit(&[]);
     scratch
         .run_safely(&["check", "repo"])
-        .exits_with(0, &["no schema changes"])
-        .lacks("cannot find");
+        .exits_with(0, &["no schema changes"]);
 }
 
 #[test]

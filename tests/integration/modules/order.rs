@@ -134,7 +134,10 @@ fn wrong_order(tree: &ModuleTree, user: &[String], target: &[String]) -> Option<
     let depth = std::iter::zip(user, target).position(|(left, right)| left != right)?;
 
     let siblings = &tree.modules[&user[..depth]].children;
-    let place = |name: &String| siblings.iter().position(|sibling| sibling == name);
+    let place = |name: &String| {
+        let index = siblings.iter().position(|sibling| sibling == name);
+        index.expect(name)
+    };
     if place(&target[depth]) < place(&user[depth]) {
         return None;
     }

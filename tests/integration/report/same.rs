@@ -29,11 +29,13 @@ fn ids(reports: &Reports, format: &str) -> Vec<String> {
             texts(&reports.all("input_errors"), "/kind"),
         ]
         .concat(),
-        "short" => [
-            between("[", "]: "),
-            texts(&reports.all("input_errors"), "/kind"),
-        ]
-        .concat(),
+        "short" => {
+            // This format does not name the kind of an error, so only their number can be compared.
+            let kinds = texts(&reports.all("input_errors"), "/kind");
+            let printed = reports.text(format).matches("error: ").count();
+            assert_eq!(printed, kinds.len(), "{}", reports.text(format));
+            [between("[", "]: "), kinds].concat()
+        }
         "github" => between("title=protoward ", "::"),
         "gitlab" => texts(list(&reports.json(format)), "/check_name"),
         _ => {

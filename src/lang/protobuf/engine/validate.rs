@@ -103,7 +103,7 @@ fn validate_imports(
     let both_ways = |old| [(old, proposed), (proposed, old)];
     for (lacking, complete) in existing.flat_map(both_ways) {
         let note = note_on_one_sided_imports(engine, lacking, complete);
-        validation.diagnostics.extend(note);
+        validation.one_sided_imports.extend(note);
     }
 
     let note = engine.sources(proposed).and_then(note_on_stale_imports);

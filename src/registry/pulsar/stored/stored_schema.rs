@@ -12,7 +12,7 @@ use super::key_value::KeyValue;
 use super::schema_type::SchemaType;
 use super::unreadable::Unreadable;
 use super::{envelope, native};
-use crate::compiler::schema::{ElementId, MessageId, Pool, Schema};
+use crate::compiler::schema::{ElementId, MessageId, Pool, Schema, Target};
 use crate::lang::avro::{AvroDocument, AvroSchema, ParseError};
 use crate::lang::protobuf::{FileSet, SourceInfo};
 use crate::model::{Component, Fingerprint, InputError, Location, Profile, Version, to_u32};
@@ -353,6 +353,21 @@ impl StoredSchema {
             }
         };
         self.inner.protobuf.get_or_init(build).clone()
+    }
+
+    /// Returns the types that the root message reaches, but that were not found, as the source spells them.
+    pub fn missing_types(&self) -> Vec<String> {
+        let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition else {
+            // Registry data that lacks a type is invalid.
+            return Vec::new();
+        };
+        let pool = files.pool();
+        let reached = pool.reachable_types([*root]).into_iter();
+        reached
+            .filter_map(Target::message)
+            .filter(|&id| pool.is_unknown(id))
+            .map(|id| pool[id].name.to_string())
+            .collect()
     }
 
     /// Returns the position of a Protobuf declaration, if it is known.
