@@ -340,7 +340,8 @@ fn findings(
     let groups = merge(context.levels(), results);
     if groups.iter().any(ViolationGroup::blocks_deployment) {
         diagnostics.note(
-            "accepted breaks and rule levels do not apply to changes that the registry rejects",
+            "the registry's rules cannot be waived in a deployment check, so accepted breaks and rule \
+             levels do not apply to them",
         );
     }
 

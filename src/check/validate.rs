@@ -170,8 +170,8 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 /// file in an existing version. The errors in the proposed version's files go to `diagnostics` instead,
 /// except those in test and vendor files.
 ///
-/// If `missing_input` names types, the check asks for their imports in a note of its own, so the notes on
-/// one-sided imports are left out.
+/// If `missing_input` names imports, the check asks for them in a note of its own, so the notes on one-sided
+/// imports are left out.
 pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -179,9 +179,9 @@ pub fn uncompared(
     diagnostics: &mut Diagnostics,
 ) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    // A changelog has no verdict, so it does not get the note on types.
+    // A changelog has no verdict, so it does not get that note.
     let asks_for_imports =
-        matches!(missing_input, Some(MissingInput::Types(_))) && !context.subject.is_changelog;
+        matches!(missing_input, Some(MissingInput::Imports(_))) && !context.subject.is_changelog;
 
     let mut results = load_time_results(context, request);
     for engine in context.versions().engines().all() {

@@ -16,7 +16,7 @@ use super::runs::{MANY_RUNS, can_share, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
-use crate::lang::ComparisonResult;
+use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::{
     Cell, CellCause, Direction, Impact, Matrix, OldNew, RuleClass, Strategy, Verdict, WriterReader,
 };
@@ -310,21 +310,33 @@ fn worst_cell(
         .unwrap_or(COMPATIBLE)
 }
 
-/// Returns the first few incompatibilities in `direction`.
+/// Returns the first few incompatibilities in `direction`, each with the worst impact of its violations. A
+/// widened response has two: none for new readers, and a misread value for old clients.
+///
+/// They are not sorted by impact, because removed methods would then push a cell's real cause off the list.
 fn incompatibilities<'a>(
     context: &CheckContext<'_>,
     results: impl Iterator<Item = &'a ComparisonResult>,
     direction: Direction,
 ) -> Vec<CellCause> {
-    results
+    let violations = results
         .flat_map(|result| result.incompatibilities(context.levels(), direction))
-        .unique_by(|violation| (&violation.dedup_key, &violation.element))
+        .collect_vec();
+    let key = |violation: &'a AnyViolation| (&violation.dedup_key, &violation.element);
+    let impacts = violations
+        .iter()
+        .map(|&violation| (key(violation), violation.impact));
+    let worst_impacts = impacts.into_grouping_map().max();
+
+    violations
+        .into_iter()
+        .unique_by(|&violation| key(violation))
         .take(CellCause::MAX_PER_CELL)
         .map(|violation| CellCause {
             rule: violation.rule.id,
             element: violation.element.clone(),
             change: violation.changes.first().cloned(),
-            impact: violation.impact,
+            impact: worst_impacts[&key(violation)],
         })
         .collect()
 }

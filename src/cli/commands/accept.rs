@@ -62,8 +62,7 @@ fn why_nothing_is_accepted(report: &CheckReport, args: &CheckArgs) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
     if report.findings().any(|finding| finding.blocks_deployment) {
-        return "cannot accept a change that the registry rejects; change the schema or the \
-                registry settings"
+        return "cannot accept this change: the registry's rules cannot be waived in a deployment check"
             .to_owned();
     }
 

@@ -196,33 +196,33 @@ fn note_on_missing_root(report: &CheckReport) -> Option<String> {
     lacks_root.then(|| format!("the broker's verdict depends on the topic's message: {remedy}"))
 }
 
-/// Names the missing types that the broker's verdict depends on, and the other new imports that were not
+/// Names the missing imports that the broker's verdict depends on, and the other new imports that were not
 /// found. Each import gets one note, and the `untracked` ones already have one.
 fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<String> {
     let paths = || untracked.iter().map(|file| Path::new(file.path()));
-    let mut imports: BTreeSet<&String> = report
-        .subjects
-        .iter()
+    let needs_note = |import: &&String| !paths().any(|path| path.ends_with(import));
+
+    let results = report.subjects.iter();
+    let mut imports: BTreeSet<&String> = results
         .flat_map(|result| &result.missing_imports)
-        .filter(|import| !paths().any(|path| path.ends_with(import)))
+        .filter(needs_note)
         .collect();
 
-    let mut types = BTreeSet::new();
+    let mut of_verdict = BTreeSet::new();
     for result in &report.subjects {
-        // The types may be in an untracked file, and `-I` would then be the wrong advice.
-        if let Some(MissingInput::Types(missing)) = &result.missing_input
-            && untracked.is_empty()
-        {
-            types.extend(missing);
+        if let Some(MissingInput::Imports(missing)) = &result.missing_input {
+            of_verdict.extend(missing.iter().filter(needs_note));
+            // The subject's other imports can wait: they are not for the types of its root.
             imports.retain(|import| !result.missing_imports.contains(import));
         }
     }
 
     let mut notes = Vec::new();
-    if !types.is_empty() {
-        let names = wording::list(types);
+    if let Some(first) = of_verdict.first() {
+        let names = wording::list(&of_verdict);
+        let example = wording::list([format!("DIR/{first}")]);
         notes.push(format!(
-            "the broker's verdict depends on types that were not found: {names}; pass their directory with `-I DIR`"
+            "the broker's verdict depends on imports that were not found: {names}; add `-I DIR`, where {example} is the imported file"
         ));
     }
     if !imports.is_empty() {

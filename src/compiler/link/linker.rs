@@ -45,7 +45,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     declare_all_names(&mut symbols, &mut files, &offsets);
 
     // Resolve type references, using placeholders for types from missing imports.
-    let unknown_types = UnknownTypes::find(&files, &graph.visible, &symbols);
+    let unknown_types = UnknownTypes::find(&mut files, &graph.visible, &symbols);
     let enums = take_enums(&mut files, &offsets);
     let resolver = TypeResolver::new(&files, &offsets, &symbols, &unknown_types, &enums);
     parallel::for_each(&mut files, MIN_FILES_FOR_THREADS, |index, file| {

@@ -24,32 +24,35 @@ pub(super) struct UnknownTypes {
 }
 
 impl UnknownTypes {
-    /// Collects the unresolved names in files with missing imports. `visible_files` is indexed by
-    /// file ID.
+    /// Collects the unresolved names in files with missing imports, and sets `has_unknown_types` in the
+    /// files that have any. `visible_files` is indexed by file ID.
     pub(super) fn find(
-        files: &[Declarations],
+        files: &mut [Declarations],
         visible_files: &[Vec<FileId>],
         symbols: &SymbolTable<'_>,
     ) -> Self {
         let lacks_import = files_lacking_imports(files, visible_files);
 
         let mut names = BTreeSet::new();
-        for (id, file) in (0..).map(FileId).zip(files) {
+        for (id, file) in (0..).map(FileId).zip(&mut *files) {
             if !lacks_import[id.index()] {
                 continue;
             }
+            let mut has_unknown_types = false;
             for reference in file.type_references() {
                 let is_declared = symbols.resolve(id, reference).is_some();
                 if !is_declared && !is_misspelled_scalar(reference.name) {
-                    names.insert(reference.name.trim_start_matches('.'));
+                    names.insert(Box::from(reference.name.trim_start_matches('.')));
+                    has_unknown_types = true;
                 }
             }
+            file.header.has_unknown_types = has_unknown_types;
         }
 
         let declared_count = to_u32(files.iter().map(|file| file.messages.len()).sum());
         let free_ids = (declared_count..).map(MessageId);
         Self {
-            ids: names.into_iter().map(Box::from).zip(free_ids).collect(),
+            ids: names.into_iter().zip(free_ids).collect(),
             first_id: MessageId(declared_count),
             lacks_import,
         }

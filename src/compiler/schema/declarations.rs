@@ -49,6 +49,8 @@ pub struct File {
     /// A file-level feature not covered by the contract.
     pub unsupported_feature: Option<Box<Unsupported>>,
     pub has_extensions: bool,
+    /// Whether the file refers to a type from a missing import.
+    pub has_unknown_types: bool,
     /// Whether the file has errors. If so, its messages are incomplete, and only their names are
     /// compared.
     pub is_broken: bool,

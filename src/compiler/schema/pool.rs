@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::declarations::{Enum, Field, File, Message, Method, Service};
+use super::declarations::{Enum, Field, File, Import, Message, Method, Service};
 use super::extended::{ExtendedMessage, ExtensionLocation};
 use super::ids::{EnumId, FileId, MessageId, ServiceId, Target};
 use crate::model::to_u32;
@@ -38,9 +38,24 @@ impl Schema {
         &self.pool[self.root].name
     }
 
-    /// The root file and its transitive imports.
+    /// The pool that declares the root. If it was loaded from a directory, it has more than [`Self::files`].
     pub fn pool(&self) -> &Arc<Pool> {
         &self.pool
+    }
+
+    /// Returns the root's file and its transitive imports, which is what a client sends to a broker.
+    pub fn files(&self) -> impl Iterator<Item = FileId> {
+        let root_file = &self.pool[self.pool[self.root].file];
+        let mut names = self.pool.imported_by([root_file]);
+        names.insert(&root_file.name);
+        let ids = self.pool.file_ids();
+        ids.filter(move |&id| names.contains(&*self.pool[id].name))
+    }
+
+    /// Returns the imports of [`Self::files`] that were not found.
+    pub fn missing_imports(&self) -> impl Iterator<Item = &Import> {
+        let imports = self.files().flat_map(|id| &self.pool[id].imports);
+        imports.filter(|import| import.is_missing)
     }
 }
 
@@ -124,6 +139,26 @@ impl Pool {
         self.file_ids().find(|id| *self[*id].name == *name)
     }
 
+    /// Returns the names of all files that `importers` import, directly or not.
+    pub fn imported_by<'p>(
+        &'p self,
+        importers: impl IntoIterator<Item = &'p File>,
+    ) -> HashSet<&'p str> {
+        let by_name: HashMap<&str, &File> =
+            self.files.iter().map(|file| (&*file.name, file)).collect();
+        let mut pending = Vec::from_iter(importers);
+
+        let mut imported = HashSet::default();
+        while let Some(file) = pending.pop() {
+            for import in &file.imports {
+                if imported.insert(&*import.path) {
+                    pending.extend(by_name.get(&*import.path));
+                }
+            }
+        }
+        imported
+    }
+
     /// The messages of a file, including nested ones.
     pub fn messages_of(&self, file: FileId) -> impl Iterator<Item = MessageId> + use<> {
         let indices = range_of_file(&self.messages, file, |message| message.file);
@@ -167,6 +202,11 @@ impl Pool {
     pub fn is_unknown(&self, id: MessageId) -> bool {
         let file = self[id].file;
         self[file].name.is_empty()
+    }
+
+    /// Like [`Self::is_unknown`], for the type of a field.
+    pub fn is_unknown_type(&self, target: Target) -> bool {
+        target.message().is_some_and(|id| self.is_unknown(id))
     }
 
     /// The names of types not declared in any available file.

@@ -47,6 +47,11 @@ impl<'p> OldNew<&'p Pool> {
         names.both()
     }
 
+    /// Whether either type comes from a missing import.
+    pub(crate) fn has_unknown(self, types: OldNew<Target>) -> bool {
+        self.old.is_unknown_type(types.old) || self.new.is_unknown_type(types.new)
+    }
+
     /// Returns the message or enum used by each field. For a map, this is the value type.
     pub(crate) fn used_types(self, fields: OldNew<&Field>) -> OldNew<Target> {
         self.zip(fields).map(|(pool, field)| pool.used_type(field))

@@ -141,8 +141,9 @@ impl CheckResult {
 pub enum MissingInput {
     /// The topic's message. Whole files were compared instead.
     Root,
-    /// The types that the root reaches, but whose imports were not found. Never empty.
-    Types(BTreeSet<String>),
+    /// The imports that were not found, as written. They may declare a type that the root reaches, or hide
+    /// that the schema is registered. Never empty.
+    Imports(BTreeSet<String>),
 }
 
 /// The packages and top-level types of a version. Unchanged packages may be missing.

@@ -16,7 +16,7 @@ use crate::output::text;
 /// 2 v2.proto  . . X
 /// 3 v3.proto  . . .
 ///
-/// . can read   X cannot parse
+/// . compatible   X cannot parse
 /// ```
 pub(super) fn print(out: &mut Printer, history: &AuditedHistory<'_>, room: AuditRoom) {
     if let Some(root) = &history.result.subject.root {

@@ -322,11 +322,11 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum GridSign {
-    /// The reader can read the writer's data.
+    /// No rule of the profile rejects the reader. There can still be warnings, even that it fails.
     Reads,
-    /// No value is affected, but a conservative rule rejects the reader.
+    /// A conservative rule rejects the reader, and no value is known to be affected.
     Policy,
-    /// Messages are readable, but a change to a service, a method or a response breaks clients.
+    /// A change to a service, a method or a response breaks clients, and no message is known to be unreadable.
     Calls,
     /// A rule rejects the reader, and the effect on values is unknown.
     Rejected,
@@ -375,9 +375,9 @@ impl GridSign {
     /// Returns the legend text.
     pub fn meaning(self) -> &'static str {
         match self {
-            Self::Reads => "can read",
-            Self::Policy => "can read, but a conservative rule rejects it",
-            Self::Calls => "can read, but calls break",
+            Self::Reads => "compatible",
+            Self::Policy => "a conservative rule rejects it",
+            Self::Calls => "calls break",
             Self::Rejected => "a rule rejects it",
             Self::Loses => "loses or misreads a value",
             Self::Breaks => "cannot parse",

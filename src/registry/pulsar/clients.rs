@@ -20,24 +20,30 @@ use crate::registry::request::{CheckRequest, SelectedComparisons};
 /// Below this many versions, spawning threads costs more than checking the consumers.
 const MIN_PARALLEL_VERSIONS: usize = 16;
 
-/// Returns notes on the broker's verdict, plus a rejection if the schema is accepted from a
-/// producer but not from a consumer. `topic` is `None` if whole files are compared.
-pub(super) fn advice(
+/// Returns a note if only a broker with PIP-246 rejects `request`. `topic` is `None` if whole files are compared.
+pub(super) fn note_on_pip_246(
     topic: Option<&TopicHistory>,
+    request: &CheckRequest,
+    compared: &SelectedComparisons,
+) -> Option<Diagnostic> {
+    let note = match topic {
+        Some(_) => format!("{ASSUMES_PIP_246}, as with `--checker root-name`"),
+        None => ASSUMES_PIP_246.to_owned(),
+    };
+    needs_pip_246(topic, request, compared).then(|| Diagnostic::note(note))
+}
+
+/// Returns notes on the other clients of an accepted schema, plus a rejection if it is accepted from a
+/// producer but not from a consumer. `request` must have the topic's own strategy.
+pub(super) fn advice(
+    topic: &TopicHistory,
     request: &CheckRequest,
     compared: &SelectedComparisons,
 ) -> (Diagnostics, Option<Rejection>) {
     let mut notes = Diagnostics::default();
-    if needs_pip_246(topic, request, compared) {
-        notes.note(match topic {
-            Some(_) => format!("{ASSUMES_PIP_246}, as with `--checker root-name`"),
-            None => ASSUMES_PIP_246.to_owned(),
-        });
+    if !rejections(compared).is_empty() {
+        return (notes, None);
     }
-    let topic = match topic {
-        Some(topic) if rejections(compared).is_empty() => topic,
-        _ => return (notes, None),
-    };
 
     if compared.reused.is_some() {
         notes.extend(note_on_other_serializations(topic, request).map(Diagnostic::note));
@@ -100,7 +106,7 @@ pub fn rejected_clients(
     };
 
     // Only a value can come from files, and so lack a type.
-    let is_complete = |schema: &&StoredSchema| schema.value().missing_types().is_empty();
+    let is_complete = |schema: &&StoredSchema| schema.value().imports_of_missing_types().is_empty();
     let is_known = rejected.rejections().next().is_some()
         || topic.options().strategy.directions().is_empty()
         || schemas.iter().all(is_complete);
@@ -187,6 +193,7 @@ fn rejected_consumer(
     };
     let consumer = CheckRequest {
         existing: request.existing.clone(),
+        strategy: request.strategy,
         ..request_of_client(
             topic,
             ReturningClient::Consumer,

@@ -2,7 +2,7 @@
 
 use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
-use super::{Pulsar, clients};
+use super::{Pulsar, clients, missing_input};
 use crate::lang::ComparisonResult;
 use crate::model::{Operation, Profile, Strategy};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
@@ -25,16 +25,8 @@ impl Registry for LiveTopic {
     ) -> Evaluation {
         let is_reported =
             RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
-        if !is_reported && let Some(reason) = self.missed_rejection(versions, request) {
-            let assumes_pip_246 = matches!(&reason, RejectionReason::TopicSettings(_, rejection) if rejection.needs_pip_246);
-            let proposed = &versions.options().versions[request.proposed];
-            let violation =
-                SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
-            return Evaluation {
-                rejections: vec![ComparisonResult::of_version(request.proposed, violation)],
-                assumes_pip_246,
-                ..RegistryVerdict::Rejected.into()
-            };
+        if !is_reported && let Some(evaluation) = self.missed_rejection(versions, request) {
+            return evaluation;
         }
 
         let pulsar = Pulsar {
@@ -49,18 +41,18 @@ impl Registry for LiveTopic {
 }
 
 impl LiveTopic {
-    /// Returns the reason that the live topic rejects the schema, if the comparisons for `request`
-    /// could not have detected it, for example because they used a different strategy.
+    /// Returns the live topic's rejection of the schema, if the comparisons for `request` could not have
+    /// detected it, for example because they used a different strategy.
     fn missed_rejection(
         &self,
         versions: &ComparedVersions,
         request: &CheckRequest,
-    ) -> Option<RejectionReason> {
+    ) -> Option<Evaluation> {
         // A topic with no versions has no root message, so whole files were checked.
         let Some(topic) = versions.topic() else {
             let is_producer = request.broker.operation == Some(Operation::Register);
             return (is_producer && request.broker.no_auto_update)
-                .then_some(RejectionReason::NoAutoUpdate);
+                .then(|| rejected(versions, request, RejectionReason::NoAutoUpdate));
         };
 
         let strategy = self.strategy.unwrap_or(request.strategy);
@@ -74,9 +66,31 @@ impl LiveTopic {
             ..request.clone()
         };
         let rejection = clients::rejection(&topic.with_broker_profile(), &request, None, &[])?;
-        Some(RejectionReason::TopicSettings(
-            strategy,
-            Box::new(rejection),
-        ))
+        let missing_input = missing_input::for_rejection(versions, &request);
+        let assumes_pip_246 = rejection.needs_pip_246;
+        let verdict = match missing_input {
+            Some(_) => RegistryVerdict::Unknown,
+            None => RegistryVerdict::Rejected,
+        };
+        let reason = RejectionReason::TopicSettings(strategy, Box::new(rejection), verdict);
+        Some(Evaluation {
+            verdict,
+            missing_input,
+            assumes_pip_246,
+            ..rejected(versions, &request, reason)
+        })
+    }
+}
+
+fn rejected(
+    versions: &ComparedVersions,
+    request: &CheckRequest,
+    reason: RejectionReason,
+) -> Evaluation {
+    let proposed = &versions.options().versions[request.proposed];
+    let violation = SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
+    Evaluation {
+        rejections: vec![ComparisonResult::of_version(request.proposed, violation)],
+        ..RegistryVerdict::Rejected.into()
     }
 }

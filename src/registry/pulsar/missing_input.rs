@@ -1,17 +1,20 @@
-//! Finds the input that a check lacks to predict the verdict of PIP-246's checker.
+//! Finds the input that a check lacks to predict the broker's verdict.
 //!
-//! That checker examines every type that the root message reaches, changed or not, and no other. So without
+//! PIP-246's checker examines every type that the root message reaches, changed or not, and no other. So without
 //! the root, a break may be in a message that it never sees, and an unchanged message may have an extension range,
 //! which it rejects. A type from a missing import can hide a rejection in the same way.
+//!
+//! A missing import can also cause a false rejection, even if it only declares options: the schema is then not
+//! recognized as a registered version, which the broker would accept without a check.
 
 use std::collections::BTreeSet;
 
 use super::admission::Action;
-use super::clients;
 use super::stored::StoredSchema;
 use super::topic::TopicHistory;
+use super::{broker_rejects, clients};
 use crate::lang::{ComparisonResult, Engines};
-use crate::model::{Checker, LineForm, MissingInput, OldNew};
+use crate::model::{Checker, LineForm, MissingInput, OldNew, Operation};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
 use crate::registry::{ComparedVersions, RegistryVerdict};
 
@@ -21,6 +24,10 @@ pub(super) fn find(
     request: &CheckRequest,
     compared: &SelectedComparisons,
 ) -> Option<MissingInput> {
+    let is_rejected = RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
+    if is_rejected && versions.topic().is_some() {
+        return for_rejection(versions, request);
+    }
     if request.broker.checker != Checker::Advanced || request.strategy.directions().is_empty() {
         return None;
     }
@@ -35,12 +42,47 @@ pub(super) fn find(
             (needs_root && !rejects_avro).then_some(MissingInput::Root)
         }
         ComparedVersions::Topic(topic) => {
-            let is_rejected =
-                RegistryVerdict::from_results(&compared.results) == RegistryVerdict::Rejected;
-            let types = missing_types_of_comparisons(topic, request);
-            (!is_rejected && !types.is_empty()).then_some(MissingInput::Types(types))
+            let imports = imports_of_compared_types(topic, request);
+            (!imports.is_empty()).then_some(MissingInput::Imports(imports))
         }
     }
+}
+
+/// Returns the missing imports that may hide that the schema is registered, if the broker would then accept
+/// `request`. Otherwise, a rejection stands, whatever is missing.
+pub(super) fn for_rejection(
+    versions: &ComparedVersions,
+    request: &CheckRequest,
+) -> Option<MissingInput> {
+    // Without `--as`, the versions are compared even if the schema is registered.
+    if !versions.options().levels.gates_deployment {
+        return None;
+    }
+    let topic = versions.topic()?;
+    let proposed = topic.stored(request.proposed, None)?;
+    let latest = request.existing.clone().next_back()?;
+
+    // A producer reuses any version. Other clients only skip the comparison with the latest one.
+    let is_producer = request.broker.operation == Some(Operation::Register);
+    let oldest = if is_producer {
+        request.existing.start
+    } else {
+        latest
+    };
+    let imports: BTreeSet<String> = (oldest..=latest)
+        .filter_map(|index| topic.stored(index, None))
+        .flat_map(|stored| proposed.imports_hiding_match(stored))
+        .collect();
+
+    // A transitive strategy can reject even the latest version's own consumers, because of an older one.
+    let as_latest = CheckRequest {
+        proposed: latest,
+        ..request.clone()
+    };
+    if imports.is_empty() || (!is_producer && broker_rejects(versions, &as_latest)) {
+        return None;
+    }
+    Some(MissingInput::Imports(imports))
 }
 
 /// Whether the Protobuf files of two compared versions differ in meaning. `v2.proto` can repeat `v1.proto`, and a
@@ -53,17 +95,21 @@ fn changes_protobuf(engines: &Engines, result: &ComparisonResult) -> bool {
     !is_unchanged && pools.is_some_and(|pools| pools.old != pools.new)
 }
 
-/// Returns the missing types of the schemas that the broker compares. It compares neither a schema that it
-/// reuses, nor two that are identical.
-fn missing_types_of_comparisons(topic: &TopicHistory, request: &CheckRequest) -> BTreeSet<String> {
-    let mut types = BTreeSet::new();
+/// Returns the imports of the missing types in the schemas that the broker compares. It compares neither a
+/// schema that it reuses, nor two that are identical.
+fn imports_of_compared_types(topic: &TopicHistory, request: &CheckRequest) -> BTreeSet<String> {
+    let mut imports = BTreeSet::new();
     for step in topic.plan(request).steps {
         if let (Action::Compare(_), Some(existing)) = (step.action, step.existing) {
             for index in [existing, request.proposed] {
                 let schema = topic.stored(index, step.component);
-                types.extend(schema.into_iter().flat_map(StoredSchema::missing_types));
+                imports.extend(
+                    schema
+                        .into_iter()
+                        .flat_map(StoredSchema::imports_of_missing_types),
+                );
             }
         }
     }
-    types
+    imports
 }

@@ -33,7 +33,7 @@ use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::Mode;
-use crate::model::{Broker, Checker, Finding, Matrix, MissingInput, RejectedClients, Strategy};
+use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients, Strategy};
 
 /// Pulsar's registry. Its checkers run as part of the comparisons.
 pub struct Pulsar {
@@ -87,12 +87,15 @@ impl Registry for Pulsar {
             RegistryVerdict::Accepted if compared.reused.is_some() => RegistryVerdict::Reused,
             verdict => verdict,
         };
-        // The advice on other clients presumes that the broker accepts this one.
-        let lacks_types = matches!(evaluation.missing_input, Some(MissingInput::Types(_)));
-        if versions.options().mode == Mode::Check && !lacks_types {
-            let (notes, rejected_consumer) = clients::advice(versions.topic(), request, compared);
-            evaluation.diagnostics.extend(notes);
-            evaluation.rejected_consumer = rejected_consumer;
+        if versions.options().mode == Mode::Check {
+            let note = clients::note_on_pip_246(versions.topic(), request, compared);
+            evaluation.diagnostics.extend(note);
+            // The advice on other clients presumes that the broker accepts this one.
+            if let (Some(topic), None) = (versions.topic(), &evaluation.missing_input) {
+                let (notes, consumer) = clients::advice(topic, &request_to_broker, compared);
+                evaluation.diagnostics.extend(notes);
+                evaluation.rejected_consumer = consumer;
+            }
         }
         if let (Some(topic), Some(reused)) = (versions.topic(), compared.reused) {
             evaluation.warnings = rollback::warnings(topic, request, reused);

@@ -8,6 +8,7 @@ import os
 import pathlib
 import random
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
@@ -86,13 +87,25 @@ def order(fields):
     return {"order.proto": proto(f"message Order {{ {fields} oneof pay {{ string card = 2; string iban = 3; }} }} ")}
 
 
+def write_files(folder, files):
+    for name, text in files.items():
+        pathlib.Path(folder, name).parent.mkdir(exist_ok=True)
+        pathlib.Path(folder, name).write_text(text)
+
+
+def compiled(files):
+    """The schema that a client sends for `shop.Order`."""
+    with tempfile.TemporaryDirectory() as folder:
+        write_files(folder, files)
+        subprocess.run([sys.executable, "-m", "grpc_tools.protoc", "-I.", "--include_imports", "-oset", "order.proto"], cwd=folder, check=True)
+        return native(ORDER | {"fileDescriptorSet": base64.b64encode(pathlib.Path(folder, "set").read_bytes()).decode()})
+
+
 class Case(unittest.TestCase):
     def run_program(self, *arguments, files={}, **env):
         """The exit code and the report."""
         with tempfile.TemporaryDirectory() as folder:
-            for name, text in files.items():
-                pathlib.Path(folder, name).parent.mkdir(exist_ok=True)
-                pathlib.Path(folder, name).write_text(text)
+            write_files(folder, files)
             done = subprocess.run([PROTOWARD, *arguments, "--format", "json"], cwd=folder, env=self.env | env, capture_output=True, text=True)
         return done.returncode, json.loads(done.stdout)
 
@@ -168,13 +181,54 @@ class Pulsar(Case):
         files = {"order.proto": source}
         servers.create_topic(self.broker, "shop/prod/toned", [native(WITHOUT_TONE)], "FULL")
         self.check(files, "pulsar:shop/prod/toned", 0, '"registry_accepts": null')
-        self.check(files, "pulsar:shop/prod/toned", 0, "types that were not found: `tones.Tone`")
+        self.check(files, "pulsar:shop/prod/toned", 0, "imports that were not found: `tones/tone.proto`")
 
         files["tones/tone.proto"] = 'syntax = "proto3"; package tones; enum Tone { PALE = 0; }'
         self.check(files, "pulsar:shop/prod/toned", 3, '"registry_accepts": false')
         with self.assertRaises(urllib.error.HTTPError) as rejection:
             self.broker.call("POST", "/schemas/shop/prod/toned/schema", native(WITH_TONE) | {"properties": {}})
         self.assertIn("UNSUPPORTED_FEATURE", rejection.exception.read().decode())
+
+    def test_a_missing_import_hides_a_registered_version(self):
+        client = self.connect()
+        mark = 'import "google/protobuf/descriptor.proto"; extend google.protobuf.FieldOptions { bool secret = 50001; }'
+        imports = {"marks/mark.proto": proto(mark)}
+        marked = lambda kind: {"order.proto": proto(f"message Order {{ {kind} id = 1 [(secret) = true]; }}", 'import "marks/mark.proto";')}
+        history = [compiled(marked(kind) | imports) for kind in ["int32", "string"]]
+
+        for name, strategy, registered in [
+            ("manual/marked", "FULL", "string"),
+            ("prod/marked-rollback", "FULL", "int32"),
+            ("prod/marked-old-break", "FULL_TRANSITIVE", "string"),
+            ("prod/marked-sealed", "ALWAYS_INCOMPATIBLE", "string"),
+        ]:
+            topic = f"persistent://shop/{name}"
+            servers.create_topic(self.broker, f"shop/{name}", history, strategy)
+            produce = lambda schema: client.create_producer(topic, schema=schema)
+            with self.subTest(name):
+                self.assertFalse(is_refused(produce, compiled(marked(registered) | imports)))
+                self.check(marked(registered) | imports, topic, 0, '"registry_accepts": true')
+                self.assertTrue(is_refused(produce, compiled(marked("double") | imports)))
+
+                for options in [], ["--profile", "wire"], ["--strategy", "FULL_TRANSITIVE"]:
+                    self.check(marked("double"), topic, 1, '"registry_accepts": false', *options)
+                    code, report = self.run_program("check", "order.proto", "--against", topic, *options, files=marked(registered))
+                    self.assertEqual((code, report["subjects"][0]["registry_accepts"]), (1, None))
+                    self.assertIn("imports that were not found: `marks/mark.proto`", json.dumps(report))
+                    self.assertNotRegex(json.dumps(report), "broker( with PIP-246)? rejects")
+
+    def test_consumers_get_the_strategy_of_the_topic(self):
+        client = self.connect()
+        versions = [order(fields) for fields in ["int32 id = 1;", "", "string name = 1;"]]
+        history = [compiled(files) for files in versions]
+
+        for strategy, asked, expected in [("FULL", "FULL_TRANSITIVE", False), ("FULL_TRANSITIVE", "FULL", True)]:
+            topic = f"persistent://shop/prod/consumed-{strategy}"
+            servers.create_topic(self.broker, f"shop/prod/consumed-{strategy}", history, strategy)
+            self.assertEqual(is_refused(lambda schema: client.subscribe(topic, "test", schema=schema), history[-1]), expected)
+            code, report = self.run_program("check", "order.proto", "--against", topic, "--strategy", asked, files=versions[-1])
+            self.assertEqual((code, report["subjects"][0]["refused_consumer"] is not None), (0, expected))
+            self.assertEqual("rejects clients that serialize" in json.dumps(report), expected)
 
     def registers(self, topic, fields):
         try:

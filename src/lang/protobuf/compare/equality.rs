@@ -4,11 +4,12 @@
 //! this module compares type references by name.
 
 use std::hash::{BuildHasher, RandomState};
+use std::iter::zip;
 use std::sync::LazyLock;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::compiler::descriptor::Visibility;
+use crate::compiler::descriptor::{Kind, Visibility};
 use crate::compiler::schema::{
     ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method, Pool,
     Schema, Target, WrittenOptions,
@@ -17,30 +18,32 @@ use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::annotations::options;
 use crate::model::{OldNew, file_name};
 use crate::vfs::memoized;
+use crate::wording::simple_name;
 
 impl Schema {
     /// Whether both schemas have the same root and the same declarations, including imports.
     ///
     /// All options are compared, including file options. Type visibility is ignored, as are file
-    /// names, which depend on where the compiler was run. Returns `false` if either schema uses a
-    /// type or option from a missing import.
+    /// names, which depend on where the compiler was run. Returns `false` if one of the [files](Self::files)
+    /// uses a type or option from a missing import. The other files of a pool make no difference.
     pub fn is_same(&self, other: &Self) -> bool {
-        let pools = PoolComparison {
-            left_pool: self.pool(),
-            right_pool: other.pool(),
-        };
-        self.root_name() == other.root_name()
-            && !self.has_unknown_types()
+        let schemas = OldNew::from([self, other]);
+        let pools = schemas.map(|schema| &**schema.pool());
+        let has_same_options = |pair| options::are_identical(pools, pair);
+
+        !self.has_unknown_types()
             && !other.has_unknown_types()
-            && pools.is_same_with_imports(self.root_file(), other.root_file())
+            && pair_declarations(schemas).is_some_and(|all| all.into_iter().all(has_same_options))
     }
 
-    fn root_file(&self) -> FileId {
-        self.pool()[self.root()].file
+    /// Whether [`Self::is_same`] could hold if all imports were found. Options are ignored, and a type
+    /// from a missing import matches any type with the same simple name.
+    pub fn may_be_same(&self, other: &Self) -> bool {
+        pair_declarations(OldNew::from([self, other])).is_some()
     }
 
     fn has_unknown_types(&self) -> bool {
-        self.pool().unknown_types().next().is_some()
+        self.files().any(|id| self.pool()[id].has_unknown_types)
     }
 }
 
@@ -81,7 +84,8 @@ fn hash_with_used_types(files: &FileSet, id: ElementId) -> u64 {
 fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
     match id {
         ElementId::Message(id) | ElementId::Field(id, ..) => {
-            let message = &pool[pool.with_extensions(id)];
+            let id = pool.with_extensions(id);
+            let message = &pool[id];
             let fields = message.fields.iter().map(Field::options);
             let options: Vec<_> = fields
                 .chain(message.oneofs.iter().map(|oneof| &oneof.options))
@@ -115,107 +119,146 @@ fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
     }
 }
 
-/// Compares declarations across two pools. Each method takes an item from the left pool and its
-/// counterpart from the right.
-struct PoolComparison<'p> {
-    left_pool: &'p Pool,
-    right_pool: &'p Pool,
-}
+/// Pairs the files and declarations of two schemas by position, starting from the root's file and following
+/// the imports that both resolve. Returns `None` if a pair is known to differ in anything but its options.
+fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>> {
+    if schemas.old.root_name() != schemas.new.root_name() {
+        return None;
+    }
+    let pools = schemas.map(|schema| &**schema.pool());
+    let files = schemas.map(SchemaFiles::new);
 
-impl PoolComparison<'_> {
-    /// Whether two files and their transitive imports are equal. Imports are paired by position.
-    fn is_same_with_imports(&self, left_root: FileId, right_root: FileId) -> bool {
-        let left_files = file_ids_by_name(self.left_pool);
-        let right_files = file_ids_by_name(self.right_pool);
-
-        let mut seen = HashSet::default();
-        let mut pending = vec![(left_root, right_root)];
-        while let Some((left_id, right_id)) = pending.pop() {
-            let left = &self.left_pool[left_id];
-            let right = &self.right_pool[right_id];
-            if left.may_differ_by_compiler(right) {
-                continue;
-            }
-            if !seen.insert((left_id, right_id)) {
-                continue;
-            }
-            if !has_same_header(left, right) || !self.has_same_declarations(left_id, right_id) {
-                return false;
-            }
-
-            for (left_import, right_import) in left.imports.iter().zip(&right.imports) {
-                if let Some(&left_imported) = left_files.get(&*left_import.path)
-                    && let Some(&right_imported) = right_files.get(&*right_import.path)
-                {
-                    pending.push((left_imported, right_imported));
-                }
-            }
+    let mut pairs = Vec::new();
+    let mut seen = HashSet::default();
+    let mut pending = vec![schemas.map(|schema| schema.pool()[schema.root()].file)];
+    while let Some(ids) = pending.pop() {
+        let OldNew { old, new } = pools.get(ids);
+        if old.may_differ_by_compiler(new) || !seen.insert(ids) {
+            continue;
         }
-        true
+
+        let old_declarations = files.old.declarations_of(ids.old);
+        let new_declarations = files.new.declarations_of(ids.new);
+        let may_match = |&old: &_, &new: &_| may_be_same_declaration(pools, OldNew { old, new });
+        if !is_same_list(&old_declarations, &new_declarations, may_match) {
+            return None;
+        }
+        pairs.extend(zip(old_declarations, new_declarations).map(|(old, new)| OldNew { old, new }));
+
+        for (old, new) in zip(&old.imports, &new.imports) {
+            let imported = OldNew {
+                old: files.old.ids.get(&*old.path).copied(),
+                new: files.new.ids.get(&*new.path).copied(),
+            };
+            pending.extend(imported.both());
+        }
+    }
+    Some(pairs)
+}
+
+/// The [files](Schema::files) of a schema, by name.
+struct SchemaFiles<'p> {
+    pool: &'p Pool,
+    ids: HashMap<&'p str, FileId>,
+}
+
+impl<'p> SchemaFiles<'p> {
+    fn new(schema: &'p Schema) -> Self {
+        let pool = schema.pool();
+        let ids = schema.files().map(|id| (&*pool[id].name, id)).collect();
+        Self { pool, ids }
     }
 
-    /// Whether two files declare the same messages, enums and services, in the same order.
-    fn has_same_declarations(&self, left_file: FileId, right_file: FileId) -> bool {
-        self.has_same_messages(left_file, right_file)
-            && self.has_same_enums(left_file, right_file)
-            && self.has_same_services(left_file, right_file)
-            && self.has_same_options(left_file, right_file)
-    }
-
-    /// Whether two files and their declarations set the same options. The declarations must already
-    /// be known to match.
-    fn has_same_options(&self, left_file: FileId, right_file: FileId) -> bool {
-        let pools = OldNew {
-            old: self.left_pool,
-            new: self.right_pool,
-        };
-        let are_identical =
-            |&old: &ElementId, &new: &ElementId| options::are_identical(pools, OldNew { old, new });
-
-        let left_declarations = self.left_pool.declarations_of(left_file);
-        let right_declarations = self.right_pool.declarations_of(right_file);
-        are_identical(&ElementId::File(left_file), &ElementId::File(right_file))
-            && is_same_list(&left_declarations, &right_declarations, are_identical)
-    }
-
-    fn has_same_messages(&self, left_file: FileId, right_file: FileId) -> bool {
-        let left_messages = self.left_pool.messages_of(left_file);
-        let right_messages = self.right_pool.messages_of(right_file);
-        Iterator::eq(
-            left_messages.map(|id| MessageWithoutIds::new(self.left_pool, id)),
-            right_messages.map(|id| MessageWithoutIds::new(self.right_pool, id)),
-        )
-    }
-
-    fn has_same_enums(&self, left_file: FileId, right_file: FileId) -> bool {
-        let left_enums = self.left_pool.enums_of(left_file);
-        let right_enums = self.right_pool.enums_of(right_file);
-        is_same_list(left_enums, right_enums, is_same_enum)
-    }
-
-    fn has_same_services(&self, left_file: FileId, right_file: FileId) -> bool {
-        let left_services = self.left_pool.services_of(left_file);
-        let right_services = self.right_pool.services_of(right_file);
-        is_same_list(left_services, right_services, |left, right| {
-            left.name == right.name
-                && self.has_same_methods(&left.methods, &right.methods)
-                && left.is_deprecated == right.is_deprecated
-        })
-    }
-
-    fn has_same_methods(&self, left_methods: &[Method], right_methods: &[Method]) -> bool {
-        is_same_list(left_methods, right_methods, |left, right| {
-            left.name == right.name
-                && self.left_pool[left.request].name == self.right_pool[right.request].name
-                && self.left_pool[left.response].name == self.right_pool[right.response].name
-                && left.client_streaming == right.client_streaming
-                && left.server_streaming == right.server_streaming
-                && left.is_deprecated == right.is_deprecated
-        })
+    /// Returns a file, followed by its declarations. An extension field is left out if it comes from a file
+    /// that the schema does not import, because a client does not send it.
+    fn declarations_of(&self, file: FileId) -> Vec<ElementId> {
+        let mut declarations = vec![ElementId::File(file)];
+        declarations.extend(self.pool.declarations_of(file));
+        declarations.retain(|&id| self.ids.contains_key(&*self.pool[self.pool.file(id)].name));
+        declarations
     }
 }
 
-/// A copy of a message and its extension fields that can be compared across pools with `==`.
+/// Whether two declarations can be equal, apart from their options. Fields and methods are compared on their
+/// own, and not with their parents.
+fn may_be_same_declaration(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
+    if let Some(fields) = pools.fields(ids) {
+        return may_be_same_field(pools, fields);
+    }
+    if let Some(methods) = pools.methods(ids) {
+        return may_be_same_method(pools, methods);
+    }
+
+    let without_fields = |pool, id| Message {
+        fields: Vec::new(),
+        ..MessageWithoutIds::new(pool, id).message
+    };
+    match (ids.old, ids.new) {
+        (ElementId::File(old), ElementId::File(new)) => {
+            has_same_header(&pools.old[old], &pools.new[new])
+        }
+        (ElementId::Message(old), ElementId::Message(new)) => {
+            without_fields(pools.old, old) == without_fields(pools.new, new)
+        }
+        (ElementId::Enum(old), ElementId::Enum(new)) => {
+            is_same_enum(&pools.old[old], &pools.new[new])
+        }
+        (ElementId::Service(old), ElementId::Service(new)) => {
+            let (old, new) = (&pools.old[old], &pools.new[new]);
+            old.name == new.name && old.is_deprecated == new.is_deprecated
+        }
+        // These were compared with their message or enum.
+        (ElementId::Oneof(..), ElementId::Oneof(..))
+        | (ElementId::EnumValue(..), ElementId::EnumValue(..)) => true,
+        _ => false,
+    }
+}
+
+fn may_be_same_field(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> bool {
+    let targets = fields.map(|field| field.target);
+    let fields = fields.map(|field| {
+        let mut field = field.clone();
+        field.target = Target::Scalar;
+        let rare = field.rare.get_or_insert_default();
+        rare.options = WrittenOptions::NONE;
+        // An unknown type is linked as a message. If it is an enum, these properties are wrong.
+        if pools.has_unknown(targets) {
+            rare.default = None;
+            rare.unresolved_default = None;
+            field.kind = Kind::Message;
+            field.has_presence = false;
+            field.is_packed = false;
+        }
+        field
+    });
+    fields.old == fields.new && may_be_same_type(pools, targets)
+}
+
+fn may_be_same_method(pools: OldNew<&Pool>, methods: OldNew<&Method>) -> bool {
+    let OldNew { old, new } = methods;
+    old.name == new.name
+        && may_be_same_type(pools, methods.map(|method| Target::Message(method.request)))
+        && may_be_same_type(
+            pools,
+            methods.map(|method| Target::Message(method.response)),
+        )
+        && old.client_streaming == new.client_streaming
+        && old.server_streaming == new.server_streaming
+        && old.is_deprecated == new.is_deprecated
+}
+
+/// Compares types by name. An unknown type is only named as written: `Clay` can stand for `clays.Clay`.
+fn may_be_same_type(pools: OldNew<&Pool>, targets: OldNew<Target>) -> bool {
+    let mut names = pools
+        .zip(targets)
+        .map(|(pool, target)| pool.target_name(target));
+    if pools.has_unknown(targets) {
+        names = names.map(|name| name.map(simple_name));
+    }
+    names.old == names.new
+}
+
+/// A copy of a message that can be compared across pools with `==`.
 #[derive(PartialEq, Hash)]
 struct MessageWithoutIds<'p> {
     /// The full name of the message or enum that each field uses.
@@ -226,7 +269,7 @@ struct MessageWithoutIds<'p> {
 
 impl<'p> MessageWithoutIds<'p> {
     fn new(pool: &'p Pool, id: MessageId) -> Self {
-        let mut message = pool[pool.with_extensions(id)].clone();
+        let mut message = pool[id].clone();
         message.file = FileId::default();
         message.parent = None;
         message.visibility = Visibility::default();
@@ -246,10 +289,6 @@ impl<'p> MessageWithoutIds<'p> {
             message,
         }
     }
-}
-
-fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
-    pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
 /// Whether two files have the same file-level attributes.

@@ -11,7 +11,8 @@ use itertools::Itertools;
 
 use crate::compiler::OPTION_FILES;
 use crate::compiler::schema::{
-    Aspect, ElementId, File, Import, ImportKind, MessageId, Pool, Service, possible_full_names,
+    Aspect, ElementId, Import, ImportKind, MessageId, Pool, Schema, Service, Target,
+    possible_full_names,
 };
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
@@ -99,30 +100,47 @@ pub fn new_imports(OldNew { old, new }: OldNew<&FileSet>) -> Vec<String> {
         .map(|(_, user)| pool.file(user))
         .unique()
         .filter(|&file| new.is_own(file))
-        .flat_map(|file| missing_imports_of_types(&pool[file]))
+        .flat_map(|file| missing_imports_of_types(&pool[file].imports))
+        .filter(|import| import.kind != ImportKind::Option)
         .filter(|import| !old_imports.contains(&import.written) && !new.is_broken(&import.path))
         .map(|import| import.written.to_string())
         .collect()
 }
 
-/// Returns the missing imports that may declare the unknown types of `file`. Only its name suggests that an
-/// import supplies options, so `shipping/options.proto` counts if there is no other candidate.
-fn missing_imports_of_types(file: &File) -> Vec<&Import> {
+/// Returns the missing imports that may declare the unknown types that the root of `schema` reaches. The
+/// result is only empty if it reaches none.
+pub fn imports_of_unknown_types(schema: &Schema) -> Vec<&Import> {
+    let pool = schema.pool();
+    let reached = pool.reachable_types([schema.root()]).into_iter();
+    let is_unknown = |field| pool.is_unknown_type(pool.used_type(field));
+    let users = reached
+        .filter_map(Target::message)
+        .filter(|&id| pool[id].fields.iter().any(is_unknown));
+
+    // A type can also come from the `import public` of another file.
+    let mut public = schema.missing_imports().collect_vec();
+    public.retain(|import| import.kind == ImportKind::Public);
+
+    let files = users.map(|id| pool[id].file).unique();
+    files
+        .flat_map(|id| missing_imports_of_types(pool[id].imports.iter().chain(public.clone())))
+        .collect()
+}
+
+/// Returns the missing ones among a file's `imports` that may declare its unknown types. Only its name suggests
+/// that an import supplies options, so `shipping/options.proto` counts if there is no other candidate.
+fn missing_imports_of_types<'p>(imports: impl IntoIterator<Item = &'p Import>) -> Vec<&'p Import> {
     const OPTION_NAMES: [&str; 4] = [
         "options.proto",
         "annotations.proto",
         "nanopb.proto",
         "scalapb.proto",
     ];
-    let missing = file
-        .imports
-        .iter()
-        .filter(|import| import.is_missing && import.kind != ImportKind::Option);
+    let missing = imports.into_iter().filter(|import| import.is_missing);
     let (of_options, others): (Vec<_>, Vec<_>) = missing.partition(|import| {
         let known = OPTION_FILES.iter().map(|known| known.path);
-        known
-            .chain(OPTION_NAMES)
-            .any(|end| import.written.ends_with(end))
+        let mut ends = known.chain(OPTION_NAMES);
+        import.kind == ImportKind::Option || ends.any(|end| import.written.ends_with(end))
     });
     if others.is_empty() {
         of_options

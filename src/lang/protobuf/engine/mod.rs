@@ -24,7 +24,7 @@ mod history_search;
 mod lineage;
 mod reuse;
 mod replacements;
-mod missing_types;
+pub mod missing_types;
 mod node;
 mod validate;
 mod compare;

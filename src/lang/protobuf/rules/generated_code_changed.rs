@@ -121,20 +121,13 @@ fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits() {
         for change in &edit.changes {
             if let Some(types) = changed_types(diff.pools, edit, change)
-                && has_unknown_type(diff.pools, types)
+                && diff.pools.has_unknown(types)
                 && !diff.matching.are_versions(types)
             {
                 violations.add(diff.violation(&RULE, edit, change, describe_unknown_type));
             }
         }
     }
-}
-
-fn has_unknown_type(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
-    let is_unknown = pools
-        .zip(types)
-        .map(|(pool, target)| target.message().is_some_and(|id| pool.is_unknown(id)));
-    is_unknown.old || is_unknown.new
 }
 
 fn describe_unknown_type(context: &mut Context<'_, '_>) -> Description {

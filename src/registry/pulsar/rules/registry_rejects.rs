@@ -5,6 +5,7 @@
 
 use crate::model::rules::always_incompatible;
 use crate::model::{Description, OldNew, Rejection, Rule, Strategy, rule};
+use crate::registry::RegistryVerdict;
 use crate::registry::pulsar::stored::{KeyValue, SchemaType};
 
 pub static RULE: Rule = rule!(
@@ -32,8 +33,8 @@ pub enum RejectionReason {
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
     /// A live topic rejects the schema under its own settings, which differ from the user's profile
-    /// or strategy.
-    TopicSettings(Strategy, Box<Rejection>),
+    /// or strategy. The verdict is unknown if a missing import may hide that the schema is registered.
+    TopicSettings(Strategy, Box<Rejection>, RegistryVerdict),
 }
 
 impl RejectionReason {
@@ -73,13 +74,17 @@ impl RejectionReason {
             )
             .or("check with `--as register` if the topic is unused"),
             Self::NoAutoUpdate => Description::new(
-                "the schema is not registered, and auto-update is off",
+                "the schema matches no registered version, and auto-update is off",
                 "check it with `--as test`, and have an admin upload it before producers use it",
             ),
-            Self::TopicSettings(strategy, rejection) => Description::new(
+            Self::TopicSettings(strategy, rejection, verdict) => Description::new(
                 format!(
-                    "{} rejects the schema under {strategy}: {}",
+                    "{} {} the schema under {strategy}: {}",
                     rejection.broker_name(),
+                    match verdict {
+                        RegistryVerdict::Rejected => "rejects",
+                        _ => "may reject",
+                    },
                     rejection.cause()
                 ),
                 format!("for details, check with `--profile pulsar --strategy {strategy}`"),
@@ -110,7 +115,7 @@ impl RejectionReason {
             Self::AlwaysIncompatible => {
                 "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned()
             }
-            Self::TopicSettings(_, rejection) => rejection.broker_line.clone(),
+            Self::TopicSettings(_, rejection, _) => rejection.broker_line.clone(),
             Self::NoSchema => "Topic does not have schema to check".to_owned(),
             Self::NoAutoUpdate => {
                 "Schema not found and schema auto updating is disabled.".to_owned()

@@ -12,9 +12,9 @@ use super::key_value::KeyValue;
 use super::schema_type::SchemaType;
 use super::unreadable::Unreadable;
 use super::{envelope, native};
-use crate::compiler::schema::{ElementId, MessageId, Pool, Schema, Target};
+use crate::compiler::schema::{ElementId, MessageId, Pool, Schema};
 use crate::lang::avro::{AvroDocument, AvroSchema, ParseError};
-use crate::lang::protobuf::{FileSet, SourceInfo};
+use crate::lang::protobuf::{FileSet, SourceInfo, imports_of_unknown_types};
 use crate::model::{Component, Fingerprint, InputError, Location, Profile, Version, to_u32};
 use crate::wording;
 
@@ -278,6 +278,24 @@ impl StoredSchema {
         }
     }
 
+    /// Returns the missing imports of both schemas if only they may keep [`Self::declares_same_as`] from
+    /// holding. Returns none if the schemas are known to differ.
+    pub fn imports_hiding_match(&self, stored: &Self) -> Vec<String> {
+        if let (Some(parts), Some(stored_parts)) = (self.components(), stored.components())
+            && parts.key.has_same_data(&stored_parts.key)
+        {
+            return parts.value.imports_hiding_match(&stored_parts.value);
+        }
+        let (Some(declared), Ok(stored)) = (self.declared(), stored.reconstruct()) else {
+            return Vec::new();
+        };
+        if !stored.may_be_same(&declared) {
+            return Vec::new();
+        }
+        let imports = declared.missing_imports().chain(stored.missing_imports());
+        imports.map(|import| import.written.to_string()).collect()
+    }
+
     /// Whether two schemas have equal files or equal stored bytes, making a comparison unnecessary.
     pub fn is_identical(&self, other: &Self) -> bool {
         match (&self.inner.definition, &other.inner.definition) {
@@ -322,10 +340,10 @@ impl StoredSchema {
     /// runtime cannot build it.
     pub fn protobuf(&self, profile: Profile) -> Result<Schema, Unreadable> {
         if profile != Profile::Pulsar
-            && let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition
-            && !files.pool().is_incomplete(*root)
+            && let Some(declared) = self.declared()
+            && !declared.pool().is_incomplete(declared.root())
         {
-            return Ok(Schema::new(Arc::clone(files.pool()), *root));
+            return Ok(declared);
         }
         self.reconstruct()
     }
@@ -355,19 +373,22 @@ impl StoredSchema {
         self.inner.protobuf.get_or_init(build).clone()
     }
 
-    /// Returns the types that the root message reaches, but that were not found, as the source spells them.
-    pub fn missing_types(&self) -> Vec<String> {
+    /// Returns the root message of Protobuf files, even if the broker's runtime cannot build it. Returns
+    /// `None` for registry data, which cannot lack an import.
+    pub fn declared(&self) -> Option<Schema> {
         let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition else {
-            // Registry data that lacks a type is invalid.
+            return None;
+        };
+        Some(Schema::new(Arc::clone(files.pool()), *root))
+    }
+
+    /// Returns the imports that were not found, and that may declare a type that the root message reaches.
+    pub fn imports_of_missing_types(&self) -> Vec<String> {
+        let Some(declared) = self.declared() else {
             return Vec::new();
         };
-        let pool = files.pool();
-        let reached = pool.reachable_types([*root]).into_iter();
-        reached
-            .filter_map(Target::message)
-            .filter(|&id| pool.is_unknown(id))
-            .map(|id| pool[id].name.to_string())
-            .collect()
+        let imports = imports_of_unknown_types(&declared).into_iter();
+        imports.map(|import| import.written.to_string()).collect()
     }
 
     /// Returns the position of a Protobuf declaration, if it is known.

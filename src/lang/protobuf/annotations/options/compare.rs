@@ -209,10 +209,7 @@ fn has_resolved_features(place: OptionPlace<'_>) -> bool {
     let Some(field) = place.pool.field(place.declaration) else {
         return place.target == OptionTarget::Enum;
     };
-    field
-        .target
-        .message()
-        .is_none_or(|id| !place.pool.is_unknown(id))
+    !place.pool.is_unknown_type(field.target)
 }
 
 /// Compares the options on a message's extension ranges.

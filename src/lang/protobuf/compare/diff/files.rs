@@ -28,6 +28,8 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
         error: _,
         // Extensions are compared as members of the message they extend.
         has_extensions: _,
+        // Types are compared where they are used.
+        has_unknown_types: _,
         // It makes no difference whether a file was read from source or from a descriptor.
         format: _,
         is_bundled: _,

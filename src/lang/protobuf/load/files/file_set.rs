@@ -212,33 +212,12 @@ impl FileSet {
 
     /// Returns the names of all files transitively imported by production files.
     pub fn imported_by_production(&self) -> HashSet<&str> {
-        self.imported_by(self.production_files())
+        self.pool.imported_by(self.production_files())
     }
 
     fn production_files(&self) -> impl Iterator<Item = &File> {
         let own_files = self.own_files.iter().map(|&id| &self.pool[id]);
         own_files.filter(|file| !file.is_test_or_third_party())
-    }
-
-    /// Returns the names of all files that `importers` import, directly or not.
-    fn imported_by<'s>(&'s self, importers: impl Iterator<Item = &'s File>) -> HashSet<&'s str> {
-        let by_name: HashMap<&str, &File> = self
-            .pool
-            .files
-            .iter()
-            .map(|file| (&*file.name, file))
-            .collect();
-        let mut pending = importers.collect_vec();
-
-        let mut imported = HashSet::default();
-        while let Some(file) = pending.pop() {
-            for import in &file.imports {
-                if imported.insert(&*import.path) {
-                    pending.extend(by_name.get(&*import.path));
-                }
-            }
-        }
-        imported
     }
 
     /// Returns the files that still import a deleted file.
@@ -346,7 +325,7 @@ impl FileSet {
 
         let mut imported = other.imports_outside_drafts(self);
         let direct = missing.iter().filter(|file| imported.contains(&*file.name));
-        imported.extend(self.imported_by(direct.copied()));
+        imported.extend(self.pool.imported_by(direct.copied()));
 
         let missing = missing.into_iter().map(|file| &*file.name);
         missing.filter(|name| imported.contains(name)).collect()
@@ -363,7 +342,9 @@ impl FileSet {
             unmatched.remove(&key(file));
         }
         // If `v1alpha1` becomes `v1alpha2`, its files look like drafts, but keep their libraries.
-        let inherited = set.imported_by(set.excluded.iter().map(|&id| &set.pool[id]));
+        let inherited = set
+            .pool
+            .imported_by(set.excluded.iter().map(|&id| &set.pool[id]));
 
         let mut imported = HashSet::default();
         for id in self.pool.file_ids() {
@@ -381,7 +362,9 @@ impl FileSet {
         if self.has_sources() {
             return Ok(());
         }
-        let imported = self.imported_by(importers.iter().map(|&id| &self.pool[id]));
+        let imported = self
+            .pool
+            .imported_by(importers.iter().map(|&id| &self.pool[id]));
         let mut files = self.pool.files.iter();
         let Some(file) = files.rfind(|file| file.is_bundled && imported.contains(&*file.name))
         else {
