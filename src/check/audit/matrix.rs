@@ -326,7 +326,10 @@ fn incompatibilities<'a>(
     let impacts = violations
         .iter()
         .map(|&violation| (key(violation), violation.impact));
-    let worst_impacts = impacts.into_grouping_map().max();
+    // An unknown impact is worse than none.
+    let worst_impacts = impacts
+        .into_grouping_map()
+        .max_by_key(|_, &impact| (impact != Some(Impact::None), impact));
 
     violations
         .into_iter()

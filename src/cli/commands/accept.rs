@@ -62,7 +62,8 @@ fn why_nothing_is_accepted(report: &CheckReport, args: &CheckArgs) -> String {
     const NOTHING_NEW: &str = "there is nothing new to accept";
 
     if report.findings().any(|finding| finding.blocks_deployment) {
-        return "cannot accept this change: the registry's rules cannot be waived in a deployment check"
+        return "cannot accept this change: the registry's rules cannot be waived in a deployment check; \
+                fix what the check reports"
             .to_owned();
     }
 

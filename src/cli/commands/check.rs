@@ -208,18 +208,18 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
         .filter(needs_note)
         .collect();
 
-    let mut of_verdict = BTreeSet::new();
+    let mut decisive = BTreeSet::new();
     for result in &report.subjects {
         if let Some(MissingInput::Imports(missing)) = &result.missing_input {
-            of_verdict.extend(missing.iter().filter(needs_note));
-            // The subject's other imports can wait: they are not for the types of its root.
+            decisive.extend(missing.iter().filter(needs_note));
+            // Only the imports that the verdict depends on matter for a topic.
             imports.retain(|import| !result.missing_imports.contains(import));
         }
     }
 
     let mut notes = Vec::new();
-    if let Some(first) = of_verdict.first() {
-        let names = wording::list(&of_verdict);
+    if let Some(first) = decisive.first() {
+        let names = wording::list(&decisive);
         let example = wording::list([format!("DIR/{first}")]);
         notes.push(format!(
             "the broker's verdict depends on imports that were not found: {names}; add `-I DIR`, where {example} is the imported file"

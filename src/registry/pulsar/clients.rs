@@ -106,7 +106,7 @@ pub fn rejected_clients(
     };
 
     // Only a value can come from files, and so lack a type.
-    let is_complete = |schema: &&StoredSchema| schema.value().imports_of_missing_types().is_empty();
+    let is_complete = |schema: &&StoredSchema| schema.value().imports_of_unknown_types().is_empty();
     let is_known = rejected.rejections().next().is_some()
         || topic.options().strategy.directions().is_empty()
         || schemas.iter().all(is_complete);
@@ -193,6 +193,7 @@ fn rejected_consumer(
     };
     let consumer = CheckRequest {
         existing: request.existing.clone(),
+        // The history's options have the user's strategy, which only an audit tries on clients.
         strategy: request.strategy,
         ..request_of_client(
             topic,

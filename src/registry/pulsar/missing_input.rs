@@ -101,14 +101,9 @@ fn imports_of_compared_types(topic: &TopicHistory, request: &CheckRequest) -> BT
     let mut imports = BTreeSet::new();
     for step in topic.plan(request).steps {
         if let (Action::Compare(_), Some(existing)) = (step.action, step.existing) {
-            for index in [existing, request.proposed] {
-                let schema = topic.stored(index, step.component);
-                imports.extend(
-                    schema
-                        .into_iter()
-                        .flat_map(StoredSchema::imports_of_missing_types),
-                );
-            }
+            let indices = [existing, request.proposed].into_iter();
+            let schemas = indices.filter_map(|index| topic.stored(index, step.component));
+            imports.extend(schemas.flat_map(StoredSchema::imports_of_unknown_types));
         }
     }
     imports

@@ -80,8 +80,8 @@ impl Translation {
         if !unlisted.is_empty() {
             let paths = wording::list(unlisted.iter().map(|path| document::source_text(path)));
             workspace.notes.add(&format!(
-                "modules outside the workspace are not checked: add a `[[subject]]` with a `name` and a `profile` \
-                 for {paths}, and set `proposed` to its directory; it inherits the top-level exceptions in \
+                "modules outside the workspace are not checked: {paths}; for each, add a `[[subject]]` with a `name` \
+                 and a `profile`, and set `proposed` to its directory; it inherits the top-level exceptions in \
                  `[[allow]]` and `[rules]`, which can pass a break"
             ));
         }

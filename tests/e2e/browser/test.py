@@ -56,7 +56,7 @@ class Report(unittest.TestCase):
         expect(self.panel.get_by_text("v3.proto: oneof shop.Parcel.contact")).to_be_visible()
         expect(self.panel.get_by_text('reads as {"email": "abc"}')).to_be_visible()
         self.cell(4, 1).click()
-        expect(self.panel).to_have_text("Writer v4.proto, reader v1.proto: can read")
+        expect(self.panel).to_have_text("Writer v4.proto, reader v1.proto: compatible")
 
     def test_a_cell_has_its_own_reasons_and_not_those_of_the_versions_in_between(self):
         a, b = "optional {} a = 1;".format, "optional {} b = 2;".format
@@ -72,7 +72,7 @@ class Report(unittest.TestCase):
         expect(self.panel).to_contain_text("Writer v59.proto, reader v60.proto: loses or misreads a value")
         for key in ["End", "PageDown", "ArrowLeft", "ArrowUp"]:
             self.page.keyboard.press(key)
-        expect(self.panel).to_have_text("Writer v68.proto, reader v99.proto: can read")
+        expect(self.panel).to_have_text("Writer v68.proto, reader v99.proto: compatible")
         expect(self.cell(68, 99)).to_be_focused()
         expect(self.cell(68, 99)).to_be_in_viewport()
         # The grid is one stop.

@@ -11,8 +11,8 @@ use foldhash::{HashMap, HashSet};
 
 use crate::compiler::descriptor::{Kind, Visibility};
 use crate::compiler::schema::{
-    ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method, Pool,
-    Schema, Target, WrittenOptions,
+    Aspect, ElementId, Enum, EnumValue, Field, File, FileId, Import, Message, MessageId, Method,
+    Pool, Schema, Target, WrittenOptions,
 };
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::annotations::options;
@@ -27,23 +27,39 @@ impl Schema {
     /// names, which depend on where the compiler was run. Returns `false` if one of the [files](Self::files)
     /// uses a type or option from a missing import. The other files of a pool make no difference.
     pub fn is_same(&self, other: &Self) -> bool {
+        if self.has_unknown_types() || other.has_unknown_types() {
+            return false;
+        }
+
         let schemas = OldNew::from([self, other]);
         let pools = schemas.map(|schema| &**schema.pool());
         let has_same_options = |pair| options::are_identical(pools, pair);
-
-        !self.has_unknown_types()
-            && !other.has_unknown_types()
-            && pair_declarations(schemas).is_some_and(|all| all.into_iter().all(has_same_options))
+        let extensions = schemas.map(Self::extension_names);
+        let pairs = pair_declarations(schemas, extensions.as_ref());
+        pairs.is_some_and(|pairs| pairs.into_iter().all(has_same_options))
     }
 
     /// Whether [`Self::is_same`] could hold if all imports were found. Options are ignored, and a type
     /// from a missing import matches any type with the same simple name.
     pub fn may_be_same(&self, other: &Self) -> bool {
-        pair_declarations(OldNew::from([self, other])).is_some()
+        // An extension that only one side has may be declared in a missing import.
+        let shared = &self.extension_names() & &other.extension_names();
+        pair_declarations([self, other].into(), [&shared, &shared].into()).is_some()
     }
 
     fn has_unknown_types(&self) -> bool {
         self.files().any(|id| self.pool()[id].has_unknown_types)
+    }
+
+    /// Returns the extension fields that the schema's own files declare. The pool also merges those of other
+    /// files into its messages, but a client does not send them.
+    fn extension_names(&self) -> HashSet<&str> {
+        let pool = self.pool();
+        let files: HashSet<FileId> = self.files().collect();
+        pool.isolated_extensions()
+            .filter(|&id| files.contains(&pool.file(ElementId::Field(id, 0, Aspect::Whole))))
+            .map(|id| &*pool[id].fields[0].name)
+            .collect()
     }
 }
 
@@ -121,12 +137,17 @@ fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
 
 /// Pairs the files and declarations of two schemas by position, starting from the root's file and following
 /// the imports that both resolve. Returns `None` if a pair is known to differ in anything but its options.
-fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>> {
+///
+/// Of each side's extension fields, only the named `extensions` count.
+fn pair_declarations(
+    schemas: OldNew<&Schema>,
+    extensions: OldNew<&HashSet<&str>>,
+) -> Option<Vec<OldNew<ElementId>>> {
     if schemas.old.root_name() != schemas.new.root_name() {
         return None;
     }
     let pools = schemas.map(|schema| &**schema.pool());
-    let files = schemas.map(SchemaFiles::new);
+    let files = pools.map(file_ids_by_name);
 
     let mut pairs = Vec::new();
     let mut seen = HashSet::default();
@@ -137,8 +158,8 @@ fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>>
             continue;
         }
 
-        let old_declarations = files.old.declarations_of(ids.old);
-        let new_declarations = files.new.declarations_of(ids.new);
+        let old_declarations = declarations_of(pools.old, ids.old, extensions.old);
+        let new_declarations = declarations_of(pools.new, ids.new, extensions.new);
         let may_match = |&old: &_, &new: &_| may_be_same_declaration(pools, OldNew { old, new });
         if !is_same_list(&old_declarations, &new_declarations, may_match) {
             return None;
@@ -147,8 +168,8 @@ fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>>
 
         for (old, new) in zip(&old.imports, &new.imports) {
             let imported = OldNew {
-                old: files.old.ids.get(&*old.path).copied(),
-                new: files.new.ids.get(&*new.path).copied(),
+                old: files.old.get(&*old.path).copied(),
+                new: files.new.get(&*new.path).copied(),
             };
             pending.extend(imported.both());
         }
@@ -156,27 +177,17 @@ fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>>
     Some(pairs)
 }
 
-/// The [files](Schema::files) of a schema, by name.
-struct SchemaFiles<'p> {
-    pool: &'p Pool,
-    ids: HashMap<&'p str, FileId>,
+fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
+    pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
-impl<'p> SchemaFiles<'p> {
-    fn new(schema: &'p Schema) -> Self {
-        let pool = schema.pool();
-        let ids = schema.files().map(|id| (&*pool[id].name, id)).collect();
-        Self { pool, ids }
-    }
-
-    /// Returns a file, followed by its declarations. An extension field is left out if it comes from a file
-    /// that the schema does not import, because a client does not send it.
-    fn declarations_of(&self, file: FileId) -> Vec<ElementId> {
-        let mut declarations = vec![ElementId::File(file)];
-        declarations.extend(self.pool.declarations_of(file));
-        declarations.retain(|&id| self.ids.contains_key(&*self.pool[self.pool.file(id)].name));
-        declarations
-    }
+/// Returns a file, followed by its declarations.
+fn declarations_of(pool: &Pool, file: FileId, extensions: &HashSet<&str>) -> Vec<ElementId> {
+    let counts = |field: &Field| !field.is_extension() || extensions.contains(&*field.name);
+    let mut declarations = vec![ElementId::File(file)];
+    declarations.extend(pool.declarations_of(file));
+    declarations.retain(|&id| pool.field(id).is_none_or(counts));
+    declarations
 }
 
 /// Whether two declarations can be equal, apart from their options. Fields and methods are compared on their

@@ -2,7 +2,7 @@
 //!
 //! An unknown type is not an error in itself, since it can come from an unavailable import. If an
 //! earlier version declared it, however, then either its file was removed or a name or import is
-//! wrong.
+//! wrong. For the other unknown types, this module finds the imports that a note should ask for.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -208,8 +208,8 @@ impl StoredSchema {
     /// Returns the full name of the root message or Avro schema, or `None` if the schema is invalid
     /// or unnamed.
     pub fn root_name(&self) -> Option<String> {
-        if let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition {
-            return Some(files.pool()[*root].name.to_string());
+        if let Some(declared) = self.declared() {
+            return Some(declared.root_name().to_owned());
         }
         if self.schema_type().is_avro() {
             let schema = self.avro().ok()?;
@@ -255,13 +255,10 @@ impl StoredSchema {
         }
 
         match &self.inner.definition {
-            SchemaDefinition::ProtobufFiles(files, root) => {
-                let Ok(stored_protobuf) = stored.reconstruct() else {
-                    return false;
-                };
-                let declared = Schema::new(Arc::clone(files.pool()), *root);
-                stored_protobuf.is_same(&declared)
-            }
+            SchemaDefinition::ProtobufFiles(..) => match (stored.reconstruct(), self.declared()) {
+                (Ok(stored_protobuf), Some(declared)) => stored_protobuf.is_same(&declared),
+                _ => false,
+            },
             SchemaDefinition::AvroFiles(_) => match (stored.avro(), self.avro()) {
                 (Ok(stored_avro), Ok(declared)) => stored_avro.equals(&declared),
                 _ => false,
@@ -278,8 +275,8 @@ impl StoredSchema {
         }
     }
 
-    /// Returns the missing imports of both schemas if only they may keep [`Self::declares_same_as`] from
-    /// holding. Returns none if the schemas are known to differ.
+    /// Returns the missing imports of both schemas, unless the schemas are known to differ. With those imports,
+    /// [`Self::declares_same_as`] may find a match.
     pub fn imports_hiding_match(&self, stored: &Self) -> Vec<String> {
         if let (Some(parts), Some(stored_parts)) = (self.components(), stored.components())
             && parts.key.has_same_data(&stored_parts.key)
@@ -375,7 +372,7 @@ impl StoredSchema {
 
     /// Returns the root message of Protobuf files, even if the broker's runtime cannot build it. Returns
     /// `None` for registry data, which cannot lack an import.
-    pub fn declared(&self) -> Option<Schema> {
+    fn declared(&self) -> Option<Schema> {
         let SchemaDefinition::ProtobufFiles(files, root) = &self.inner.definition else {
             return None;
         };
@@ -383,7 +380,7 @@ impl StoredSchema {
     }
 
     /// Returns the imports that were not found, and that may declare a type that the root message reaches.
-    pub fn imports_of_missing_types(&self) -> Vec<String> {
+    pub fn imports_of_unknown_types(&self) -> Vec<String> {
         let Some(declared) = self.declared() else {
             return Vec::new();
         };
