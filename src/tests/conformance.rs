@@ -10,7 +10,7 @@ use super::render;
 use super::schemas::{strategy, subject};
 use crate::output::{Format, ReportView};
 use crate::source::InputType;
-use crate::{Broker, CheckReport, Profile, Subject, Verdict, check};
+use crate::{Broker, CheckReport, Profile, Strategy, Subject, Verdict, check};
 
 const KEYS: [&str; 10] = [
     "direction",
@@ -36,15 +36,34 @@ fn pairs_agree() {
     agree("pairs-core.jsonl", 838, checker);
 }
 
-/// [`differences`] only compares the work that both a vector and a report have.
+/// A vector has the work of each direction that passes, whatever its strategy. [`differences`] only compares
+/// the work that both a vector and a report have.
 #[test]
 fn work_is_reported_as_in_the_vectors() {
-    let has_same_work = |vector: &Value| {
-        let comparison = &to_json(&check(&checker(vector)))["comparisons"][0];
-        let total = &vector["work"][comparison["direction"].as_str().unwrap_or_default()][1];
-        total.is_number() && *total == comparison["work"]["total"]
-    };
-    assert!(vectors("pairs-core.jsonl").iter().any(has_same_work));
+    let mut compared = 0;
+    for vector in vectors("pairs-core.jsonl") {
+        let Some(recorded) = vector["work"].as_object() else {
+            continue;
+        };
+        let subject = to_json(&check(&Subject {
+            strategy: Some(Strategy::Full),
+            ..checker(&vector)
+        }));
+
+        for comparison in subject["comparisons"].as_array().expect("comparisons") {
+            let direction = comparison["direction"].as_str().expect("a direction");
+            let work = &comparison["work"];
+            if let Some(figures) = recorded.get(direction)
+                && work.is_object()
+            {
+                let reported = json!([work["graph"], work["total"], work["limit"]]);
+                assert_eq!(reported, *figures, "{}, {direction}", vector["id"]);
+                compared += 1;
+            }
+        }
+    }
+    // 294 vectors have 408 directions. Two of those are between identical schemas, which take no work.
+    assert_eq!(compared, 406);
 }
 
 #[test]

@@ -176,6 +176,12 @@ class Pulsar(Case):
         self.check(added, "pulsar:shop/prod/orders", 2, "--strategy", PULSAR_TOKEN=self.consumer)
         self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED", "--strategy", "FULL", PULSAR_TOKEN=self.consumer)
 
+    def test_a_superuser_can_see_pip_246(self):
+        path = "/brokers/configuration/runtime"
+        self.assertIn(b"ProtobufNativeSchemaAdvancedCompatibilityCheck", self.broker.call("GET", path))
+        with self.assertRaises(urllib.error.HTTPError):
+            servers.Server(self.broker.url, self.broker.prefix, self.consumer).call("GET", path)
+
     def test_a_missing_type_leaves_the_verdict_open(self):
         source = 'syntax = "proto2"; package shop; import "tones/tone.proto"; message Order { optional int32 id = 1; optional tones.Tone tone = 2; }'
         files = {"order.proto": source}

@@ -206,25 +206,24 @@ fn files_that_change_while_they_are_read() {
     scratch.write("a.proto", SMALL);
     let path = scratch.path.join("history/1.proto");
     scratch.write("history/1.proto", SMALL);
-    let stop = std::sync::atomic::AtomicBool::new(false);
+    let long = format!("{SMALL}{}", "// more\n".repeat(20_000));
     std::thread::scope(|scope| {
-        scope.spawn(|| {
-            let long = format!("{SMALL}{}", "// more\n".repeat(20_000));
-            while !stop.load(std::sync::atomic::Ordering::Relaxed) {
-                let _ = fs::write(&path, &long);
-                let _ = File::options()
-                    .write(true)
-                    .open(&path)
-                    .and_then(|file| file.set_len(30));
-                let _ = fs::remove_file(&path);
-                let _ = fs::write(&path, SMALL);
+        // A failed assertion also finishes this thread, and the scope then fails the test.
+        let checks = scope.spawn(|| {
+            for _ in 0..40 {
+                scratch.run_safely(&["check", "a.proto", "--against", "history/1.proto"]);
+                scratch.run_safely(&["check", "a.proto", "--against", "history"]);
             }
         });
-        for _ in 0..40 {
-            scratch.run_safely(&["check", "a.proto", "--against", "history/1.proto"]);
-            scratch.run_safely(&["check", "a.proto", "--against", "history"]);
+        while !checks.is_finished() {
+            let _ = fs::write(&path, &long);
+            let _ = File::options()
+                .write(true)
+                .open(&path)
+                .and_then(|file| file.set_len(30));
+            let _ = fs::remove_file(&path);
+            let _ = fs::write(&path, SMALL);
         }
-        stop.store(true, std::sync::atomic::Ordering::Relaxed);
     });
 }
 

@@ -1,5 +1,6 @@
 //! Many versions, messages and references.
 
+use itertools::iproduct;
 use serde_json::{Value, json};
 
 use crate::support::scratch::Scratch;
@@ -146,17 +147,27 @@ fn inspecting_many_files() {
 fn many_files_with_the_same_name() {
     let scratch = Scratch::with_repository();
     let user = "syntax = \"proto3\"; import \"common.proto\"; message User { common.Id id = 1; }";
-    for at in 0..5_000 {
-        scratch.write(&format!("repo/{at}/user.proto"), user);
-        scratch.write(
-            &format!("repo/{at}/x/common.proto"),
-            "syntax = \"proto3\"; package common; message Id {}",
-        );
+    let common = "syntax = \"proto3\"; package common; message Id { int32 value = 1; }";
+    // Directories with numbers in their names would be read as a history.
+    let letters = || 'a'..='z';
+    for (a, b, c) in iproduct!(letters(), letters(), letters()).take(5_000) {
+        scratch.write(&format!("repo/{a}{b}{c}/user.proto"), user);
+        scratch.write(&format!("repo/{a}{b}{c}/x/common.proto"), common);
     }
     scratch.commit(&[]);
-    scratch
-        .run_safely(&["check", "repo"])
-        .exits_with(0, &["no schema changes"]);
+
+    scratch.write(
+        "repo/dog/x/common.proto",
+        &common.replace("int32", "string"),
+    );
+    scratch.run_safely(&["check", "repo"]).exits_with(
+        1,
+        &[
+            "TYPE_CHANGED",
+            "repo/dog/x/common.proto",
+            "1 breaking change",
+        ],
+    );
 }
 
 #[test]
