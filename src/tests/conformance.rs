@@ -45,12 +45,12 @@ fn work_is_reported_as_in_the_vectors() {
         let Some(recorded) = vector["work"].as_object() else {
             continue;
         };
-        let subject = to_json(&check(&Subject {
+        let report = to_json(&check(&Subject {
             strategy: Some(Strategy::Full),
             ..checker(&vector)
         }));
 
-        for comparison in subject["comparisons"].as_array().expect("comparisons") {
+        for comparison in report["comparisons"].as_array().expect("comparisons") {
             let direction = comparison["direction"].as_str().expect("a direction");
             let work = &comparison["work"];
             if let Some(figures) = recorded.get(direction)

@@ -118,6 +118,12 @@ public class Ask {
       }
       return new Answer(true, null, null);
     } catch (Throwable error) { // Avro overflows the stack on some schemas.
+      // Jars that do not fit together must not pass for a rejection.
+      for (var cause = error; cause != null; cause = cause.getCause()) {
+        if (cause instanceof LinkageError mismatch) {
+          throw mismatch;
+        }
+      }
       while ((error instanceof ExecutionException || error instanceof CompletionException) && error.getCause() != null) {
         error = error.getCause();
       }
@@ -128,6 +134,12 @@ public class Ask {
   }
 
   public static void main(String[] arguments) throws Exception {
+    // The broker's threads would keep the process alive, also after an exception.
+    Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
+
     var json = new ObjectMapper();
     var broker = new Ask();
     var answers = new ArrayList<String>();
@@ -135,6 +147,6 @@ public class Ask {
       answers.add(json.writeValueAsString(broker.answer(json.readValue(line, Question.class))));
     }
     Files.write(Path.of(arguments[1]), answers);
-    Runtime.getRuntime().halt(0); // The broker's threads would keep the process alive.
+    Runtime.getRuntime().halt(0);
   }
 }

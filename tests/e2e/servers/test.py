@@ -179,8 +179,9 @@ class Pulsar(Case):
     def test_a_superuser_can_see_pip_246(self):
         path = "/brokers/configuration/runtime"
         self.assertIn(b"ProtobufNativeSchemaAdvancedCompatibilityCheck", self.broker.call("GET", path))
-        with self.assertRaises(urllib.error.HTTPError):
+        with self.assertRaises(urllib.error.HTTPError) as refusal:
             servers.Server(self.broker.url, self.broker.prefix, self.consumer).call("GET", path)
+        self.assertIn(refusal.exception.code, [401, 403])
 
     def test_a_missing_type_leaves_the_verdict_open(self):
         source = 'syntax = "proto2"; package shop; import "tones/tone.proto"; message Order { optional int32 id = 1; optional tones.Tone tone = 2; }'

@@ -39,6 +39,7 @@ def checker_question(vector):
 
 
 def registry_question(vector):
+    # The parameters are the keys of a vector's schema.
     def convert(type, data=None, data_b64=None, **more):
         return schema(type, encode(data) if data_b64 is None else data_b64, **more)
 
@@ -65,20 +66,27 @@ def ask(questions):
     """Returns an `Answer` of Ask.java for each question."""
     servers.download()
     java = pathlib.Path(servers.java()).resolve()
+    javac = java.with_name("javac")
+    if not javac.exists():
+        sys.exit(f"{java} is not part of a JDK: set JAVA_HOME")
+
     with tempfile.TemporaryDirectory() as folder:
         class_path = ["-cp", f"{folder}:{servers.CACHE}/pulsar/*"]
-        subprocess.run([java.with_name("javac"), *class_path, "-proc:none", "-d", folder, servers.HERE / "Ask.java"], check=True)
+        subprocess.run([javac, *class_path, "-proc:none", "-d", folder, servers.HERE / "Ask.java"], check=True)
 
         asked, answered = pathlib.Path(folder, "questions"), pathlib.Path(folder, "answers")
         asked.write_text("".join(json.dumps(it) + "\n" for it in questions))
         done = subprocess.run([java, *class_path, "org.apache.pulsar.broker.service.schema.Ask", asked, answered], capture_output=True, text=True)
         if done.returncode:
-            sys.exit(f"the broker's classes could not be asked:\n{done.stderr[-2000:]}")
+            sys.exit(f"the broker's classes could not be asked:\n{done.stderr[-4000:]}")
         return read_lines(answered)
 
 
 def read_lines(path):
-    return [json.loads(line) for line in path.read_bytes().splitlines()]
+    lines = path.read_bytes().splitlines()
+    if not lines:
+        sys.exit(f"{path} is empty")
+    return [json.loads(line) for line in lines]
 
 
 def recorded_answer(vector):
