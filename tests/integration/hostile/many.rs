@@ -1,6 +1,6 @@
 //! Many versions, messages and references.
 
-use itertools::iproduct;
+use itertools::Itertools;
 use serde_json::{Value, json};
 
 use crate::support::scratch::Scratch;
@@ -149,10 +149,10 @@ fn many_files_with_the_same_name() {
     let user = "syntax = \"proto3\"; import \"common.proto\"; message User { common.Id id = 1; }";
     let common = "syntax = \"proto3\"; package common; message Id { int32 value = 1; }";
     // Directories with numbers in their names would be read as a history.
-    let letters = || 'a'..='z';
-    for (a, b, c) in iproduct!(letters(), letters(), letters()).take(5_000) {
-        scratch.write(&format!("repo/{a}{b}{c}/user.proto"), user);
-        scratch.write(&format!("repo/{a}{b}{c}/x/common.proto"), common);
+    let names = std::iter::repeat_n('a'..='z', 3).multi_cartesian_product();
+    for name in names.map(String::from_iter).take(5_000) {
+        scratch.write(&format!("repo/{name}/user.proto"), user);
+        scratch.write(&format!("repo/{name}/x/common.proto"), common);
     }
     scratch.commit(&[]);
 

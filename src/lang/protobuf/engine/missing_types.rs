@@ -116,18 +116,18 @@ pub fn imports_of_unknown_types(schema: &Schema) -> Vec<&Import> {
     let users = reached
         .filter_map(Target::message)
         .filter(|&id| pool[id].fields.iter().any(is_unknown));
+    let files = users.map(|id| pool[id].file).unique().collect_vec();
+    if files.is_empty() {
+        return Vec::new();
+    }
 
+    let direct = files.iter().flat_map(|&id| &pool[id].imports);
     // A type can also come from the `import public` of another file.
-    let mut public = schema.missing_imports().collect_vec();
-    public.retain(|import| import.kind == ImportKind::Public);
-
-    let files = users.map(|id| pool[id].file).unique();
-    files
-        .flat_map(|id| missing_imports_of_types(pool[id].imports.iter().chain(public.clone())))
-        .collect()
+    let is_public = |import: &&Import| import.kind == ImportKind::Public;
+    missing_imports_of_types(direct.chain(schema.missing_imports().filter(is_public)))
 }
 
-/// Returns the missing ones among a file's `imports` that may declare its unknown types. Only its name suggests
+/// Returns the missing ones among `imports` that may declare unknown types. Only its name suggests
 /// that an import supplies options, so `shipping/options.proto` counts if there is no other candidate.
 fn missing_imports_of_types<'p>(imports: impl IntoIterator<Item = &'p Import>) -> Vec<&'p Import> {
     const OPTION_NAMES: [&str; 4] = [
