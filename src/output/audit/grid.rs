@@ -145,7 +145,7 @@ fn print_legend(out: &mut Printer, signs: &[GridSign]) {
 
 fn sign_color(sign: GridSign) -> Color {
     match sign {
-        GridSign::Reads => Color::Green,
+        GridSign::Compatible => Color::Green,
         GridSign::Policy => Color::Yellow,
         GridSign::Calls
         | GridSign::Rejected

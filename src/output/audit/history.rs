@@ -323,7 +323,8 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
 #[strum(serialize_all = "lowercase")]
 pub enum GridSign {
     /// No rule of the profile rejects the reader. There can still be warnings, even that it fails.
-    Reads,
+    #[strum(serialize = "reads")] // The page already has a class `compatible`, for verdicts.
+    Compatible,
     /// A conservative rule rejects the reader, and no value is known to be affected.
     Policy,
     /// A change to a service, a method or a response breaks clients, and no message is known to be unreadable.
@@ -346,7 +347,7 @@ impl GridSign {
             return Self::Undecided;
         };
         match cell.verdict {
-            Verdict::Compatible => Self::Reads,
+            Verdict::Compatible => Self::Compatible,
             Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,
             Verdict::Incompatible if cell.is_about_calls => Self::Calls,
             Verdict::Incompatible => match cell.impact {
@@ -361,7 +362,7 @@ impl GridSign {
 
     pub fn symbol(self) -> &'static str {
         match self {
-            Self::Reads => ".",
+            Self::Compatible => ".",
             Self::Policy => "~",
             Self::Calls => "!",
             Self::Rejected => "R",
@@ -375,7 +376,7 @@ impl GridSign {
     /// Returns the legend text.
     pub fn meaning(self) -> &'static str {
         match self {
-            Self::Reads => "compatible",
+            Self::Compatible => "compatible",
             Self::Policy => "a conservative rule rejects it",
             Self::Calls => "calls break",
             Self::Rejected => "a rule rejects it",

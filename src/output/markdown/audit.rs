@@ -183,7 +183,7 @@ fn sentence_item(sentence: &VerdictSentence) -> String {
 
 fn sign_icon(sign: GridSign) -> &'static str {
     match sign {
-        GridSign::Reads => "✅",
+        GridSign::Compatible => "✅",
         GridSign::Policy => "⚠️",
         GridSign::Calls => "📵",
         GridSign::Rejected => "🚫",

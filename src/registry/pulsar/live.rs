@@ -48,11 +48,20 @@ impl LiveTopic {
         versions: &ComparedVersions,
         request: &CheckRequest,
     ) -> Option<Evaluation> {
+        let results_for = |reason: RejectionReason| {
+            let proposed = &versions.options().versions[request.proposed];
+            let violation =
+                SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
+            vec![ComparisonResult::of_version(request.proposed, violation)]
+        };
+
         // A topic with no versions has no root message, so whole files were checked.
         let Some(topic) = versions.topic() else {
             let is_producer = request.broker.operation == Some(Operation::Register);
-            return (is_producer && request.broker.no_auto_update)
-                .then(|| rejected(versions, request, RejectionReason::NoAutoUpdate));
+            return (is_producer && request.broker.no_auto_update).then(|| Evaluation {
+                rejections: results_for(RejectionReason::NoAutoUpdate),
+                ..RegistryVerdict::Rejected.into()
+            });
         };
 
         let strategy = self.strategy.unwrap_or(request.strategy);
@@ -74,23 +83,10 @@ impl LiveTopic {
         };
         let reason = RejectionReason::TopicSettings(strategy, Box::new(rejection), verdict);
         Some(Evaluation {
-            verdict,
+            rejections: results_for(reason),
             missing_input,
             assumes_pip_246,
-            ..rejected(versions, &request, reason)
+            ..verdict.into()
         })
-    }
-}
-
-fn rejected(
-    versions: &ComparedVersions,
-    request: &CheckRequest,
-    reason: RejectionReason,
-) -> Evaluation {
-    let proposed = &versions.options().versions[request.proposed];
-    let violation = SchemaRejection::from(reason).violation(None, proposed, Profile::Pulsar);
-    Evaluation {
-        rejections: vec![ComparisonResult::of_version(request.proposed, violation)],
-        ..RegistryVerdict::Rejected.into()
     }
 }

@@ -181,12 +181,12 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
     pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
-/// Returns a file, followed by its declarations.
+/// Returns a file, followed by its declarations, without the extension fields that `extensions` does not name.
 fn declarations_of(pool: &Pool, file: FileId, extensions: &HashSet<&str>) -> Vec<ElementId> {
-    let counts = |field: &Field| !field.is_extension() || extensions.contains(&*field.name);
+    let is_kept = |field: &Field| !field.is_extension() || extensions.contains(&*field.name);
     let mut declarations = vec![ElementId::File(file)];
     declarations.extend(pool.declarations_of(file));
-    declarations.retain(|&id| pool.field(id).is_none_or(counts));
+    declarations.retain(|&id| pool.field(id).is_none_or(is_kept));
     declarations
 }
 
@@ -232,7 +232,8 @@ fn may_be_same_field(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> bool {
         field.target = Target::Scalar;
         let rare = field.rare.get_or_insert_default();
         rare.options = WrittenOptions::NONE;
-        // An unknown type is linked as a message. If it is an enum, these properties are wrong.
+        // An unknown type is linked as a message. If it is really an enum, these properties differ from the
+        // other side's although the sources are the same.
         if pools.has_unknown(targets) {
             rare.default = None;
             rare.unresolved_default = None;

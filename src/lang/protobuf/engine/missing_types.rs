@@ -100,7 +100,7 @@ pub fn new_imports(OldNew { old, new }: OldNew<&FileSet>) -> Vec<String> {
         .map(|(_, user)| pool.file(user))
         .unique()
         .filter(|&file| new.is_own(file))
-        .flat_map(|file| missing_imports_of_types(&pool[file].imports))
+        .flat_map(|file| candidates_among(&pool[file].imports))
         .filter(|import| import.kind != ImportKind::Option)
         .filter(|import| !old_imports.contains(&import.written) && !new.is_broken(&import.path))
         .map(|import| import.written.to_string())
@@ -124,12 +124,12 @@ pub fn imports_of_unknown_types(schema: &Schema) -> Vec<&Import> {
     let direct = files.iter().flat_map(|&id| &pool[id].imports);
     // A type can also come from the `import public` of another file.
     let is_public = |import: &&Import| import.kind == ImportKind::Public;
-    missing_imports_of_types(direct.chain(schema.missing_imports().filter(is_public)))
+    candidates_among(direct.chain(schema.missing_imports().filter(is_public)))
 }
 
 /// Returns the missing ones among `imports` that may declare unknown types. Only its name suggests
 /// that an import supplies options, so `shipping/options.proto` counts if there is no other candidate.
-fn missing_imports_of_types<'p>(imports: impl IntoIterator<Item = &'p Import>) -> Vec<&'p Import> {
+fn candidates_among<'p>(imports: impl IntoIterator<Item = &'p Import>) -> Vec<&'p Import> {
     const OPTION_NAMES: [&str; 4] = [
         "options.proto",
         "annotations.proto",
