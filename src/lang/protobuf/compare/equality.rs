@@ -4,7 +4,7 @@
 //! this module compares type references by name.
 
 use std::hash::{BuildHasher, RandomState};
-use std::iter::zip;
+use std::iter::{once, zip};
 use std::sync::LazyLock;
 
 use foldhash::{HashMap, HashSet};
@@ -20,6 +20,8 @@ use crate::model::{OldNew, file_name};
 use crate::vfs::memoized;
 use crate::wording::simple_name;
 
+type ExtensionsByName<'p> = HashMap<&'p str, ElementId>;
+
 impl Schema {
     /// Whether both schemas have the same root and the same declarations, including imports.
     ///
@@ -34,7 +36,7 @@ impl Schema {
         let schemas = OldNew::from([self, other]);
         let pools = schemas.map(|schema| &**schema.pool());
         let has_same_options = |pair| options::are_identical(pools, pair);
-        let extensions = schemas.map(Self::extension_names);
+        let extensions = schemas.map(Self::extensions);
         let pairs = pair_declarations(schemas, extensions.as_ref());
         pairs.is_some_and(|pairs| pairs.into_iter().all(has_same_options))
     }
@@ -43,8 +45,10 @@ impl Schema {
     /// from a missing import matches any type with the same simple name.
     pub fn may_be_same(&self, other: &Self) -> bool {
         // An extension that only one side has may be declared in a missing import.
-        let shared = &self.extension_names() & &other.extension_names();
-        pair_declarations([self, other].into(), [&shared, &shared].into()).is_some()
+        let (mut ours, mut theirs) = (self.extensions(), other.extensions());
+        ours.retain(|name, _| theirs.contains_key(name));
+        theirs.retain(|name, _| ours.contains_key(name));
+        pair_declarations([self, other].into(), [&ours, &theirs].into()).is_some()
     }
 
     fn has_unknown_types(&self) -> bool {
@@ -53,12 +57,17 @@ impl Schema {
 
     /// Returns the extension fields that the schema's own files declare. The pool also merges those of other
     /// files into its messages, but a client does not send them.
-    fn extension_names(&self) -> HashSet<&str> {
+    fn extensions(&self) -> ExtensionsByName<'_> {
         let pool = self.pool();
         let files: HashSet<FileId> = self.files().collect();
         pool.isolated_extensions()
-            .filter(|&id| files.contains(&pool.file(ElementId::Field(id, 0, Aspect::Whole))))
-            .map(|id| &*pool[id].fields[0].name)
+            .map(|id| {
+                (
+                    &*pool[id].fields[0].name,
+                    ElementId::Field(id, 0, Aspect::Whole),
+                )
+            })
+            .filter(|&(_, field)| files.contains(&pool.file(field)))
             .collect()
     }
 }
@@ -138,10 +147,10 @@ fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
 /// Pairs the files and declarations of two schemas by position, starting from the root's file and following
 /// the imports that both resolve. Returns `None` if a pair is known to differ in anything but its options.
 ///
-/// Of each side's extension fields, only the named `extensions` count.
+/// Of each side's extension fields, only those in `extensions` count.
 fn pair_declarations(
     schemas: OldNew<&Schema>,
-    extensions: OldNew<&HashSet<&str>>,
+    extensions: OldNew<&ExtensionsByName<'_>>,
 ) -> Option<Vec<OldNew<ElementId>>> {
     if schemas.old.root_name() != schemas.new.root_name() {
         return None;
@@ -181,13 +190,15 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
     pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
-/// Returns a file, followed by its declarations, without the extension fields that `extensions` does not name.
-fn declarations_of(pool: &Pool, file: FileId, extensions: &HashSet<&str>) -> Vec<ElementId> {
-    let is_kept = |field: &Field| !field.is_extension() || extensions.contains(&*field.name);
-    let mut declarations = vec![ElementId::File(file)];
-    declarations.extend(pool.declarations_of(file));
-    declarations.retain(|&id| pool.field(id).is_none_or(is_kept));
-    declarations
+/// Returns a file, followed by its declarations. An extension field is taken from `extensions`, or else left
+/// out: the one that the pool merged into its message can be a stale copy from an unrelated file.
+fn declarations_of(pool: &Pool, file: FileId, extensions: &ExtensionsByName<'_>) -> Vec<ElementId> {
+    let as_sent = |id| match pool.field(id) {
+        Some(field) if field.is_extension() => extensions.get(&*field.name).copied(),
+        _ => Some(id),
+    };
+    let declarations = pool.declarations_of(file).into_iter().filter_map(as_sent);
+    once(ElementId::File(file)).chain(declarations).collect()
 }
 
 /// Whether two declarations can be equal, apart from their options. Fields and methods are compared on their
