@@ -81,6 +81,18 @@ pub fn wrong_case(import: &str, file: &str) -> String {
     format!("the import `{import}` differs only in case from `{file}`")
 }
 
+/// Says that `imports` were not found, with the remedy, because `--format short` prints no help.
+pub fn ask_for_imports(imports: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let names = list(imports);
+    format!("an import is missing: pass the import root of {names} with `-I DIR`")
+}
+
+/// The help for a missing `import`. It shows the path, because users tend to pass the file's own directory.
+pub fn add_import_root(import: &str) -> String {
+    let path = list([format!("DIR/{import}")]);
+    format!("add `-I DIR`, where {path} is the imported file")
+}
+
 /// The number of names that [`list`] shows.
 pub const MAX_LISTED: usize = 8;
 

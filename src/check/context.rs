@@ -39,14 +39,15 @@ impl<'a> CheckContext<'a> {
         let profile = roots.profile(history);
         let strategy = subject.strategy.or(history.live.strategy);
 
+        let gates_deployment =
+            mode == Mode::Check && subject.is_deployment() && history.has_verdict();
         let levels = LevelPolicy {
-            gates_deployment: mode == Mode::Check
-                && subject.is_deployment()
-                && history.has_verdict(),
+            gates_deployment,
+            needs_compared_types: gates_deployment && subject.is_for_broker(),
             ..subject.level_policy(profile)
         };
         let live = match subject.inputs.live() {
-            Some(locator) if levels.gates_deployment => Some(history.live.registry(locator)),
+            Some(locator) if gates_deployment => Some(history.live.registry(locator)),
             _ => None,
         };
         let options = Arc::new(EngineOptions {

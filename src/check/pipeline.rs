@@ -180,6 +180,7 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     }
     results.extend(validate::missing_history(context, &results));
     let missing_input = evaluation.missing_input.as_ref();
+    results.extend(validate::missing_types(context, missing_input, &results));
     let uncompared = validate::uncompared(context, &request, missing_input, &mut diagnostics);
     results.extend(uncompared);
     let findings = findings(context, describer, &request, &results, &mut diagnostics);

@@ -107,6 +107,12 @@ impl Subject {
         self.inputs.live().is_some() || self.broker.is_some_and(|broker| broker.operation.is_some())
     }
 
+    /// Whether a broker is emulated or asked for its verdict. A changelog only reads a live topic's versions.
+    pub(super) fn is_for_broker(&self) -> bool {
+        let is_against_topic = self.inputs.against.iter().any(Source::is_topic);
+        (self.broker.is_some() || is_against_topic) && !self.is_changelog
+    }
+
     /// Names the options in use that depend on the versions that a broker has stored, for use in
     /// messages.
     fn options_for_registry(&self) -> Option<&'static str> {
@@ -173,6 +179,7 @@ impl Subject {
             overrides: self.levels.clone(),
             denies_warnings: self.denies_warnings,
             gates_deployment: false,
+            needs_compared_types: false,
         }
     }
 }

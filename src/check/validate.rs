@@ -5,15 +5,17 @@
 
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use super::context::CheckContext;
-use crate::history::{Baseline, HistoryGap, HistoryKind, LoadedVersion};
+use crate::history::{Baseline, HistoryGap, HistoryKind, LoadedVersion, guessed_root};
 use crate::lang::{ComparisonResult, InvalidFile, Mode};
 use crate::model::rules::{
     file_skipped, name_reused, not_compared, number_reused, settings_changed,
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, MissingInput, Origin, Rule, Version, operand,
+    MissingData, MissingInput, MissingType, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
 use crate::source::Source;
@@ -91,6 +93,11 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
                  versions, or {remedy} to compare with the commits before this branch"
             ));
         }
+        Baseline::Versions([only])
+            if request.strategy.is_transitive() && context.history.is_partial() =>
+        {
+            diagnostics.note(only.note_on_earlier_versions());
+        }
         // The user named several versions, but the default strategy only compares the latest. No other
         // strategy is suggested for a deployment, where the registry's strategy is the one that counts, or
         // for a changelog, which only covers the latest version.
@@ -108,7 +115,25 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         }
         _ => {}
     }
+    diagnostics.extend(note_on_guessed_root(context));
     diagnostics
+}
+
+/// Asks for a topic's root if it was only guessed, because the breaks in the real one would go unnoticed.
+fn note_on_guessed_root(context: &CheckContext<'_>) -> Option<Diagnostic> {
+    let is_topic = context.versions().topic().is_some();
+    if !is_topic || context.root.is_some() || context.subject.is_changelog {
+        return None;
+    }
+    let root = guessed_root(context.history)?;
+    let remedy = match &context.subject.name {
+        // The option replaces the root of every subject, which would hide the breaks of the other topics.
+        Some(name) => format!("set `root` in the subject `{name}`"),
+        None => "add `--root MESSAGE`".to_owned(),
+    };
+    Some(Diagnostic::note(format!(
+        "the topic's message was guessed to be `{root}`; to confirm or correct that, {remedy}"
+    )))
 }
 
 /// Whether `--against` is a single commit, rather than a range, a pattern of tags or a history directory,
@@ -170,8 +195,8 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 /// file in an existing version. The errors in the proposed version's files go to `diagnostics` instead,
 /// except those in test and vendor files.
 ///
-/// If `missing_input` names imports, the check asks for them in a note of its own, so the notes on one-sided
-/// imports are left out.
+/// If `missing_input` names imports or types, the check asks for them once. So the notes on one-sided imports
+/// are left out, and so are the engines' violations for the same types.
 pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -179,13 +204,25 @@ pub fn uncompared(
     diagnostics: &mut Diagnostics,
 ) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    // A changelog has no verdict, so it does not get that note.
-    let asks_for_imports =
-        matches!(missing_input, Some(MissingInput::Imports(_))) && !context.subject.is_changelog;
+    let mut reported = HashSet::default();
+    let asks_for_imports = match missing_input {
+        Some(MissingInput::Types(types)) => {
+            reported.extend(types.iter().map(|missing| &missing.name));
+            true
+        }
+        // A changelog has no verdict, so it does not get the note on imports.
+        Some(MissingInput::Imports(_)) => !context.subject.is_changelog,
+        Some(MissingInput::Root) | None => false,
+    };
 
     let mut results = load_time_results(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
+        let others = validation
+            .missing_types
+            .iter()
+            .filter(|missing| !reported.contains(&missing.name));
+        results.extend(others.map(|missing| result_for(missing, proposed)));
         results.extend(validation.results);
         if !asks_for_imports {
             diagnostics.extend(validation.one_sided_imports);
@@ -221,6 +258,35 @@ pub fn uncompared(
         }
     }
     results
+}
+
+/// Reports the missing types that leave a deployment undecided, except at the fields that `results` already
+/// leave undecided, for example because they switched to that type.
+pub fn missing_types(
+    context: &CheckContext<'_>,
+    missing_input: Option<&MissingInput>,
+    results: &[ComparisonResult],
+) -> Vec<ComparisonResult> {
+    let Some(MissingInput::Types(types)) = missing_input else {
+        return Vec::new();
+    };
+    let violations = results.iter().flat_map(|result| &result.violations);
+    let undecided = violations.filter(|violation| violation.is_undecided);
+    let fields: HashSet<&String> = undecided.map(|violation| &violation.element).collect();
+
+    let others = types
+        .iter()
+        .filter(|missing| !fields.contains(&missing.violation.element));
+    others
+        .map(|missing| result_for(missing, context.last()))
+        .collect()
+}
+
+fn result_for(missing: &MissingType, proposed: usize) -> ComparisonResult {
+    ComparisonResult {
+        component: missing.component,
+        ..ComparisonResult::file_level(Some(missing.existing), proposed, missing.violation.clone())
+    }
 }
 
 /// Reports a change that a transitive strategy could not compare, because the clone lacks its history.

@@ -10,7 +10,7 @@ mod accept_files;
 mod roots;
 
 pub use accept_files::{AcceptFileList, AcceptFiles};
-pub use roots::{ResolvedHistory, RootOptions};
+pub use roots::{ResolvedHistory, RootOptions, guessed_root};
 pub use sequence::{
     Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, HistoryKind, NewSchema, Notes,
     Provenance,

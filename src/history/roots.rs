@@ -414,6 +414,24 @@ fn implied_root(inputs: &[LoadedVersion]) -> Option<String> {
     only_root(latest_with_root)
 }
 
+/// Returns the [implied root](implied_root) if it was picked from several proposed files, and no stored version
+/// has it.
+///
+/// If `api.proto` imports `kiln.proto` and declares `Ack`, then `Ack` is the only candidate, although the topic
+/// may hold `Kiln`. The guess stays, because the team may have moved to a wrapper. A single file is no guess,
+/// because the user chose it.
+pub fn guessed_root(history: &History) -> Option<String> {
+    let (proposed, existing) = history.full_versions().split_last()?;
+    if proposed.protobuf_files()?.own_files().len() < 2 {
+        return None;
+    }
+    let root = implied_root(history.full_versions())?;
+    let has_root =
+        |input: &LoadedVersion| input.stored().is_some() && input.roots().contains(&root);
+    let is_stored = existing.iter().rev().any(has_root);
+    (!is_stored).then_some(root)
+}
+
 fn only_root(input: &LoadedVersion) -> Option<String> {
     input.roots().into_iter().exactly_one().ok()
 }

@@ -248,15 +248,20 @@ impl History {
         self.provenance.kind == HistoryKind::Explicit
     }
 
-    /// Whether the only existing version is a saved Pulsar response with a version number above 0, so that
-    /// the topic probably has earlier versions. Does not look at [`Provenance::gap`].
+    /// Whether the only existing version is a saved response for a version other than the first, so that the
+    /// registry probably has earlier ones. Does not look at [`Provenance::gap`].
     pub fn is_partial(&self) -> bool {
-        // `pulsar-admin schemas get` saves only the latest version.
-        let is_latest_only = matches!(&self.versions[..], [only, _]
-            if only.stored().is_some()
-                && only.version.number > Some(0)
-                && !matches!(only.version.origin, Origin::Registry(_)));
-        is_latest_only && !self.restarts
+        // `pulsar-admin schemas get` saves only the latest version, and so does Confluent's `versions/latest`.
+        let [only, _] = &self.versions[..] else {
+            return false;
+        };
+        let first_number = match only.stored() {
+            Some(_) => 0,
+            None if self.is_from_confluent => 1,
+            None => return false,
+        };
+        let is_live = matches!(only.version.origin, Origin::Registry(_));
+        only.version.number > Some(first_number) && !is_live && !self.restarts
     }
 
     /// Whether the last version is known to have no predecessor.

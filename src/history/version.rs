@@ -298,6 +298,17 @@ impl LoadedVersion {
         Ok(StoredSchema::from_files(version, files, root))
     }
 
+    /// Returns the note for a saved response that is the only version of a [partial](super::History::is_partial)
+    /// history. It asks for the earlier versions, but they may have been deleted.
+    pub fn note_on_earlier_versions(&self) -> String {
+        let remedy = match self.stored() {
+            Some(_) => "save them all with `pulsar-admin schemas get --all-version TOPIC`",
+            None => "save them too, or check against `confluent:SUBJECT`",
+        };
+        let name = self.version.name();
+        format!("only {name} was compared; if the registry still has earlier versions, {remedy}")
+    }
+
     /// Returns every on-disk file that loading tried to read, including imports.
     pub fn paths(&self) -> Vec<PathBuf> {
         let mut origins = vec![&self.version.origin];

@@ -13,6 +13,9 @@ pub struct LevelPolicy {
     /// Whether the check gates a deployment, in which case no setting can override a registry
     /// rejection.
     pub gates_deployment: bool,
+    /// Whether a type from a missing import leaves the check undecided if Pulsar's broker compares it.
+    /// Unlike [`Self::gates_deployment`], this is false for a changelog against a live topic.
+    pub needs_compared_types: bool,
 }
 
 impl LevelPolicy {

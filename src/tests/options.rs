@@ -242,6 +242,60 @@ fn a_source_is_only_the_same_as_a_descriptor_with_all_its_options() {
     }
 }
 
+/// Values of an option, some of which compile to the same bytes.
+const ZERO_CASES: &[&str] = &[
+    "",
+    "(secret) = false",
+    "(care) = {}",
+    "(care).masked = false",
+    "(care) = { masked: false, tier: LOW, salt: '', rate: 0.0 }",
+    "(care) = { masked: true }",
+    "(care) = { masked: true, tier: 0 }",
+    "(care) = { rate: -0.0 }",
+    "(care) = { days: 0 }",
+    "(care) = { choice: 0 }",
+    "(care) = { steps: [0] }",
+    "(care) = { names: [''] }",
+    "(care) = { inner: {} }",
+    "(care) = { inner: { masked: false } }",
+    "(care) = { limits: { key: '', value: 0 } }",
+    "(care) = { limits: { key: '', value: 0 }, masked: false }",
+    "(care) = { hint: 'for compilers' }",
+];
+
+#[test]
+fn a_source_is_the_same_as_a_descriptor_if_it_compiles_to_it() {
+    let text = |option: &&str| {
+        let statement = match *option {
+            "" => String::new(),
+            option => format!("option {option};"),
+        };
+        format!(
+            "syntax = 'proto3';
+            import 'google/protobuf/descriptor.proto';
+            message M {{ {statement} }}
+            enum Tier {{ LOW = 0; HIGH = 1; }}
+            message Care {{
+              bool masked = 1; Tier tier = 2; bytes salt = 3; double rate = 4; optional int32 days = 5;
+              oneof one {{ int32 choice = 6; }} repeated int32 steps = 7; repeated string names = 8;
+              Care inner = 9; map<string, int32> limits = 10; string hint = 11 [retention = RETENTION_SOURCE];
+            }}
+            extend google.protobuf.MessageOptions {{ Care care = 50001; bool secret = 50002; }}"
+        )
+    };
+    let texts: Vec<String> = ZERO_CASES.iter().map(text).collect();
+    let stored: Vec<Schema> = texts.iter().map(|text| schema(descriptor(text))).collect();
+
+    for (new, new_text) in texts.iter().enumerate() {
+        let proposed = schema(source(new_text));
+        for (old, registered) in stored.iter().enumerate() {
+            let has_same_bytes = registered.pool() == stored[new].pool();
+            let cases = [ZERO_CASES[old], ZERO_CASES[new]];
+            assert_eq!(registered.is_same(&proposed), has_same_bytes, "{cases:?}");
+        }
+    }
+}
+
 /// Makes the first message of the compared file the root.
 fn schema(pool: Pool) -> Schema {
     let file = pool.file_named(FILE).expect("the file");

@@ -192,7 +192,7 @@ fn note_on_missing_root(report: &CheckReport) -> Option<String> {
         _ => "add `--root MESSAGE` to a check of one topic, or `root` to each subject",
     };
     let mut results = report.subjects.iter();
-    let lacks_root = results.any(|result| result.missing_input == Some(MissingInput::Root));
+    let lacks_root = results.any(|result| matches!(result.missing_input, Some(MissingInput::Root)));
     lacks_root.then(|| format!("the broker's verdict depends on the topic's message: {remedy}"))
 }
 
@@ -212,7 +212,9 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
     for result in &report.subjects {
         if let Some(MissingInput::Imports(missing)) = &result.missing_input {
             decisive.extend(missing.iter().filter(needs_note));
-            // Only the imports that the verdict depends on matter for a topic.
+        }
+        // Only the imports that the verdict depends on matter for a topic.
+        if let Some(MissingInput::Imports(_) | MissingInput::Types(_)) = result.missing_input {
             imports.retain(|import| !result.missing_imports.contains(import));
         }
     }
@@ -220,9 +222,9 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
     let mut notes = Vec::new();
     if let Some(first) = decisive.first() {
         let names = wording::list(&decisive);
-        let example = wording::list([format!("DIR/{first}")]);
+        let remedy = wording::add_import_root(first);
         notes.push(format!(
-            "the broker's verdict depends on imports that were not found: {names}; add `-I DIR`, where {example} is the imported file"
+            "the broker's verdict depends on imports that were not found: {names}; {remedy}"
         ));
     }
     if !imports.is_empty() {

@@ -57,6 +57,16 @@ impl Schema {
         let imports = self.files().flat_map(|id| &self.pool[id].imports);
         imports.filter(|import| import.is_missing)
     }
+
+    /// Returns the [isolated extensions](Pool::isolated_extensions) that [`Self::files`] declare. The pool also
+    /// merges those of other files into its messages, but a client does not send them.
+    pub fn extensions(&self) -> impl Iterator<Item = MessageId> {
+        let files: HashSet<FileId> = self.files().collect();
+        self.pool.isolated_extensions().filter(move |&id| {
+            let location = self.pool.extension_location(id, 0);
+            location.is_some_and(|location| files.contains(&location.file))
+        })
+    }
 }
 
 /// A set of linked files. Use `pool[id]` to look up an element.

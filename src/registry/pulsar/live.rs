@@ -2,7 +2,7 @@
 
 use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
-use super::{Pulsar, clients, missing_input};
+use super::{Pulsar, clients, is_first_consumer, missing_input};
 use crate::lang::ComparisonResult;
 use crate::model::{Operation, Profile, Strategy};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
@@ -77,9 +77,10 @@ impl LiveTopic {
         let rejection = clients::rejection(&topic.with_broker_profile(), &request, None, &[])?;
         let missing_input = missing_input::for_rejection(versions, &request);
         let assumes_pip_246 = rejection.needs_pip_246;
-        let verdict = match missing_input {
-            Some(_) => RegistryVerdict::Unknown,
-            None => RegistryVerdict::Rejected,
+        let verdict = if missing_input.is_some() || is_first_consumer(&request) {
+            RegistryVerdict::Unknown
+        } else {
+            RegistryVerdict::Rejected
         };
         let reason = RejectionReason::TopicSettings(strategy, Box::new(rejection), verdict);
         Some(Evaluation {

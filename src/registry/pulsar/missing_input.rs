@@ -2,7 +2,8 @@
 //!
 //! PIP-246's checker examines every type that the root message reaches, changed or not, and no other. So without
 //! the root, a break may be in a message that it never sees, and an unchanged message may have an extension range,
-//! which it rejects. A type from a missing import can hide a rejection in the same way.
+//! which it rejects. A type from a missing import can hide a rejection in the same way, so a deployment check
+//! does not pass with one.
 //!
 //! A missing import can also cause a false rejection, even if it only declares options: the schema is then not
 //! recognized as a registered version, which the broker would accept without a check.
@@ -14,7 +15,7 @@ use super::stored::StoredSchema;
 use super::topic::TopicHistory;
 use super::{broker_rejects, clients};
 use crate::lang::{ComparisonResult, Engines};
-use crate::model::{Checker, LineForm, MissingInput, OldNew, Operation};
+use crate::model::{Checker, LineForm, MissingInput, MissingType, OldNew, Operation};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
 use crate::registry::{ComparedVersions, RegistryVerdict};
 
@@ -40,6 +41,10 @@ pub(super) fn find(
             let mut results = compared.results.iter();
             let needs_root = results.any(|result| changes_protobuf(engines, result));
             (needs_root && !rejects_avro).then_some(MissingInput::Root)
+        }
+        ComparedVersions::Topic(topic) if topic.options().levels.needs_compared_types => {
+            let types = compared_types(topic, request);
+            (!types.is_empty()).then_some(MissingInput::Types(types))
         }
         ComparedVersions::Topic(topic) => {
             let imports = imports_of_compared_types(topic, request);
@@ -95,8 +100,23 @@ fn changes_protobuf(engines: &Engines, result: &ComparisonResult) -> bool {
     !is_unchanged && pools.is_some_and(|pools| pools.old != pools.new)
 }
 
-/// Returns the imports of the missing types in the schemas that the broker compares. It compares neither a
-/// schema that it reuses, nor two that are identical.
+/// Reports the missing types in the schemas that the broker compares. It compares neither a schema that it
+/// reuses, nor two that are identical.
+fn compared_types(topic: &TopicHistory, request: &CheckRequest) -> Vec<MissingType> {
+    let mut types = Vec::new();
+    for step in topic.plan(request).steps {
+        if let (Action::Compare(_), Some(existing)) = (step.action, step.existing) {
+            let engine = &topic.engines(step.component).protobuf;
+            for mut missing in engine.missing_types_of_roots([existing, request.proposed].into()) {
+                missing.component = step.component;
+                types.push(missing);
+            }
+        }
+    }
+    types
+}
+
+/// Returns the imports that may declare the [`compared_types`].
 fn imports_of_compared_types(topic: &TopicHistory, request: &CheckRequest) -> BTreeSet<String> {
     let mut imports = BTreeSet::new();
     for step in topic.plan(request).steps {

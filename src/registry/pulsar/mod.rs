@@ -33,7 +33,7 @@ use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::Mode;
-use crate::model::{Broker, Checker, Finding, Matrix, RejectedClients, Strategy};
+use crate::model::{Broker, Checker, Finding, Matrix, Operation, RejectedClients, Strategy};
 
 /// Pulsar's registry. Its checkers run as part of the comparisons.
 pub struct Pulsar {
@@ -78,6 +78,7 @@ impl Registry for Pulsar {
         evaluation.missing_input = missing_input::find(versions, &request_to_broker, compared);
         evaluation.verdict = match RegistryVerdict::from_results(&compared.results) {
             _ if evaluation.missing_input.is_some() => RegistryVerdict::Unknown,
+            RegistryVerdict::Rejected if is_first_consumer(request) => RegistryVerdict::Unknown,
             // A break under `--strategy FULL_TRANSITIVE` fails the check, but a topic with `FULL` may not see it.
             RegistryVerdict::Rejected
                 if has_other_strategy && !broker_rejects(versions, &request_to_broker) =>
@@ -118,6 +119,14 @@ impl Registry for Pulsar {
         let matrix = if uses_pip_246 { matrix } else { None };
         clients::rejected_clients(topic, matrix, findings)
     }
+}
+
+/// Whether `request` is from a consumer that may give a topic its first schema (contract, section 8). The
+/// broker lets it do that if the topic has neither messages nor clients, which we cannot see.
+fn is_first_consumer(request: &CheckRequest) -> bool {
+    request.broker.operation == Some(Operation::Consume)
+        && request.existing.is_empty()
+        && !request.broker.no_auto_update
 }
 
 /// Whether the broker rejects `request`, whatever the user's profile.

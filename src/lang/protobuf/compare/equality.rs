@@ -8,6 +8,7 @@ use std::iter::{once, zip};
 use std::sync::LazyLock;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::compiler::descriptor::{Kind, Visibility};
 use crate::compiler::schema::{
@@ -20,55 +21,46 @@ use crate::model::{OldNew, file_name};
 use crate::vfs::memoized;
 use crate::wording::simple_name;
 
-type ExtensionsByName<'p> = HashMap<&'p str, ElementId>;
+type ExtensionsByFile = HashMap<FileId, Vec<ElementId>>;
 
 impl Schema {
     /// Whether both schemas have the same root and the same declarations, including imports.
     ///
-    /// All options are compared, including file options. Type visibility is ignored, as are file
-    /// names, which depend on where the compiler was run. Returns `false` if one of the [files](Self::files)
-    /// uses a type or option from a missing import. The other files of a pool make no difference.
+    /// All options are compared, including file options. Type visibility and the order of extensions are
+    /// ignored, as are file names, which depend on where the compiler was run. Returns `false` if one of the
+    /// [files](Self::files) uses a type or option from a missing import. The other files of a pool make no
+    /// difference.
     pub fn is_same(&self, other: &Self) -> bool {
+        // The result is only exact because of this guard: pairing gives unknown types the benefit of the doubt.
         if self.has_unknown_types() || other.has_unknown_types() {
             return false;
         }
 
+        // Pairing skips a missing import, but that can add fields to a message that both schemas have.
+        if self.count_added_fields() != other.count_added_fields() {
+            return false;
+        }
+
         let schemas = OldNew::from([self, other]);
-        let pools = schemas.map(|schema| &**schema.pool());
-        let has_same_options = |pair| options::are_identical(pools, pair);
-        let extensions = schemas.map(Self::extensions);
-        let pairs = pair_declarations(schemas, extensions.as_ref());
-        pairs.is_some_and(|pairs| pairs.into_iter().all(has_same_options))
+        pair_declarations(schemas).is_some_and(|pairs| options::are_identical(schemas, &pairs))
     }
 
     /// Whether [`Self::is_same`] could hold if all imports were found. Options are ignored, and a type
     /// from a missing import matches any type with the same simple name.
     pub fn may_be_same(&self, other: &Self) -> bool {
-        // An extension that only one side has may be declared in a missing import.
-        let (mut ours, mut theirs) = (self.extensions(), other.extensions());
-        ours.retain(|name, _| theirs.contains_key(name));
-        theirs.retain(|name, _| ours.contains_key(name));
-        pair_declarations([self, other].into(), [&ours, &theirs].into()).is_some()
+        pair_declarations([self, other].into()).is_some()
+    }
+
+    /// Counts the extensions that are not options.
+    fn count_added_fields(&self) -> usize {
+        let extended_files = self
+            .extensions()
+            .map(|id| &self.pool()[self.pool()[id].file]);
+        extended_files.filter(|file| !file.is_well_known()).count()
     }
 
     fn has_unknown_types(&self) -> bool {
         self.files().any(|id| self.pool()[id].has_unknown_types)
-    }
-
-    /// Returns the extension fields that the schema's own files declare. The pool also merges those of other
-    /// files into its messages, but a client does not send them.
-    fn extensions(&self) -> ExtensionsByName<'_> {
-        let pool = self.pool();
-        let files: HashSet<FileId> = self.files().collect();
-        pool.isolated_extensions()
-            .map(|id| {
-                (
-                    &*pool[id].fields[0].name,
-                    ElementId::Field(id, 0, Aspect::Whole),
-                )
-            })
-            .filter(|&(_, field)| files.contains(&pool.file(field)))
-            .collect()
     }
 }
 
@@ -146,17 +138,13 @@ fn hash_declaration(pool: &Pool, id: ElementId) -> u64 {
 
 /// Pairs the files and declarations of two schemas by position, starting from the root's file and following
 /// the imports that both resolve. Returns `None` if a pair is known to differ in anything but its options.
-///
-/// Of each side's extension fields, only those in `extensions` count.
-fn pair_declarations(
-    schemas: OldNew<&Schema>,
-    extensions: OldNew<&ExtensionsByName<'_>>,
-) -> Option<Vec<OldNew<ElementId>>> {
+fn pair_declarations(schemas: OldNew<&Schema>) -> Option<Vec<OldNew<ElementId>>> {
     if schemas.old.root_name() != schemas.new.root_name() {
         return None;
     }
     let pools = schemas.map(|schema| &**schema.pool());
     let files = pools.map(file_ids_by_name);
+    let extensions = schemas.map(extensions_by_file);
 
     let mut pairs = Vec::new();
     let mut seen = HashSet::default();
@@ -167,8 +155,8 @@ fn pair_declarations(
             continue;
         }
 
-        let old_declarations = declarations_of(pools.old, ids.old, extensions.old);
-        let new_declarations = declarations_of(pools.new, ids.new, extensions.new);
+        let old_declarations = declarations_of(pools.old, ids.old, &extensions.old);
+        let new_declarations = declarations_of(pools.new, ids.new, &extensions.new);
         let may_match = |&old: &_, &new: &_| may_be_same_declaration(pools, OldNew { old, new });
         if !is_same_list(&old_declarations, &new_declarations, may_match) {
             return None;
@@ -190,14 +178,26 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
     pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
 }
 
-/// Returns a file, followed by its declarations. An extension field is taken from `extensions`, or else left
-/// out: the one that the pool merged into its message can be a stale copy from an unrelated file.
-fn declarations_of(pool: &Pool, file: FileId, extensions: &ExtensionsByName<'_>) -> Vec<ElementId> {
-    let as_sent = |id| match pool.field(id) {
-        Some(field) if field.is_extension() => extensions.get(&*field.name).copied(),
-        _ => Some(id),
-    };
-    let declarations = pool.declarations_of(file).into_iter().filter_map(as_sent);
+/// Returns the extension fields that each file of `schema` declares, sorted by name.
+fn extensions_by_file(schema: &Schema) -> ExtensionsByFile {
+    let pool = schema.pool();
+    let extensions = schema.extensions();
+    let mut by_file = ExtensionsByFile::default();
+    for id in extensions.sorted_by_key(|&id| &pool[id].fields[0].name) {
+        let field = ElementId::Field(id, 0, Aspect::Whole);
+        by_file.entry(pool.file(field)).or_default().push(field);
+    }
+    by_file
+}
+
+/// Returns a file, followed by its declarations.
+///
+/// An extension field belongs to the file that declares it. The pool also lists it in the extended message,
+/// but that can be in `descriptor.proto`, which is not compared, and can hold a stale copy from another file.
+fn declarations_of(pool: &Pool, file: FileId, extensions: &ExtensionsByFile) -> Vec<ElementId> {
+    let mut declarations = pool.declarations_of(file);
+    declarations.retain(|&id| !pool.field(id).is_some_and(Field::is_extension));
+    declarations.extend(extensions.get(&file).into_iter().flatten());
     once(ElementId::File(file)).chain(declarations).collect()
 }
 
@@ -205,7 +205,9 @@ fn declarations_of(pool: &Pool, file: FileId, extensions: &ExtensionsByName<'_>)
 /// own, and not with their parents.
 fn may_be_same_declaration(pools: OldNew<&Pool>, ids: OldNew<ElementId>) -> bool {
     if let Some(fields) = pools.fields(ids) {
-        return may_be_same_field(pools, fields);
+        // Position alone does not tell which message an extension belongs to.
+        let owners = pools.zip(ids).map(|(pool, id)| pool.owner(id));
+        return may_be_same_field(pools, fields) && may_be_same_type(pools, owners);
     }
     if let Some(methods) = pools.methods(ids) {
         return may_be_same_method(pools, methods);

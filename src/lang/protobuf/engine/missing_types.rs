@@ -3,12 +3,16 @@
 //! An unknown type is not an error in itself, since it can come from an unavailable import. If an
 //! earlier version declared it, however, then either its file was removed or a name or import is
 //! wrong. For the other unknown types, this module finds the imports that a note should ask for.
+//!
+//! A deployment check is stricter. The broker compares every type that the topic's root reaches, so each
+//! unknown one is reported, even if no version declares it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::ProtobufEngine;
 use crate::compiler::OPTION_FILES;
 use crate::compiler::schema::{
     Aspect, ElementId, Import, ImportKind, MessageId, Pool, Schema, Service, Target,
@@ -16,7 +20,7 @@ use crate::compiler::schema::{
 };
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
-use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
+use crate::model::{DedupKey, FileViolation, MissingType, OldNew, Property, Version};
 use crate::wording;
 
 /// A use of an unresolved type in a file.
@@ -29,8 +33,12 @@ struct UnknownUse<'a> {
 
 /// Reports each missing type once per file, at the first field or method that uses it.
 ///
-/// `existing` is the version that `files.old` belongs to.
-pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, FileViolation)> {
+/// `files` belong to the versions at `indices`.
+pub fn find(
+    engine: &ProtobufEngine,
+    indices: OldNew<usize>,
+    files: OldNew<&FileSet>,
+) -> Vec<MissingType> {
     let users = users_of_newly_unknown_types(files);
     if users.is_empty() {
         return Vec::new();
@@ -39,7 +47,7 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
     let pool = &**files.new.pool();
     let old_files = declaring_files(files);
     let old_uses = files_with_used_files(files.old.pool());
-    let mut violations = Vec::new();
+    let mut missing = Vec::new();
     for (UnknownUse { type_name, file }, user) in users {
         let mut meanings = possible_full_names(type_name, scope_of(pool, user));
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
@@ -57,10 +65,70 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
             continue;
         }
 
-        let violation = report(pool, user, type_name, existing, old_file);
-        violations.push((user, violation.located(files.new.locate(user))));
+        let existing = &engine.options.versions[indices.old];
+        let violation = report_undeclared(pool, user, type_name, existing, old_file)
+            .located(files.new.locate(user))
+            .affecting(engine.affected_files(indices.new, user).unwrap_or_default());
+        missing.push(MissingType {
+            name: type_name.to_owned(),
+            existing: indices.old,
+            component: None,
+            violation,
+        });
     }
-    violations
+    missing
+}
+
+impl ProtobufEngine {
+    /// Reports the unknown types that the roots of two versions reach. A type that both lack is only
+    /// reported in the new version.
+    pub fn missing_types_of_roots(&self, indices: OldNew<usize>) -> Vec<MissingType> {
+        let mut missing = indices.map(|index| self.missing_types_of_root(index, indices));
+        let names: HashSet<&String> = missing.new.iter().map(|new| &new.name).collect();
+        missing.old.retain(|old| !names.contains(&old.name));
+        missing.new.into_iter().chain(missing.old).collect()
+    }
+
+    /// Reports the unknown types that the root reaches in `lacking`, which is one of the two `indices`. Each is
+    /// reported once per file, at the first field that the root reaches.
+    fn missing_types_of_root(&self, lacking: usize, indices: OldNew<usize>) -> Vec<MissingType> {
+        let Some(schema) = self.root_message(lacking) else {
+            return Vec::new();
+        };
+        let imports = imports_of_unknown_types(&schema).into_iter();
+        let imports: BTreeSet<&str> = imports.map(|import| &*import.written).collect();
+        let Some(example) = imports.first() else {
+            return Vec::new();
+        };
+
+        let pool = schema.pool();
+        let reached = HashSet::from_iter(pool.reachable_types([schema.root()]));
+        let users = first_users(pool, |user| reached.contains(&pool.owner(user)));
+        let mut missing = Vec::new();
+        for (UnknownUse { type_name, .. }, user) in users {
+            let (cause, help) = match pool[pool.file(user)].describe_wrong_case() {
+                Some(cause) => (cause, wording::FIX_THE_CASE.to_owned()),
+                None => (
+                    wording::ask_for_imports(&imports),
+                    wording::add_import_root(example),
+                ),
+            };
+            let location = self.locate(lacking, user);
+            let violation = if lacking == indices.new {
+                report(pool, user, type_name, &format!(", but {cause}"), help).located(location)
+            } else {
+                let rest = format!(" in {}, but {cause}", self.options.versions[lacking].name());
+                report(pool, user, type_name, &rest, help).formerly_at(location)
+            };
+            missing.push(MissingType {
+                name: type_name.to_owned(),
+                existing: indices.old,
+                component: None,
+                violation,
+            });
+        }
+        missing
+    }
 }
 
 /// Returns the imports that `lacking` cannot resolve, but whose types `complete` uses.
@@ -169,24 +237,24 @@ pub fn services_of_libraries(OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileV
 /// types that were already unresolved.
 fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let pool = files.new.pool();
-    let mut users = first_users(pool);
+    let mut users = first_users(pool, |_| true);
     users.retain(|_, user| !files.new.is_excluded(pool.file(*user)));
 
     if !users.is_empty() {
-        let old_users = first_users(files.old.pool());
+        let old_users = first_users(files.old.pool(), |_| true);
         users.retain(|unknown, _| !old_users.contains_key(unknown));
     }
     users
 }
 
-fn report(
+/// Reports a type that the `existing` version declared in `old_file`.
+fn report_undeclared(
     pool: &Pool,
     user: ElementId,
     type_name: &str,
     existing: &Version,
     old_file: &str,
 ) -> FileViolation {
-    let element = pool.full_name(user);
     // An import with the wrong case may be the cause, unless `old_file` is imported successfully. The
     // type was then deleted from that file.
     let file = &pool[pool.file(user)];
@@ -196,17 +264,29 @@ fn report(
         .any(|import| *import.path == *old_file && !import.is_missing);
     let (cause, help) = match file.describe_wrong_case() {
         Some(cause) if !imports_old_file => {
-            (format!("but {cause}"), wording::FIX_THE_CASE.to_owned())
+            (format!(", but {cause}"), wording::FIX_THE_CASE.to_owned())
         }
         _ => (
-            format!("which is only declared in {}", existing.name()),
+            format!(", which is only declared in {}", existing.name()),
             format!(
                 "restore the type in `{old_file}`, fix the name or import, or add `-I DIR` if it \
                  moved to another repository"
             ),
         ),
     };
-    let message = format!("`{element}` uses `{}`, {cause}", wording::cut(type_name));
+    report(pool, user, type_name, &cause, help)
+}
+
+/// Reports that `user` has an unknown type. `rest` continues the message after the name of the type.
+fn report(
+    pool: &Pool,
+    user: ElementId,
+    type_name: &str,
+    rest: &str,
+    help: String,
+) -> FileViolation {
+    let element = pool.full_name(user);
+    let message = format!("`{element}` uses `{}`{rest}", wording::cut(type_name));
 
     let mut violation = not_compared::change(element, message, help);
     // The comparison rules can report the same problem as a type change, so use their deduplication
@@ -215,11 +295,15 @@ fn report(
     violation
 }
 
-/// Returns the first field or method in each file that uses each unknown type.
-fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
+/// Returns the first field or method in each file that uses each unknown type, skipping those for which
+/// `counts` returns `false`.
+fn first_users(
+    pool: &Pool,
+    counts: impl Fn(ElementId) -> bool,
+) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let mut users = BTreeMap::new();
     let mut record = |used: MessageId, user: ElementId| {
-        if pool.is_unknown(used) {
+        if pool.is_unknown(used) && counts(user) {
             let unknown = UnknownUse {
                 type_name: &pool[used].name,
                 file: &pool[pool.file(user)].name,

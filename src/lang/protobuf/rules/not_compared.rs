@@ -139,7 +139,7 @@ fn explain_missing(context: &Context<'_, '_>) -> (String, &'static str) {
         .collect_vec();
     let cause = match missing[..] {
         [] => "an import is missing".to_owned(),
-        _ => format!("an import is missing: {}", wording::list(&missing)),
+        _ => context.describe_missing(&missing),
     };
     let help = "check the type names and add any missing import directory with `-I DIR`";
     (cause, help)

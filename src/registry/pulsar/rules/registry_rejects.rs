@@ -33,7 +33,8 @@ pub enum RejectionReason {
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
     /// A live topic rejects the schema under its own settings, which differ from the user's profile
-    /// or strategy. The verdict is unknown if a missing import may hide that the schema is registered.
+    /// or strategy. The verdict is unknown if a missing import may hide that the schema is registered,
+    /// and for a topic's first consumer.
     TopicSettings(Strategy, Box<Rejection>, RegistryVerdict),
 }
 

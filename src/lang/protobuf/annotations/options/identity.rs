@@ -10,29 +10,50 @@ use super::definitions::{FieldDefinition, OptionDefinitions};
 use super::names::OptionPlace;
 use super::read::read_as_written;
 use crate::compiler::descriptor::options::WrittenOption;
-use crate::compiler::schema::{ElementId, Pool};
+use crate::compiler::schema::{ElementId, FileFormat, MessageId, Pool, Schema};
 use crate::model::OldNew;
 
 /// A declaration's option values, keyed by field number.
 type ValuesByNumber = BTreeMap<u32, Vec<OptionValue>>;
 
-/// Whether two versions of a declaration set the same options to the same values.
+/// What a compiler does with a member of an option that has no presence, and is set to zero.
+///
+/// Every compiler drops `masked` from `(care) = { masked: false }`. But protoc 3.21 stores
+/// `(care).masked = false`, and protoc 35 does not, so a source can stand for either result.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Zeros {
+    Kept,
+    Dropped,
+}
+
+/// Whether both versions of each declaration set the same options to the same values.
 ///
 /// Returns `false` if a missing option definition makes this impossible to determine.
-pub fn are_identical(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> bool {
-    let versions = pools.zip(declarations);
-    let written = versions.map(|(pool, id)| pool.options(id));
-    if written.old == written.new {
-        return true;
-    }
+pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>]) -> bool {
+    let pools = schemas.map(|schema| &**schema.pool());
+    // A file that the root does not import can give another option the same name or number.
+    let extensions = schemas.map(|schema| Vec::from_iter(schema.extensions()));
 
-    let values = versions.map(|(pool, id)| read_by_number(pool, id));
-    values.both().is_some_and(|values| values.old == values.new)
+    declarations.iter().all(|&ids| {
+        let written = pools.zip(ids).map(|(pool, id)| pool.options(id));
+        let have_same_values = |zeros| {
+            let old = read_by_number(pools.old, &extensions.old, ids.old, zeros);
+            old.is_some() && old == read_by_number(pools.new, &extensions.new, ids.new, zeros)
+        };
+        written.old == written.new
+            || have_same_values(Zeros::Kept)
+            || have_same_values(Zeros::Dropped)
+    })
 }
 
 /// Parses a declaration's options, keyed by field number so that source files and descriptors are
-/// comparable. Returns `None` if an option is malformed or has no definition.
-fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber> {
+/// comparable. Returns `None` if an option is malformed, or is neither known nor one of the `extensions`.
+fn read_by_number(
+    pool: &Pool,
+    extensions: &[MessageId],
+    declaration: ElementId,
+    zeros: Zeros,
+) -> Option<ValuesByNumber> {
     let options = pool.options(declaration);
     let Some(target) = options.target() else {
         // The declaration sets no options.
@@ -44,7 +65,12 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
         target,
     };
     let mut definitions = OptionDefinitions::known(target);
-    definitions.add_declared(pool, target);
+    definitions.add_among(pool, extensions, target);
+    // A descriptor is already compiled, so its zeros are among the bytes that the broker compares.
+    let zeros = match place.file().format {
+        FileFormat::Descriptor => Zeros::Kept,
+        FileFormat::Source => zeros,
+    };
 
     // Several statements or records can each set a part of the same option.
     let mut parts_by_number: BTreeMap<u32, Vec<WrittenOption<'_>>> = BTreeMap::new();
@@ -63,7 +89,7 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
         let definition = definitions.by_number(number)?;
         let written = read_as_written(&parts, Some(definition))?.into_iter();
         let kept: Vec<_> = written
-            .filter_map(|value| at_runtime(value, definition))
+            .filter_map(|value| at_runtime(value, definition, zeros))
             .collect();
         if !kept.is_empty() {
             values.insert(number, kept);
@@ -72,11 +98,15 @@ fn read_by_number(pool: &Pool, declaration: ElementId) -> Option<ValuesByNumber>
     Some(values)
 }
 
-/// Strips the parts of an option that have [source retention], as compilers do. Returns `None` if
-/// nothing is left.
+/// Strips the parts of an option that compilers do not store: those with [source retention], and possibly
+/// `zeros`. Returns `None` if the option itself has source retention. A message is stored even if it is empty.
 ///
 /// [source retention]: https://protobuf.dev/programming-guides/proto3/#option-retention
-fn at_runtime(value: OptionValue, definition: FieldDefinition<'_>) -> Option<OptionValue> {
+fn at_runtime(
+    value: OptionValue,
+    definition: FieldDefinition<'_>,
+    zeros: Zeros,
+) -> Option<OptionValue> {
     if definition.field.options().read().get("retention").word() == "RETENTION_SOURCE" {
         return None;
     }
@@ -84,22 +114,25 @@ fn at_runtime(value: OptionValue, definition: FieldDefinition<'_>) -> Option<Opt
         return Some(value);
     };
 
+    // A map entry always has its key and value.
+    let drops_zeros = zeros == Zeros::Dropped && !definition.field.is_map;
     let mut kept = Vec::new();
     for (name, value) in fields.iter().cloned() {
         let value = match message.by_name(&name) {
-            Some(field) => at_runtime(value, field),
+            Some(field) if drops_zeros && field.is_implicit(&value) => None,
+            Some(field) => at_runtime(value, field, zeros),
             None => Some(value),
         };
         kept.extend(value.map(|value| (name, value)));
     }
-    (!kept.is_empty()).then_some(OptionValue::Message(kept))
+    Some(OptionValue::Message(kept))
 }
 
 /// Resolves an option name in a source file to its field number.
-fn number_of(name: &str, place: OptionPlace<'_>, known: &OptionDefinitions<'_>) -> Option<u32> {
-    let field = match place.extension(name) {
+fn number_of(name: &str, place: OptionPlace<'_>, options: &OptionDefinitions<'_>) -> Option<u32> {
+    let field = match place.resolve(name, options.declared()) {
         Some(extension) => extension,
-        None => known.known_by_name(name)?.field,
+        None => options.known_by_name(name)?.field,
     };
     Some(field.number.cast_unsigned())
 }

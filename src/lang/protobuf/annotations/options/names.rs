@@ -56,13 +56,17 @@ pub(super) struct OptionPlace<'p> {
 }
 
 impl<'p> OptionPlace<'p> {
-    /// Resolves a name such as `(auth)` to an extension, if the schema declares it.
-    pub(super) fn extension(self, option: &'p str) -> Option<&'p Field> {
+    /// Resolves a name such as `(auth)` to one of the `extensions`.
+    pub(super) fn resolve(
+        self,
+        option: &'p str,
+        extensions: impl Iterator<Item = &'p Field>,
+    ) -> Option<&'p Field> {
         let spelling = OptionSpelling {
             written: without_parentheses(option)?,
             place: self,
         };
-        spelling.extension()
+        spelling.resolve(extensions)
     }
 
     pub(super) fn file(self) -> &'p File {
@@ -138,11 +142,15 @@ impl<'p> OptionSpelling<'p> {
     /// Returns the extension that defines the option, if the schema declares it.
     fn extension(self) -> Option<&'p Field> {
         let options = MessageDefinition::of_options(self.place.pool, self.place.target)?;
+        self.resolve(options.fields.iter().take(MAX_SEARCHED))
+    }
+
+    /// Returns the one among `extensions` that this spelling refers to.
+    fn resolve(self, extensions: impl Iterator<Item = &'p Field>) -> Option<&'p Field> {
         let scope = self.place.scope();
 
         // The innermost scope wins, which corresponds to the longest name.
-        let fields = options.fields.iter().take(MAX_SEARCHED);
-        fields
+        extensions
             .filter(|field| self.may_mean(field, &scope))
             .max_by_key(|field| field.name.len())
     }

@@ -14,6 +14,7 @@ use crate::model::{Description, OldNew, Rule};
 
 /// The highest version suffix to try in a suggested field name, such as `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
+use crate::wording;
 
 impl<'c> Context<'c, '_> {
     /// Whether an edit reported by `rule` still passes the check, and is therefore safe to suggest.
@@ -35,6 +36,14 @@ impl<'c> Context<'c, '_> {
             Some(number) => format!(", for example {number}"),
             None => String::new(),
         }
+    }
+
+    /// Says that `imports` are missing. A deployment check has no note that asks for them, so it does that here.
+    pub fn describe_missing(&self, imports: &[&str]) -> String {
+        if self.suggester.levels.needs_compared_types {
+            return wording::ask_for_imports(imports);
+        }
+        format!("an import is missing: {}", wording::list(imports))
     }
 
     /// Returns advice for allowing an intentional change that Pulsar's checker rejects.

@@ -79,6 +79,21 @@ impl<'p> OptionDefinitions<'p> {
             .extend(MessageDefinition::of_options(pool, target));
     }
 
+    /// Like [`Self::add_declared`], but only adds the options among some
+    /// [isolated extensions](Pool::isolated_extensions).
+    pub(super) fn add_among(&mut self, pool: &'p Pool, ids: &[MessageId], target: OptionTarget) {
+        for &id in ids.iter().take(MAX_SEARCHED) {
+            if is_options_message(&pool[id], target) {
+                self.declared.push(MessageDefinition::new(pool, id));
+            }
+        }
+    }
+
+    /// Returns the options that were added.
+    pub(super) fn declared(&self) -> impl Iterator<Item = &'p Field> {
+        self.declared.iter().flat_map(|message| message.fields)
+    }
+
     /// Looks up a known option by name, such as `go_package` or `(google.api.http)`.
     pub(super) fn known_by_name(&self, name: &str) -> Option<FieldDefinition<'static>> {
         self.known?.by_name(name)
@@ -187,6 +202,13 @@ impl<'p> FieldDefinition<'p> {
             return value.text() == Some(&default);
         }
         value.word() == self.usual_spelling(&default).unwrap_or(default)
+    }
+
+    /// Whether `value` is the scalar zero of a field without presence, which serializers leave out.
+    pub(super) fn is_implicit(self, value: &OptionValue) -> bool {
+        let field = self.field;
+        let is_always_stored = field.has_presence || field.is_repeated || field.is_extension();
+        !is_always_stored && (self.is_default(value) || value.text() == Some(""))
     }
 
     /// Returns the canonical spelling of a value of this field, such as the name for an enum
