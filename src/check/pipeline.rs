@@ -180,9 +180,15 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     }
     results.extend(validate::missing_history(context, &results));
     let missing_input = evaluation.missing_input.as_ref();
-    results.extend(validate::missing_types(context, missing_input, &results));
     let uncompared = validate::uncompared(context, &request, missing_input, &mut diagnostics);
-    results.extend(uncompared);
+    if evaluation.missing_types.is_empty() {
+        results.extend(uncompared);
+    } else {
+        // A field gets one finding, even if it also switched to its missing type, or an existing version
+        // declares that type.
+        validate::extend_once(&mut results, mem::take(&mut evaluation.missing_types));
+        validate::extend_once(&mut results, uncompared);
+    }
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
     let rollout = Rollout::from_results(&results);

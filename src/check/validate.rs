@@ -15,7 +15,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, MissingInput, MissingType, Origin, Rule, Version, operand,
+    MissingData, MissingInput, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
 use crate::source::Source;
@@ -195,8 +195,8 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
 /// file in an existing version. The errors in the proposed version's files go to `diagnostics` instead,
 /// except those in test and vendor files.
 ///
-/// If `missing_input` names imports or types, the check asks for them once. So the notes on one-sided imports
-/// are left out, and so are the engines' violations for the same types.
+/// If `missing_input` is about imports, the check asks for them in a note or finding of its own, so the notes
+/// on one-sided imports are left out.
 pub fn uncompared(
     context: &CheckContext<'_>,
     request: &CheckRequest,
@@ -204,25 +204,13 @@ pub fn uncompared(
     diagnostics: &mut Diagnostics,
 ) -> Vec<ComparisonResult> {
     let proposed = request.proposed;
-    let mut reported = HashSet::default();
-    let asks_for_imports = match missing_input {
-        Some(MissingInput::Types(types)) => {
-            reported.extend(types.iter().map(|missing| &missing.name));
-            true
-        }
-        // A changelog has no verdict, so it does not get the note on imports.
-        Some(MissingInput::Imports(_)) => !context.subject.is_changelog,
-        Some(MissingInput::Root) | None => false,
-    };
+    // A changelog has no verdict, so it does not ask.
+    let asks_for_imports = missing_input.is_some_and(|input| *input != MissingInput::Root)
+        && !context.subject.is_changelog;
 
     let mut results = load_time_results(context, request);
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
-        let others = validation
-            .missing_types
-            .iter()
-            .filter(|missing| !reported.contains(&missing.name));
-        results.extend(others.map(|missing| result_for(missing, proposed)));
         results.extend(validation.results);
         if !asks_for_imports {
             diagnostics.extend(validation.one_sided_imports);
@@ -260,33 +248,20 @@ pub fn uncompared(
     results
 }
 
-/// Reports the missing types that leave a deployment undecided, except at the fields that `results` already
-/// leave undecided, for example because they switched to that type.
-pub fn missing_types(
-    context: &CheckContext<'_>,
-    missing_input: Option<&MissingInput>,
-    results: &[ComparisonResult],
-) -> Vec<ComparisonResult> {
-    let Some(MissingInput::Types(types)) = missing_input else {
-        return Vec::new();
-    };
+/// Appends `more` to `results`, except for the violations of elements that are already undecided.
+pub fn extend_once(results: &mut Vec<ComparisonResult>, mut more: Vec<ComparisonResult>) {
+    let mut undecided = HashSet::default();
     let violations = results.iter().flat_map(|result| &result.violations);
-    let undecided = violations.filter(|violation| violation.is_undecided);
-    let fields: HashSet<&String> = undecided.map(|violation| &violation.element).collect();
-
-    let others = types
-        .iter()
-        .filter(|missing| !fields.contains(&missing.violation.element));
-    others
-        .map(|missing| result_for(missing, context.last()))
-        .collect()
-}
-
-fn result_for(missing: &MissingType, proposed: usize) -> ComparisonResult {
-    ComparisonResult {
-        component: missing.component,
-        ..ComparisonResult::file_level(Some(missing.existing), proposed, missing.violation.clone())
+    for violation in violations.filter(|violation| violation.is_undecided) {
+        undecided.insert(violation.element.clone());
+        undecided.extend(violation.node.element().old_name);
     }
+    for result in &mut more {
+        result
+            .violations
+            .retain(|violation| !undecided.contains(&violation.element));
+    }
+    results.append(&mut more);
 }
 
 /// Reports a change that a transitive strategy could not compare, because the clone lacks its history.

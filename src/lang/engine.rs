@@ -7,8 +7,7 @@ use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
 use crate::model::{
-    Diagnostics, Exclusions, InputError, LevelPolicy, MissingType, OldNew, SchemaSize, Strategy,
-    Version,
+    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
 };
 use crate::vfs::{FileTree, MaxSize};
 
@@ -40,9 +39,7 @@ pub trait Engine: Sync {
 #[derive(Default)]
 pub struct Validation {
     pub invalid_files: Vec<InvalidFile>,
-    /// The types that an existing version declares, and that no longer resolve.
-    pub missing_types: Vec<MissingType>,
-    /// The other violations found outside a comparison, such as a service in a missing library.
+    /// Violations found outside a comparison, such as a type that no longer resolves.
     pub results: Vec<ComparisonResult>,
     /// The notes on imports that only one of two compared versions resolves.
     pub one_sided_imports: Diagnostics,

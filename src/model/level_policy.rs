@@ -14,7 +14,7 @@ pub struct LevelPolicy {
     /// rejection.
     pub gates_deployment: bool,
     /// Whether a type from a missing import leaves the check undecided if Pulsar's broker compares it.
-    /// Unlike [`Self::gates_deployment`], this is false for a changelog against a live topic.
+    /// Unlike [`Self::gates_deployment`], this is false for a changelog, and for a Confluent subject.
     pub needs_compared_types: bool,
 }
 

@@ -50,7 +50,7 @@ pub use options::strategy::{Direction, Strategy};
 pub use origin::{Origin, Version, operand, with_slashes};
 pub use report::audit::{AuditReport, AuditResult};
 pub use report::baseline::GitBaseline;
-pub use report::check::{CheckReport, CheckResult, DeclaredNames, MissingInput, MissingType};
+pub use report::check::{CheckReport, CheckResult, DeclaredNames, MissingInput};
 pub use report::diagnostic::{Diagnostic, Diagnostics, Note};
 pub use report::incomplete::{Incomplete, IncompleteCause, MissingData};
 pub use report::input_log::InputLog;

@@ -57,6 +57,8 @@ pub struct Evaluation {
     pub verdict: RegistryVerdict,
     /// Set if the verdict is unknown for lack of an input that the user can supply.
     pub missing_input: Option<MissingInput>,
+    /// The undecided violations behind [`MissingInput::Types`].
+    pub missing_types: Vec<ComparisonResult>,
     /// The rejections that are not already part of the comparisons.
     pub rejections: Vec<ComparisonResult>,
     /// Breaks that the registry overlooks because it reuses an old version.
@@ -73,6 +75,7 @@ impl From<RegistryVerdict> for Evaluation {
         Self {
             verdict,
             missing_input: None,
+            missing_types: Vec::new(),
             rejections: Vec::new(),
             warnings: Vec::new(),
             diagnostics: Diagnostics::default(),

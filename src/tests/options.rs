@@ -258,7 +258,10 @@ const ZERO_CASES: &[&str] = &[
     "(care) = { names: [''] }",
     "(care) = { inner: {} }",
     "(care) = { inner: { masked: false } }",
-    "(care) = { limits: { key: '', value: 0 } }",
+    "(care) = { limits: {} }",
+    "(care) = { limits: { key: 'a' } }",
+    "(care) = { parts: { key: 'a' } }",
+    "(care) = { parts: { key: 'a', value: { masked: false } } }",
     "(care) = { limits: { key: '', value: 0 }, masked: false }",
     "(care) = { hint: 'for compilers' }",
 ];
@@ -278,7 +281,8 @@ fn a_source_is_the_same_as_a_descriptor_if_it_compiles_to_it() {
             message Care {{
               bool masked = 1; Tier tier = 2; bytes salt = 3; double rate = 4; optional int32 days = 5;
               oneof one {{ int32 choice = 6; }} repeated int32 steps = 7; repeated string names = 8;
-              Care inner = 9; map<string, int32> limits = 10; string hint = 11 [retention = RETENTION_SOURCE];
+              Care inner = 9; map<string, int32> limits = 10; map<string, Care> parts = 11;
+              string hint = 12 [retention = RETENTION_SOURCE];
             }}
             extend google.protobuf.MessageOptions {{ Care care = 50001; bool secret = 50002; }}"
         )

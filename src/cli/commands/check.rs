@@ -192,7 +192,7 @@ fn note_on_missing_root(report: &CheckReport) -> Option<String> {
         _ => "add `--root MESSAGE` to a check of one topic, or `root` to each subject",
     };
     let mut results = report.subjects.iter();
-    let lacks_root = results.any(|result| matches!(result.missing_input, Some(MissingInput::Root)));
+    let lacks_root = results.any(|result| result.missing_input == Some(MissingInput::Root));
     lacks_root.then(|| format!("the broker's verdict depends on the topic's message: {remedy}"))
 }
 
@@ -214,7 +214,7 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
             decisive.extend(missing.iter().filter(needs_note));
         }
         // Only the imports that the verdict depends on matter for a topic.
-        if let Some(MissingInput::Imports(_) | MissingInput::Types(_)) = result.missing_input {
+        if let Some(MissingInput::Imports(_) | MissingInput::Types) = result.missing_input {
             imports.retain(|import| !result.missing_imports.contains(import));
         }
     }

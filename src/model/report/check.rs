@@ -11,7 +11,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Component, FileViolation, Finding, InputError, Level, OldNew};
+use crate::model::{Finding, InputError, Level, OldNew};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -137,29 +137,16 @@ impl CheckResult {
 }
 
 /// An input that the verdict of Pulsar's broker depends on, but that a check does not have.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq)]
 pub enum MissingInput {
     /// The topic's message. Whole files were compared instead.
     Root,
     /// The imports that were not found, as written. They may declare a type that the root reaches, or hide
     /// that the schema is registered. Never empty.
     Imports(BTreeSet<String>),
-    /// The types from missing imports that the broker compares, in a deployment check. They become findings
-    /// instead of a note. Never empty.
-    Types(Vec<MissingType>),
-}
-
-/// A type that could not be compared, because it does not resolve.
-#[derive(Debug)]
-pub struct MissingType {
-    /// The name as written.
-    pub name: String,
-    /// The index of the existing version that the proposed one is compared with. Either may lack the type.
-    pub existing: usize,
-    /// The `KEY_VALUE` component that uses the type, if any.
-    pub component: Option<Component>,
-    /// The violation at a field or method that uses the type.
-    pub violation: FileViolation,
+    /// The types from missing imports that the broker compares, in a deployment check. They become findings,
+    /// and need no note.
+    Types,
 }
 
 /// The packages and top-level types of a version. Unchanged packages may be missing.

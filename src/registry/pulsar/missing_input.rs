@@ -15,7 +15,7 @@ use super::stored::StoredSchema;
 use super::topic::TopicHistory;
 use super::{broker_rejects, clients};
 use crate::lang::{ComparisonResult, Engines};
-use crate::model::{Checker, LineForm, MissingInput, MissingType, OldNew, Operation};
+use crate::model::{Checker, LineForm, MissingInput, OldNew, Operation};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
 use crate::registry::{ComparedVersions, RegistryVerdict};
 
@@ -42,13 +42,15 @@ pub(super) fn find(
             let needs_root = results.any(|result| changes_protobuf(engines, result));
             (needs_root && !rejects_avro).then_some(MissingInput::Root)
         }
-        ComparedVersions::Topic(topic) if topic.options().levels.needs_compared_types => {
-            let types = compared_types(topic, request);
-            (!types.is_empty()).then_some(MissingInput::Types(types))
-        }
         ComparedVersions::Topic(topic) => {
             let imports = imports_of_compared_types(topic, request);
-            (!imports.is_empty()).then_some(MissingInput::Imports(imports))
+            if imports.is_empty() {
+                None
+            } else if topic.options().levels.needs_compared_types {
+                Some(MissingInput::Types)
+            } else {
+                Some(MissingInput::Imports(imports))
+            }
         }
     }
 }
@@ -100,23 +102,8 @@ fn changes_protobuf(engines: &Engines, result: &ComparisonResult) -> bool {
     !is_unchanged && pools.is_some_and(|pools| pools.old != pools.new)
 }
 
-/// Reports the missing types in the schemas that the broker compares. It compares neither a schema that it
-/// reuses, nor two that are identical.
-fn compared_types(topic: &TopicHistory, request: &CheckRequest) -> Vec<MissingType> {
-    let mut types = Vec::new();
-    for step in topic.plan(request).steps {
-        if let (Action::Compare(_), Some(existing)) = (step.action, step.existing) {
-            let engine = &topic.engines(step.component).protobuf;
-            for mut missing in engine.missing_types_of_roots([existing, request.proposed].into()) {
-                missing.component = step.component;
-                types.push(missing);
-            }
-        }
-    }
-    types
-}
-
-/// Returns the imports that may declare the [`compared_types`].
+/// Returns the imports of the missing types in the schemas that the broker compares. It compares neither a
+/// schema that it reuses, nor two that are identical.
 fn imports_of_compared_types(topic: &TopicHistory, request: &CheckRequest) -> BTreeSet<String> {
     let mut imports = BTreeSet::new();
     for step in topic.plan(request).steps {
@@ -127,4 +114,21 @@ fn imports_of_compared_types(topic: &TopicHistory, request: &CheckRequest) -> BT
         }
     }
     imports
+}
+
+/// Reports the types that [`imports_of_compared_types`] finds the imports for.
+pub(super) fn report_types(topic: &TopicHistory, request: &CheckRequest) -> Vec<ComparisonResult> {
+    let mut results = Vec::new();
+    for step in topic.plan(request).steps {
+        if let (Action::Compare(_), Some(existing)) = (step.action, step.existing) {
+            let engine = &topic.engines(step.component).protobuf;
+            for violation in engine.missing_types_of_roots([existing, request.proposed].into()) {
+                results.push(ComparisonResult {
+                    component: step.component,
+                    ..ComparisonResult::file_level(Some(existing), request.proposed, violation)
+                });
+            }
+        }
+    }
+    results
 }

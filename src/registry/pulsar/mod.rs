@@ -33,7 +33,9 @@ use super::request::{CheckRequest, SelectedComparisons};
 use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::Mode;
-use crate::model::{Broker, Checker, Finding, Matrix, Operation, RejectedClients, Strategy};
+use crate::model::{
+    Broker, Checker, Finding, Matrix, MissingInput, Operation, RejectedClients, Strategy,
+};
 
 /// Pulsar's registry. Its checkers run as part of the comparisons.
 pub struct Pulsar {
@@ -76,6 +78,11 @@ impl Registry for Pulsar {
         };
         let has_other_strategy = request_to_broker.strategy != request.strategy;
         evaluation.missing_input = missing_input::find(versions, &request_to_broker, compared);
+        if evaluation.missing_input == Some(MissingInput::Types)
+            && let Some(topic) = versions.topic()
+        {
+            evaluation.missing_types = missing_input::report_types(topic, &request_to_broker);
+        }
         evaluation.verdict = match RegistryVerdict::from_results(&compared.results) {
             _ if evaluation.missing_input.is_some() => RegistryVerdict::Unknown,
             RegistryVerdict::Rejected if is_first_consumer(request) => RegistryVerdict::Unknown,

@@ -36,8 +36,8 @@ impl Schema {
             return false;
         }
 
-        // Pairing skips a missing import, but that can add fields to a message that both schemas have.
-        if self.count_added_fields() != other.count_added_fields() {
+        // Pairing skips a missing import, but that can extend a message that both schemas have.
+        if self.count_non_option_extensions() != other.count_non_option_extensions() {
             return false;
         }
 
@@ -51,8 +51,7 @@ impl Schema {
         pair_declarations([self, other].into()).is_some()
     }
 
-    /// Counts the extensions that are not options.
-    fn count_added_fields(&self) -> usize {
+    fn count_non_option_extensions(&self) -> usize {
         let extended_files = self
             .extensions()
             .map(|id| &self.pool()[self.pool()[id].file]);

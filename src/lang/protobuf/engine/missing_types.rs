@@ -1,4 +1,4 @@
-//! Finds types that were declared in an existing version but no longer resolve.
+//! Finds the unresolved types that leave a check undecided.
 //!
 //! An unknown type is not an error in itself, since it can come from an unavailable import. If an
 //! earlier version declared it, however, then either its file was removed or a name or import is
@@ -20,7 +20,7 @@ use crate::compiler::schema::{
 };
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
-use crate::model::{DedupKey, FileViolation, MissingType, OldNew, Property, Version};
+use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
 use crate::wording;
 
 /// A use of an unresolved type in a file.
@@ -33,12 +33,8 @@ struct UnknownUse<'a> {
 
 /// Reports each missing type once per file, at the first field or method that uses it.
 ///
-/// `files` belong to the versions at `indices`.
-pub fn find(
-    engine: &ProtobufEngine,
-    indices: OldNew<usize>,
-    files: OldNew<&FileSet>,
-) -> Vec<MissingType> {
+/// `existing` is the version that `files.old` belongs to.
+pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, FileViolation)> {
     let users = users_of_newly_unknown_types(files);
     if users.is_empty() {
         return Vec::new();
@@ -47,7 +43,7 @@ pub fn find(
     let pool = &**files.new.pool();
     let old_files = declaring_files(files);
     let old_uses = files_with_used_files(files.old.pool());
-    let mut missing = Vec::new();
+    let mut violations = Vec::new();
     for (UnknownUse { type_name, file }, user) in users {
         let mut meanings = possible_full_names(type_name, scope_of(pool, user));
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
@@ -65,70 +61,80 @@ pub fn find(
             continue;
         }
 
-        let existing = &engine.options.versions[indices.old];
-        let violation = report_undeclared(pool, user, type_name, existing, old_file)
-            .located(files.new.locate(user))
-            .affecting(engine.affected_files(indices.new, user).unwrap_or_default());
-        missing.push(MissingType {
-            name: type_name.to_owned(),
-            existing: indices.old,
-            component: None,
-            violation,
-        });
+        let violation = report_formerly_declared(pool, user, type_name, existing, old_file);
+        violations.push((user, violation.located(files.new.locate(user))));
     }
-    missing
+    violations
 }
 
 impl ProtobufEngine {
-    /// Reports the unknown types that the roots of two versions reach. A type that both lack is only
-    /// reported in the new version.
-    pub fn missing_types_of_roots(&self, indices: OldNew<usize>) -> Vec<MissingType> {
-        let mut missing = indices.map(|index| self.missing_types_of_root(index, indices));
-        let names: HashSet<&String> = missing.new.iter().map(|new| &new.name).collect();
-        missing.old.retain(|old| !names.contains(&old.name));
-        missing.new.into_iter().chain(missing.old).collect()
-    }
-
-    /// Reports the unknown types that the root reaches in `lacking`, which is one of the two `indices`. Each is
-    /// reported once per file, at the first field that the root reaches.
-    fn missing_types_of_root(&self, lacking: usize, indices: OldNew<usize>) -> Vec<MissingType> {
-        let Some(schema) = self.root_message(lacking) else {
+    /// Reports the unknown types that the roots of two versions reach. Like [`find`], it picks the first field
+    /// in each file that uses a type. A type that both versions lack is only reported in the new one.
+    pub fn missing_types_of_roots(&self, indices: OldNew<usize>) -> Vec<FileViolation> {
+        let Some(OldNew { old, new }) = self.root_messages(indices) else {
             return Vec::new();
         };
-        let imports = imports_of_unknown_types(&schema).into_iter();
-        let imports: BTreeSet<&str> = imports.map(|import| &*import.written).collect();
-        let Some(example) = imports.first() else {
-            return Vec::new();
-        };
-
-        let pool = schema.pool();
-        let reached = HashSet::from_iter(pool.reachable_types([schema.root()]));
-        let users = first_users(pool, |user| reached.contains(&pool.owner(user)));
-        let mut missing = Vec::new();
-        for (UnknownUse { type_name, .. }, user) in users {
-            let (cause, help) = match pool[pool.file(user)].describe_wrong_case() {
-                Some(cause) => (cause, wording::FIX_THE_CASE.to_owned()),
-                None => (
-                    wording::ask_for_imports(&imports),
-                    wording::add_import_root(example),
-                ),
-            };
-            let location = self.locate(lacking, user);
-            let violation = if lacking == indices.new {
-                report(pool, user, type_name, &format!(", but {cause}"), help).located(location)
-            } else {
-                let rest = format!(" in {}, but {cause}", self.options.versions[lacking].name());
-                report(pool, user, type_name, &rest, help).formerly_at(location)
-            };
-            missing.push(MissingType {
-                name: type_name.to_owned(),
-                existing: indices.old,
-                component: None,
-                violation,
-            });
+        // File names can differ between versions, and each package can have its own `Status`.
+        let package =
+            |schema: &Schema, user| schema.pool()[schema.pool().file(user)].package.clone();
+        let new_users = users_of_reached_types(&new);
+        let mut reported = HashSet::default();
+        for (unknown, &user) in &new_users {
+            reported.insert((package(&new, user), unknown.type_name));
         }
-        missing
+        let mut old_users = users_of_reached_types(&old);
+        old_users
+            .retain(|unknown, user| !reported.contains(&(package(&old, *user), unknown.type_name)));
+
+        let mut violations = Vec::new();
+        for (user, violation) in report_missing_imports(&new, new_users, "") {
+            violations.push(violation.located(self.locate(indices.new, user)));
+        }
+        let place = format!(" in {}", self.options.versions[indices.old].name());
+        for (user, violation) in report_missing_imports(&old, old_users, &place) {
+            violations.push(violation.formerly_at(self.locate(indices.old, user)));
+        }
+        violations
     }
+}
+
+/// Like [`first_users`], but only for the types that a file uses in a message that the root reaches.
+fn users_of_reached_types(schema: &Schema) -> BTreeMap<UnknownUse<'_>, ElementId> {
+    let pool = schema.pool();
+    let messages = pool.reachable_types([schema.root()]).into_iter();
+    let mut reached = HashSet::default();
+    for id in messages.filter_map(Target::message) {
+        let types = pool[id].fields.iter().map(|field| pool.used_type(field));
+        reached.extend(types.map(|used| (pool[id].file, pool.target_name(used))));
+    }
+
+    let mut users = first_users(pool);
+    users.retain(|unknown, user| reached.contains(&(pool.file(*user), Some(unknown.type_name))));
+    users
+}
+
+/// Reports each of the `users` in `schema`, and asks for its missing imports. `place` is empty for the proposed
+/// version, and otherwise names the version, as in ` in v1.proto`.
+fn report_missing_imports(
+    schema: &Schema,
+    users: BTreeMap<UnknownUse<'_>, ElementId>,
+    place: &str,
+) -> Vec<(ElementId, FileViolation)> {
+    let pool = schema.pool();
+    let imports = imports_of_unknown_types(schema).into_iter();
+    let imports: BTreeSet<&str> = imports.map(|import| &*import.written).collect();
+    let add_root = wording::add_import_root(imports.first().unwrap_or(&""));
+
+    let mut violations = Vec::new();
+    for (UnknownUse { type_name, .. }, user) in users {
+        let (cause, help) = match pool[pool.file(user)].describe_wrong_case() {
+            Some(cause) => (cause, wording::FIX_THE_CASE.to_owned()),
+            None => (wording::ask_for_imports(&imports), add_root.clone()),
+        };
+        let rest = format!("{place}, but {cause}");
+        violations.push((user, report(pool, user, type_name, &rest, help)));
+    }
+    violations
 }
 
 /// Returns the imports that `lacking` cannot resolve, but whose types `complete` uses.
@@ -237,18 +243,17 @@ pub fn services_of_libraries(OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileV
 /// types that were already unresolved.
 fn users_of_newly_unknown_types(files: OldNew<&FileSet>) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let pool = files.new.pool();
-    let mut users = first_users(pool, |_| true);
+    let mut users = first_users(pool);
     users.retain(|_, user| !files.new.is_excluded(pool.file(*user)));
 
     if !users.is_empty() {
-        let old_users = first_users(files.old.pool(), |_| true);
+        let old_users = first_users(files.old.pool());
         users.retain(|unknown, _| !old_users.contains_key(unknown));
     }
     users
 }
 
-/// Reports a type that the `existing` version declared in `old_file`.
-fn report_undeclared(
+fn report_formerly_declared(
     pool: &Pool,
     user: ElementId,
     type_name: &str,
@@ -295,15 +300,11 @@ fn report(
     violation
 }
 
-/// Returns the first field or method in each file that uses each unknown type, skipping those for which
-/// `counts` returns `false`.
-fn first_users(
-    pool: &Pool,
-    counts: impl Fn(ElementId) -> bool,
-) -> BTreeMap<UnknownUse<'_>, ElementId> {
+/// Returns the first field or method in each file that uses each unknown type.
+fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let mut users = BTreeMap::new();
     let mut record = |used: MessageId, user: ElementId| {
-        if pool.is_unknown(used) && counts(user) {
+        if pool.is_unknown(used) {
             let unknown = UnknownUse {
                 type_name: &pool[used].name,
                 file: &pool[pool.file(user)].name,

@@ -13,7 +13,7 @@ use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
 use crate::lang::protobuf::load::files::{BrokenFile, FileSet};
 use crate::lang::result::ComparisonResult;
-use crate::model::{Diagnostic, MissingType, OldNew, is_test_or_third_party, with_lf};
+use crate::model::{Diagnostic, OldNew, is_test_or_third_party, with_lf};
 use crate::wording::{self, FIX_THE_CASE};
 
 /// Implements [`Engine::validate`](crate::lang::engine::Engine::validate). An invalid source file is
@@ -32,7 +32,7 @@ pub(super) fn validate(
     };
 
     // The violation for an unresolved type already names its import.
-    if validation.missing_types.is_empty() {
+    if validation.results.is_empty() {
         validation.diagnostics.extend(note_on_wrong_case(new));
     }
 
@@ -97,7 +97,7 @@ fn validate_imports(
     proposed: usize,
 ) -> Validation {
     let mut validation = Validation {
-        missing_types: unresolved_types(engine, existing.clone(), proposed),
+        results: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
     let both_ways = |old| [(old, proposed), (proposed, old)];
@@ -169,7 +169,7 @@ fn unresolved_types(
     engine: &ProtobufEngine,
     existing: Range<usize>,
     proposed: usize,
-) -> Vec<MissingType> {
+) -> Vec<ComparisonResult> {
     let Some(new) = engine.sources(proposed) else {
         return Vec::new();
     };
@@ -177,7 +177,7 @@ fn unresolved_types(
         return Vec::new();
     }
 
-    let mut missing = Vec::new();
+    let mut results = Vec::new();
     for index in existing {
         // A schema from a registry has no source files, so use its compiled declarations.
         let stored = engine
@@ -186,10 +186,18 @@ fn unresolved_types(
         let Some(old) = engine.sources(index).or(stored.as_ref()) else {
             continue;
         };
-        let indices = OldNew::from([index, proposed]);
-        missing.extend(missing_types::find(engine, indices, OldNew { old, new }));
+        for (user, violation) in
+            missing_types::find(&engine.options.versions[index], OldNew { old, new })
+        {
+            let files = engine.affected_files(proposed, user).unwrap_or_default();
+            results.push(ComparisonResult::file_level(
+                Some(index),
+                proposed,
+                violation.affecting(files),
+            ));
+        }
     }
-    missing
+    results
 }
 
 /// Returns the names of broken sources that are in a test or third-party directory and are not

@@ -3,7 +3,9 @@
 //! This is stricter than `compare`. It also considers options that are explicitly set to their
 //! default, and custom options when one version is a source file and the other a descriptor.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
+
+use itertools::Itertools;
 
 use super::OptionValue;
 use super::definitions::{FieldDefinition, OptionDefinitions};
@@ -32,7 +34,10 @@ enum Zeros {
 pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>]) -> bool {
     let pools = schemas.map(|schema| &**schema.pool());
     // A file that the root does not import can give another option the same name or number.
-    let extensions = schemas.map(|schema| Vec::from_iter(schema.extensions()));
+    let extensions = schemas.map(|schema| {
+        let extended_message = |&id: &MessageId| &*schema.pool()[id].name;
+        schema.extensions().into_group_map_by(extended_message)
+    });
 
     declarations.iter().all(|&ids| {
         let written = pools.zip(ids).map(|(pool, id)| pool.options(id));
@@ -47,10 +52,11 @@ pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>
 }
 
 /// Parses a declaration's options, keyed by field number so that source files and descriptors are
-/// comparable. Returns `None` if an option is malformed, or is neither known nor one of the `extensions`.
+/// comparable. Returns `None` if an option is malformed, or is neither known nor one of the `extensions`,
+/// which are keyed by the message that they extend.
 fn read_by_number(
     pool: &Pool,
-    extensions: &[MessageId],
+    extensions: &HashMap<&str, Vec<MessageId>>,
     declaration: ElementId,
     zeros: Zeros,
 ) -> Option<ValuesByNumber> {
@@ -65,7 +71,10 @@ fn read_by_number(
         target,
     };
     let mut definitions = OptionDefinitions::known(target);
-    definitions.add_among(pool, extensions, target);
+    if let Some(ids) = extensions.get(&*format!("google.protobuf.{}Options", <&str>::from(target)))
+    {
+        definitions.add_extensions(pool, ids);
+    }
     // A descriptor is already compiled, so its zeros are among the bytes that the broker compares.
     let zeros = match place.file().format {
         FileFormat::Descriptor => Zeros::Kept,
@@ -114,18 +123,31 @@ fn at_runtime(
         return Some(value);
     };
 
-    // A map entry always has its key and value.
-    let drops_zeros = zeros == Zeros::Dropped && !definition.field.is_map;
     let mut kept = Vec::new();
     for (name, value) in fields.iter().cloned() {
         let value = match message.by_name(&name) {
-            Some(field) if drops_zeros && field.is_implicit(&value) => None,
-            Some(field) => at_runtime(value, field, zeros),
+            Some(member) => at_runtime(value, member, zeros)
+                .filter(|value| !is_implied(value, member, definition, zeros)),
             None => Some(value),
         };
         kept.extend(value.map(|value| (name, value)));
     }
     Some(OptionValue::Message(kept))
+}
+
+/// Whether setting a `member` of `parent` to `value` gives the same bytes as leaving it out.
+fn is_implied(
+    value: &OptionValue,
+    member: FieldDefinition<'_>,
+    parent: FieldDefinition<'_>,
+    zeros: Zeros,
+) -> bool {
+    // Compilers complete a map entry, so `{ key: "a" }` is stored as `{ key: "a", value: {} }`.
+    if parent.field.is_map {
+        return member.is_zero(value) || !value.is_set();
+    }
+    let has_presence = member.field.has_presence || member.field.is_extension();
+    zeros == Zeros::Dropped && !has_presence && member.is_zero(value)
 }
 
 /// Resolves an option name in a source file to its field number.

@@ -11,10 +11,10 @@ use crate::compiler::descriptor::{Kind, default_json_name};
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::protobuf::compare::matching::{Member, Members, without_name_of};
 use crate::model::{Description, OldNew, Rule};
+use crate::wording;
 
 /// The highest version suffix to try in a suggested field name, such as `id_v3`.
 const MAX_NAME_VERSION: usize = 20;
-use crate::wording;
 
 impl<'c> Context<'c, '_> {
     /// Whether an edit reported by `rule` still passes the check, and is therefore safe to suggest.

@@ -79,13 +79,10 @@ impl<'p> OptionDefinitions<'p> {
             .extend(MessageDefinition::of_options(pool, target));
     }
 
-    /// Like [`Self::add_declared`], but only adds the options among some
-    /// [isolated extensions](Pool::isolated_extensions).
-    pub(super) fn add_among(&mut self, pool: &'p Pool, ids: &[MessageId], target: OptionTarget) {
+    /// Adds the options that some [isolated extensions](Pool::isolated_extensions) define.
+    pub(super) fn add_extensions(&mut self, pool: &'p Pool, ids: &[MessageId]) {
         for &id in ids.iter().take(MAX_SEARCHED) {
-            if is_options_message(&pool[id], target) {
-                self.declared.push(MessageDefinition::new(pool, id));
-            }
+            self.declared.push(MessageDefinition::new(pool, id));
         }
     }
 
@@ -204,11 +201,9 @@ impl<'p> FieldDefinition<'p> {
         value.word() == self.usual_spelling(&default).unwrap_or(default)
     }
 
-    /// Whether `value` is the scalar zero of a field without presence, which serializers leave out.
-    pub(super) fn is_implicit(self, value: &OptionValue) -> bool {
-        let field = self.field;
-        let is_always_stored = field.has_presence || field.is_repeated || field.is_extension();
-        !is_always_stored && (self.is_default(value) || value.text() == Some(""))
+    /// Whether `value` is the zero of this scalar field, such as `false`, `""` or the first enum value.
+    pub(super) fn is_zero(self, value: &OptionValue) -> bool {
+        !self.field.is_repeated && (self.is_default(value) || value.text() == Some(""))
     }
 
     /// Returns the canonical spelling of a value of this field, such as the name for an enum
