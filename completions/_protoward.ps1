@@ -13,7 +13,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             if ($element -isnot [StringConstantExpressionAst] -or
                 $element.StringConstantType -ne [StringConstantType]::BareWord -or
                 $element.Value.StartsWith('-') -or
-                $element.Value -eq $wordToComplete) {
+                $element.Value -eq $wordToComplete -or ($i -gt 1 -and $wordToComplete -like '-*')) {
                 break
         }
         $element.Value

@@ -15,6 +15,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             break
         }
         set command = $command';'$word
+        break
     }
     var completions = [
         &'protoward'= {

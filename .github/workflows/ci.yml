@@ -33,6 +33,8 @@ jobs:
         with:
           key: ${{ matrix.stage }}
           save-if: ${{ github.ref == 'refs/heads/main' }}
+      - if: matrix.stage == 'tools'
+        run: sudo apt-get update -qq && sudo apt-get install -qq --no-install-recommends zsh fish
       - run: .ci/run "$STAGE"
         shell: bash
         env:

@@ -349,7 +349,8 @@ impl Sandbox {
         Ok(())
     }
 
-    /// Runs each suggested command. A usage error is the only failure that has no location.
+    /// Runs each suggested command, and fails if it crashes or is a usage error, which is the only error that has
+    /// no location.
     fn follow_suggestions(&self, run: &Run, output: &Output) -> Result {
         for args in suggested_commands(&printed_text(output)) {
             let follow = || {
@@ -364,13 +365,17 @@ impl Sandbox {
                 follow()?
             };
             let text = printed_text(&output);
-            if output.status.code() == Some(2) && output.stdout.is_empty() && !text.contains("-->")
-            {
-                fail!(
-                    "the suggested `protoward {}` is a usage error: {text}",
-                    args.join(" ")
-                );
-            }
+            let problem = match output.status.code() {
+                Some(2) if output.stdout.is_empty() && !text.contains("-->") => "is a usage error",
+                Some(0..=3) => continue,
+                // A panic exits with 101, and a signal leaves no exit code.
+                _ => "crashes",
+            };
+            let command = args.join(" ");
+            fail!(
+                "the suggested `protoward {command}` {problem} ({}): {text}",
+                output.status
+            );
         }
         self.take_requests();
         Ok(())

@@ -124,7 +124,8 @@ pub struct CheckArgs {
     ///
     /// Old breaks against these versions count too. Without this option, only the breaks that the
     /// branch adds do. Commits and tags never have a registry's verdict.
-    #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
+    // `FilePath` also completes directories. With `AnyPath`, bash omits their slash, and splits names at spaces.
+    #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::FilePath)]
     pub against: Vec<Source>,
 
     /// Check staged files instead of the working tree.

@@ -2,21 +2,48 @@
 
 use std::fmt::Write as _;
 
+use anyhow::ensure;
 use clap::{Command, CommandFactory};
 use clap_complete::Shell;
 
 use crate::cli::args::Cli;
 
+/// Returns clap's script for `shell`, with our corrections. `.ci/test-completions` tries three of them.
 pub fn script(shell: Shell) -> anyhow::Result<String> {
     let mut program = Cli::command();
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut program, "protoward", &mut script);
 
-    let mut script = String::from_utf8(script)?;
-    if shell == Shell::Fish {
-        script += &positional_values_for_fish(&program);
+    let script = String::from_utf8(script)?;
+    match shell {
+        Shell::Fish => Ok(script + &positional_values_for_fish(&program)),
+        // With two colons, zsh takes every word after the first path for another path, even `--aga`.
+        Shell::Zsh => correct(&script, "\n'*::", "\n'*:"),
+        // These two join all words before the first option into the name of a subcommand, so they look for the
+        // options of `check;order.proto`. PowerShell completes files if it finds none, so only options are corrected.
+        Shell::PowerShell => correct(
+            &script,
+            "$element.Value -eq $wordToComplete)",
+            "$element.Value -eq $wordToComplete -or ($i -gt 1 -and $wordToComplete -like '-*'))",
+        ),
+        Shell::Elvish => correct(
+            &script,
+            "$command';'$word\n",
+            "$command';'$word\n        break\n",
+        ),
+        _ => Ok(script),
     }
-    Ok(script)
+}
+
+/// Replaces each `generated` text in `script`. Fails if there is none, so that an upgrade of clap cannot undo a
+/// correction unnoticed.
+fn correct(script: &str, generated: &str, corrected: &str) -> anyhow::Result<String> {
+    ensure!(
+        script.contains(generated),
+        "this build's version of clap generates an unexpected script: use the one in the repository's \
+         `completions` directory, or install with `--locked`"
+    );
+    Ok(script.replace(generated, corrected))
 }
 
 /// clap's script for fish only offers the values of options.
