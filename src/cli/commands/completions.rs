@@ -8,7 +8,7 @@ use clap_complete::Shell;
 
 use crate::cli::args::Cli;
 
-/// Returns clap's script for `shell`, with our corrections. `.ci/test-completions` tries three of them.
+/// Returns clap's script for `shell`, with our corrections. No test presses Tab in PowerShell or Elvish.
 pub fn script(shell: Shell) -> anyhow::Result<String> {
     let mut program = Cli::command();
     let mut script = Vec::new();
@@ -19,8 +19,9 @@ pub fn script(shell: Shell) -> anyhow::Result<String> {
         Shell::Fish => Ok(script + &positional_values_for_fish(&program)),
         // With two colons, zsh takes every word after the first path for another path, even `--aga`.
         Shell::Zsh => correct(&script, "\n'*::", "\n'*:"),
-        // These two join all words before the first option into the name of a subcommand, so they look for the
-        // options of `check;order.proto`. PowerShell completes files if it finds none, so only options are corrected.
+        // These two take every word before the first option for a nested subcommand, as in `check;order.proto`,
+        // but only the first word selects ours. In PowerShell, the failed lookup is what completes file names, so
+        // it stays unless an option is being typed.
         Shell::PowerShell => correct(
             &script,
             "$element.Value -eq $wordToComplete)",

@@ -9,6 +9,7 @@ import pathlib
 import pty
 import re
 import select
+import signal
 import tempfile
 import time
 import unittest
@@ -38,7 +39,7 @@ LINES = {
 
 # Stands in for the program, and prints each argument in brackets.
 STUB = "#!/bin/sh\nprintf '[[%s]]' \"$@\"\necho ' finished'\n"
-# Keys that arrive before the next prompt would bypass the line editor.
+# Includes the next prompt, because a Tab that arrives before it would bypass the line editor.
 FINISHED = re.compile(r"((?:\[\[.*?\]\])+) finished.*ready>", re.DOTALL)
 TIMEOUT_SECONDS = 30
 
@@ -51,7 +52,10 @@ def enter(terminal, keys):
     while not (finished := FINISHED.search(screen)):
         if not select.select([terminal], [], [], max(0, deadline - time.monotonic()))[0]:
             raise TimeoutError(f"{keys!r} did not finish: {screen!r}")
-        screen += os.read(terminal, 4096).decode(errors="replace")
+        try:
+            screen += os.read(terminal, 4096).decode(errors="replace")
+        except OSError as error:
+            raise EOFError(f"the shell ended after {keys!r}: {screen!r}") from error
     return re.findall(r"\[\[(.*?)\]\]", finished[1])
 
 
@@ -98,9 +102,10 @@ class Completions(unittest.TestCase):
                 os.execvpe(shell[0], shell, environment)
             finally:
                 os._exit(127)
-        # Cleanups run in reverse order, and closing the terminal ends the shell.
-        self.addCleanup(os.waitpid, child, 0)
+        # Cleanups run in reverse order.
         self.addCleanup(os.close, terminal)
+        self.addCleanup(os.waitpid, child, 0)
+        self.addCleanup(os.kill, child, signal.SIGKILL)
         return terminal
 
 
