@@ -187,14 +187,34 @@ class Pulsar(Case):
         source = 'syntax = "proto2"; package shop; import "tones/tone.proto"; message Order { optional int32 id = 1; optional tones.Tone tone = 2; }'
         files = {"order.proto": source}
         servers.create_topic(self.broker, "shop/prod/toned", [native(WITHOUT_TONE)], "FULL")
-        self.check(files, "pulsar:shop/prod/toned", 0, '"registry_accepts": null')
-        self.check(files, "pulsar:shop/prod/toned", 0, "imports that were not found: `tones/tone.proto`")
+        self.check(files, "pulsar:shop/prod/toned", 3, '"registry_accepts": null')
+        self.check(files, "pulsar:shop/prod/toned", 3, "the import root of `tones/tone.proto`")
 
         files["tones/tone.proto"] = 'syntax = "proto3"; package tones; enum Tone { PALE = 0; }'
         self.check(files, "pulsar:shop/prod/toned", 3, '"registry_accepts": false')
         with self.assertRaises(urllib.error.HTTPError) as rejection:
             self.broker.call("POST", "/schemas/shop/prod/toned/schema", native(WITH_TONE) | {"properties": {}})
         self.assertIn("UNSUPPORTED_FEATURE", rejection.exception.read().decode())
+
+    def test_custom_options_are_part_of_a_registered_version(self):
+        def files(care, more=""):
+            declarations = f"message Care {{ bool masked = 1; }} extend google.protobuf.FieldOptions {{ Care care = 50001; {more} }}"
+            return {
+                "order.proto": proto(f"message Order {{ int32 id = 1 {care}; }}", 'import "marks/mark.proto";'),
+                "marks/mark.proto": proto(declarations, 'import "google/protobuf/descriptor.proto";'),
+            }
+
+        client, topic = self.connect(), "persistent://shop/manual/cared"
+        servers.create_topic(self.broker, "shop/manual/cared", [compiled(files("[(care) = {}]"))], "FULL")
+        produce = lambda schema: client.create_producer(topic, schema=schema)
+        for proposal, is_new in [
+            (files("[(care) = { masked: false }]"), False),
+            (files(""), True),
+            (files("[(care) = {}]", "string owner = 50002;"), True),
+        ]:
+            with self.subTest(proposal):
+                self.assertEqual(is_refused(produce, compiled(proposal)), is_new)
+                self.check(proposal, topic, int(is_new), "REGISTRY_REJECTS" if is_new else "already registered")
 
     def test_a_missing_import_hides_a_registered_version(self):
         client = self.connect()
