@@ -24,7 +24,7 @@ use crate::wording::simple_name;
 type ExtensionsByFile = HashMap<FileId, Vec<ElementId>>;
 
 impl Schema {
-    /// Whether both schemas have the same root and the same declarations, including imports.
+    /// Whether this stored schema and `other` have the same root and the same declarations, including imports.
     ///
     /// All options are compared, including file options. Type visibility and the order of extensions are
     /// ignored, as are file names, which depend on where the compiler was run. Returns `false` if one of the

@@ -12,23 +12,58 @@ use super::definitions::{FieldDefinition, OptionDefinitions};
 use super::names::OptionPlace;
 use super::read::read_as_written;
 use crate::compiler::descriptor::options::WrittenOption;
-use crate::compiler::schema::{ElementId, FileFormat, MessageId, Pool, Schema};
+use crate::compiler::schema::{ElementId, File, FileFormat, MessageId, Pool, Schema};
 use crate::model::OldNew;
 
 /// A declaration's option values, keyed by field number.
 type ValuesByNumber = BTreeMap<u32, Vec<OptionValue>>;
 
 /// What a compiler does with a member of an option that has no presence, and is set to zero.
-///
-/// Every compiler drops `masked` from `(care) = { masked: false }`. But protoc 3.21 stores
-/// `(care).masked = false`, and protoc 35 does not, so a source can stand for either result.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Zeros {
     Kept,
+    /// Like protoc 3.21, which drops `masked` from `(care) = { masked: false }`, but stores
+    /// `(care).masked = false`.
+    DroppedFromLiterals,
+    /// Like protoc 23 and later, and buf.
     Dropped,
 }
 
-/// Whether both versions of each declaration set the same options to the same values.
+impl Zeros {
+    /// Returns the zeros that the compiler of a `stored` schema can be trusted to drop.
+    ///
+    /// The only clue is the schema's copy of `descriptor.proto`. A client sends that of its runtime, which can be
+    /// newer than its compiler. So this asks for a message from release 27, which no 3.x runtime has.
+    fn dropped_by_compiler_of(stored: &Pool) -> Self {
+        const RECENT: &str = "google.protobuf.FieldOptions.FeatureSupport";
+        let is_compiled = |file: &File| file.format == FileFormat::Descriptor && !file.is_bundled;
+        let mut messages = stored.messages.iter();
+        match messages.find(|message| &*message.name == RECENT) {
+            Some(message) if is_compiled(&stored[message.file]) => Self::Dropped,
+            _ => Self::DroppedFromLiterals,
+        }
+    }
+
+    /// Returns `Kept` or `Dropped` for the option that consists of `parts`.
+    fn in_option(self, parts: &[WrittenOption<'_>]) -> Self {
+        let is_dropped = |part: &WrittenOption<'_>| match (self, part) {
+            (Self::Dropped, WrittenOption::Text { .. }) => true,
+            (Self::DroppedFromLiterals, WrittenOption::Text { rest, .. }) => {
+                rest.trim_ascii_start().starts_with(b"=")
+            }
+            // A descriptor is already compiled, so its zeros are among the bytes that the broker compares.
+            _ => false,
+        };
+        if parts.iter().all(is_dropped) {
+            Self::Dropped
+        } else {
+            Self::Kept
+        }
+    }
+}
+
+/// Whether both versions of each declaration set the same options to the same values. The old schema is the
+/// stored one.
 ///
 /// Returns `false` if a missing option definition makes this impossible to determine.
 pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>]) -> bool {
@@ -38,6 +73,7 @@ pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>
         let extended_message = |&id: &MessageId| &*schema.pool()[id].name;
         schema.extensions().into_group_map_by(extended_message)
     });
+    let dropped = Zeros::dropped_by_compiler_of(pools.old);
 
     declarations.iter().all(|&ids| {
         let written = pools.zip(ids).map(|(pool, id)| pool.options(id));
@@ -45,9 +81,7 @@ pub fn are_identical(schemas: OldNew<&Schema>, declarations: &[OldNew<ElementId>
             let old = read_by_number(pools.old, &extensions.old, ids.old, zeros);
             old.is_some() && old == read_by_number(pools.new, &extensions.new, ids.new, zeros)
         };
-        written.old == written.new
-            || have_same_values(Zeros::Kept)
-            || have_same_values(Zeros::Dropped)
+        written.old == written.new || have_same_values(Zeros::Kept) || have_same_values(dropped)
     })
 }
 
@@ -75,11 +109,6 @@ fn read_by_number(
     {
         definitions.add_extensions(pool, ids);
     }
-    // A descriptor is already compiled, so its zeros are among the bytes that the broker compares.
-    let zeros = match place.file().format {
-        FileFormat::Descriptor => Zeros::Kept,
-        FileFormat::Source => zeros,
-    };
 
     // Several statements or records can each set a part of the same option.
     let mut parts_by_number: BTreeMap<u32, Vec<WrittenOption<'_>>> = BTreeMap::new();
@@ -96,6 +125,7 @@ fn read_by_number(
     let mut values = ValuesByNumber::new();
     for (number, parts) in parts_by_number {
         let definition = definitions.by_number(number)?;
+        let zeros = zeros.in_option(&parts);
         let written = read_as_written(&parts, Some(definition))?.into_iter();
         let kept: Vec<_> = written
             .filter_map(|value| at_runtime(value, definition, zeros))
