@@ -3,6 +3,9 @@
 //! Inputs can contain arbitrarily many names of any length. Messages that quote them use these
 //! functions to stay short.
 
+use std::collections::BTreeSet;
+use std::fmt::Display;
+
 use sha2::{Digest as _, Sha256};
 
 /// Returns the name closest to `wanted`, if it is similar enough to suggest. The first name wins
@@ -87,10 +90,15 @@ pub fn ask_for_imports(imports: impl IntoIterator<Item = impl AsRef<str>>) -> St
     format!("an import is missing: pass the import root of {names} with `-I DIR`")
 }
 
-/// The help for a missing `import`. It shows the path, because users tend to pass the file's own directory.
-pub fn add_import_root(import: &str) -> String {
-    let path = list([format!("DIR/{import}")]);
-    format!("add `-I DIR`, where {path} is the imported file")
+/// The help for missing `imports`. It shows their paths, because users tend to pass a file's own directory.
+///
+/// It names them all, because nothing tells which of them declares a missing type.
+pub fn add_import_roots(imports: &BTreeSet<impl Display>) -> String {
+    let paths = list(imports.iter().map(|import| format!("DIR/{import}")));
+    match imports.len() {
+        1 => format!("add `-I DIR`, where {paths} is the imported file"),
+        _ => format!("add `-I DIR` for each import root, where {paths} are the imported files"),
+    }
 }
 
 /// The number of names that [`list`] shows.

@@ -4,8 +4,8 @@
 //! each version in turn.
 
 use std::cmp::Reverse;
+use std::mem;
 use std::sync::Arc;
-use std::{mem, slice};
 
 use super::allowed_paths::AllowedPaths;
 use super::audit::{Audit, ReportedRejections, accept_command, rejected_clients};
@@ -22,7 +22,7 @@ use crate::model::{
     ErrorKind, Finding, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict, Version,
 };
 use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
-use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
+use crate::source::{BranchChanges, Loaded, Plan, Source, SubjectPlan};
 use crate::{parallel, source};
 
 /// Maximum findings per version. More would not be useful, and malicious input could exhaust
@@ -33,8 +33,7 @@ const MAX_FINDINGS: usize = 20_000;
 ///
 /// Never fails. Inputs that cannot be loaded become errors in the report, and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    let plan = plan(slice::from_ref(subject), BranchChanges::default());
-    execute(&plan, 0, subject)
+    execute(&plan_alone(subject, Mode::Check), 0, subject)
 }
 
 /// Decides what the checks of `subjects` compare.
@@ -50,7 +49,7 @@ pub fn plan(subjects: &[Subject], branch: BranchChanges) -> Plan {
 
 /// Checks `subject`, which is at `index` in `plan`.
 pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
-    let mut loaded = source::load(plan, index, subject.load_options(), Mode::Check);
+    let (ref subject, mut loaded) = load(plan, index, subject, Mode::Check);
     let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
@@ -93,12 +92,8 @@ pub fn audit(subject: &Subject) -> AuditReport {
 
 /// Like [`audit`], but counts the compared pairs of each history in `progress`.
 pub fn audit_with_progress(subject: &Subject, progress: &Progress) -> AuditReport {
-    let subject_plan = SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options());
-    let plan = Plan {
-        subjects: vec![subject_plan],
-        branch: BranchChanges::default(),
-    };
-    let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
+    let (ref subject, mut loaded) =
+        load(&plan_alone(subject, Mode::Audit), 0, subject, Mode::Audit);
     let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     let histories = run(
         subject,
@@ -116,6 +111,43 @@ pub fn audit_with_progress(subject: &Subject, progress: &Progress) -> AuditRepor
             files: loaded.files,
         },
     }
+}
+
+/// Plans a run whose only subject is `subject`.
+fn plan_alone(subject: &Subject, mode: Mode) -> Plan {
+    let subject_plan = match mode {
+        Mode::Check => SubjectPlan::for_check(subject.checked_inputs(), subject.load_options()),
+        Mode::Audit => SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options()),
+    };
+    Plan {
+        subjects: vec![subject_plan],
+        branch: BranchChanges::default(),
+    }
+}
+
+/// Loads `subject`, which is at `index` in `plan`. Also returns the subject for the remaining stages, which has no
+/// roots if the versions turn out not to [need](Subject::has_unneeded_roots) them.
+///
+/// Such a subject is planned and loaded again, because a plan with roots leaves things out: it does not look for a
+/// record that moved to another file, and skips the other histories of a directory. The breaks there would pass.
+/// Neither applies to a registry or a pipe, which are only read once.
+fn load(plan: &Plan, index: usize, subject: &Subject, mode: Mode) -> (Subject, Loaded) {
+    let mut subject = subject.clone();
+    let mut loaded = source::load(plan, index, subject.load_options(), mode);
+    let is_unneeded = |history| subject.has_unneeded_roots(history);
+    if loaded.histories.is_empty() || !loaded.histories.iter().all(is_unneeded) {
+        return (subject, loaded);
+    }
+
+    subject.roots.clear();
+    if subject.inputs.live().is_none() && !subject.inputs.sources().any(Source::is_stream) {
+        loaded = Loaded {
+            // Only the run's plan knows the branch and the other subjects.
+            uncompared_files: loaded.uncompared_files,
+            ..source::load(&plan_alone(&subject, mode), 0, subject.load_options(), mode)
+        };
+    }
+    (subject, loaded)
 }
 
 fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPaths {

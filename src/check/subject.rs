@@ -2,7 +2,7 @@
 //!
 //! The command line and the settings file are both converted to subjects.
 
-use crate::history::RootOptions;
+use crate::history::{History, LoadedVersion, RootOptions};
 use crate::model::{AllowEntry, Broker, Direction, Level, LevelPolicy, Profile, Rule, Strategy};
 use crate::source::{Extent, Inputs, LoadOptions, Source};
 
@@ -18,6 +18,9 @@ pub struct Subject {
     /// Restricts the comparison to these messages and the types they use. If empty, all messages
     /// and services are compared.
     pub roots: Vec<String>,
+    /// Whether this is an audit that only inherits its `roots` from the settings, where they describe the
+    /// proposed schema. A topic may still hold another one, so they do not apply to versions that Pulsar stored.
+    pub(crate) inherits_roots: bool,
     /// The compatibility strategy. Defaults to the live registry's strategy, if any, and otherwise
     /// to [the profile's default](Profile::default_strategy).
     pub strategy: Option<Strategy>,
@@ -154,6 +157,16 @@ impl Subject {
             is_changelog: self.is_changelog,
             find_rule: Rule::named,
         }
+    }
+
+    /// Whether there are roots, but `history` is to be compared without them, because each version has its own.
+    pub(super) fn has_unneeded_roots(&self, history: &History) -> bool {
+        let is_stored = |input: &LoadedVersion| input.stored().is_some();
+        let is_known = |root| self.root_options(root).is_already_known(history);
+        if self.inherits_roots && history.versions.iter().all(is_stored) {
+            return !self.roots.is_empty();
+        }
+        self.roots_or_none().into_iter().all(is_known)
     }
 
     /// Returns the root for each result, or a single `None` if no roots are given.

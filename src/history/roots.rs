@@ -16,6 +16,7 @@ use crate::model::rules::file_skipped;
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
 use crate::registry::{ComparedVersions, Locator, TopicHistory};
+use crate::wording::simple_name;
 
 /// A version as a topic would store it, or its errors.
 type StoredOrErrors = Result<StoredSchema, Vec<InputError>>;
@@ -103,6 +104,19 @@ impl RootOptions<'_> {
         let has_own_root =
             |input: &LoadedVersion| input.has_implicit_root() && !input.is_avro_collection();
         self.name.is_some() && history.full_versions().iter().all(has_own_root)
+    }
+
+    /// Whether the root is [redundant](Self::is_redundant), and is the last version's own, with or without its
+    /// package.
+    ///
+    /// A name that only an older version has, or that fits two roots, does not count. If `Load` now wraps the
+    /// former root `Sack`, then `--root Sack` asks about a record that a comparison of the two roots can miss.
+    pub fn is_already_known(self, history: &History) -> bool {
+        let inputs = history.full_versions();
+        let is_named = |root: &String| [root, simple_name(root)].map(Some).contains(&self.name);
+        let named = inputs.iter().filter_map(only_root).filter(is_named);
+        let last = inputs.last().and_then(only_root);
+        self.is_redundant(history) && last.is_some_and(|last| named.unique().eq([last]))
     }
 
     /// Prepares `history` for comparison: as the schemas of a Pulsar topic, each with one root, if the

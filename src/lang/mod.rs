@@ -338,6 +338,14 @@ impl Engines {
         Language::all().map(|language| self.get(language))
     }
 
+    /// Whether a version was loaded, and has no errors outside its test and vendor files.
+    pub fn is_valid(&self, index: usize) -> bool {
+        let mut invalid = self
+            .all()
+            .flat_map(|engine| engine.validate(0..0, index).invalid_files);
+        self.versions[index].is_some() && invalid.all(|file| file.is_test_only)
+    }
+
     /// Returns the languages in which to compare two versions.
     ///
     /// # Errors

@@ -131,6 +131,7 @@ impl Selection {
             .unwrap_or(&no_settings);
         let revision = None;
         let mut subject = self.build_subject(settings, revision, history)?;
+        subject.inherits_roots = self.command_line.root.is_empty();
 
         if let Some(strategy) = subject.strategy
             && strategy.directions().is_empty()

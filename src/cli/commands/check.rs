@@ -220,9 +220,9 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
     }
 
     let mut notes = Vec::new();
-    if let Some(first) = decisive.first() {
+    if !decisive.is_empty() {
         let names = wording::list(&decisive);
-        let remedy = wording::add_import_root(first);
+        let remedy = wording::add_import_roots(&decisive);
         notes.push(format!(
             "the broker's verdict depends on imports that were not found: {names}; {remedy}"
         ));

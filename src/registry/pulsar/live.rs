@@ -3,7 +3,7 @@
 use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
 use super::{Pulsar, clients, is_first_consumer, missing_input};
-use crate::lang::ComparisonResult;
+use crate::lang::{ComparisonResult, Engines};
 use crate::model::{Operation, Profile, Strategy};
 use crate::registry::request::{CheckRequest, SelectedComparisons};
 use crate::registry::verdict::{Evaluation, RegistryVerdict};
@@ -56,15 +56,15 @@ impl LiveTopic {
         };
 
         // A topic with no versions has no root message, so whole files were checked.
+        let strategy = self.strategy.unwrap_or(request.strategy);
         let Some(topic) = versions.topic() else {
-            let is_producer = request.broker.operation == Some(Operation::Register);
-            return (is_producer && request.broker.no_auto_update).then(|| Evaluation {
-                rejections: results_for(RejectionReason::NoAutoUpdate),
-                ..RegistryVerdict::Rejected.into()
+            let (reason, verdict) = rejection_of_any_root(versions.engines(), request, strategy)?;
+            return Some(Evaluation {
+                rejections: results_for(reason),
+                ..verdict.into()
             });
         };
 
-        let strategy = self.strategy.unwrap_or(request.strategy);
         if strategy == request.strategy && versions.options().levels.profile.mirrors_broker() {
             return None;
         }
@@ -89,5 +89,31 @@ impl LiveTopic {
             assumes_pip_246,
             ..verdict.into()
         })
+    }
+}
+
+/// Returns why a topic without a schema rejects the client of `request`, whichever message that uses, and whether
+/// that is certain (contract, section 8). `strategy` is the topic's.
+///
+/// As with a root, a consumer also fails if only the user's strategy rejects it.
+fn rejection_of_any_root(
+    engines: &Engines,
+    request: &CheckRequest,
+    strategy: Strategy,
+) -> Option<(RejectionReason, RegistryVerdict)> {
+    match request.broker.operation? {
+        Operation::Register if request.broker.no_auto_update => {
+            Some((RejectionReason::NoAutoUpdate, RegistryVerdict::Rejected))
+        }
+        Operation::Consume if request.existing.is_empty() && engines.is_valid(request.proposed) => {
+            let verdict = match (strategy, request.strategy) {
+                (Strategy::AlwaysCompatible, Strategy::AlwaysCompatible) => return None,
+                (Strategy::AlwaysCompatible, _) => RegistryVerdict::Unknown,
+                _ if is_first_consumer(request) => RegistryVerdict::Unknown,
+                _ => RegistryVerdict::Rejected,
+            };
+            Some((RejectionReason::NoSchema, verdict))
+        }
+        _ => None,
     }
 }

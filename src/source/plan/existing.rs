@@ -172,7 +172,7 @@ impl BaselinePlanner<'_> {
             return Ok(());
         }
         if let Some(latest) = snapshots.last() {
-            self.explain_baseline(revision, path, &tracked, latest)?;
+            self.explain_baseline(source, revision, path, &tracked, latest)?;
         }
         self.add_commits(source, &tracked, &snapshots)?;
 
@@ -226,9 +226,10 @@ impl BaselinePlanner<'_> {
     }
 
     /// Tells the user where `revision` may not be the baseline that they expect: if it is the checked commit
-    /// itself or, without a `path`, a merge base or a branch that has moved ahead.
+    /// itself, a branch that has moved ahead or, without a `path`, a merge base.
     fn explain_baseline(
         &mut self,
+        source: &Source,
         revision: &Revision,
         path: Option<&GitPath>,
         tracked: &TrackedPath,
@@ -238,37 +239,53 @@ impl BaselinePlanner<'_> {
             return Ok(());
         };
         let note = self.note_on_checked_commit(proposed, revision, tracked, latest);
+        let hinted = self.hint_if_behind(proposed, source, path, latest);
         if path.is_some() {
-            // Here, only the note needs to diff the checkout, so a failure must not stop the check.
+            // Here, only the notes need the checkout and its history, so a failure must not stop the check.
             self.job.notes.diagnostics.extend(note.ok().flatten());
             return Ok(());
         }
         self.job.notes.diagnostics.extend(note?);
 
-        let Snapshot {
-            repository, name, ..
-        } = latest;
+        if matches!(revision, Revision::MergeBase(_, other) if other.is_empty())
+            && self.context.inputs.against.len() == 1
+        {
+            let commit = latest.repository.abbreviate(id)?;
+            self.job.provenance.compared_with = Some(GitBaseline::fork_point(commit, &latest.name));
+        }
+        hinted
+    }
+
+    /// Suggests the merge base if `baseline` is a branch with commits that the checked one lacks, because their
+    /// additions look like removals.
+    fn hint_if_behind(
+        &mut self,
+        proposed: &Source,
+        baseline: &Source,
+        path: Option<&GitPath>,
+        tip: &Snapshot,
+    ) -> Result<()> {
+        let (Some(branch), Some(id)) = (baseline.commit(), &tip.commit) else {
+            return Ok(());
+        };
+        // A set that is piped or written outside git was presumably built from the working directory.
+        let here = |_| self.context.track(&Source::Path(".".into()));
+        let repository = self.context.track(proposed).or_else(here)?.repository;
         let checked = proposed.commit();
-        match revision {
-            Revision::MergeBase(_, other)
-                if other.is_empty() && self.context.inputs.against.len() == 1 =>
-            {
-                self.job.provenance.compared_with =
-                    Some(GitBaseline::fork_point(repository.abbreviate(id)?, name));
-            }
-            Revision::Commit(branch)
-                if repository.is_branch(branch)?
-                    && repository.is_behind(
-                        checked.map_or(CheckedRevision::WorkTree, CheckedRevision::Named),
-                        id,
-                    )? =>
-            {
-                let argument = shell_quote(&format!("{branch}...{}", checked.unwrap_or_default()));
-                self.job.notes.hint = Some(format!(
-                    "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
-                ));
-            }
-            _ => {}
+        let revision = checked.map_or(CheckedRevision::WorkTree, CheckedRevision::Named);
+        if Arc::ptr_eq(&repository, &tip.repository)
+            && repository.is_branch(branch)?
+            && repository.is_behind(revision, id)?
+        {
+            let merge_base = format!("{branch}...{}", checked.unwrap_or_default());
+            let argument = shell_quote(&match path {
+                Some(path) if baseline.is_tree() => format!("tree:git:{merge_base}:{path}"),
+                Some(path) => format!("git:{merge_base}:{path}"),
+                None => merge_base,
+            });
+            self.job.notes.hint = Some(format!(
+                "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
+            ));
         }
         Ok(())
     }

@@ -123,7 +123,7 @@ fn report_missing_imports(
     let pool = schema.pool();
     let imports = imports_of_unknown_types(schema).into_iter();
     let imports: BTreeSet<&str> = imports.map(|import| &*import.written).collect();
-    let add_root = wording::add_import_root(imports.first().unwrap_or(&""));
+    let add_root = wording::add_import_roots(&imports);
 
     let mut violations = Vec::new();
     for (UnknownUse { type_name, .. }, user) in users {
