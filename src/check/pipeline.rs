@@ -22,7 +22,7 @@ use crate::model::{
     ErrorKind, Finding, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict, Version,
 };
 use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
-use crate::source::{BranchChanges, Loaded, Plan, Source, SubjectPlan};
+use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
 use crate::{parallel, source};
 
 /// Maximum findings per version. More would not be useful, and malicious input could exhaust
@@ -33,23 +33,42 @@ const MAX_FINDINGS: usize = 20_000;
 ///
 /// Never fails. Inputs that cannot be loaded become errors in the report, and affect its verdict.
 pub fn check(subject: &Subject) -> CheckReport {
-    execute(&plan_alone(subject, Mode::Check), 0, subject)
+    let mut subjects = [subject.clone()];
+    let plan = plan(&mut subjects, BranchChanges::default(), Mode::Check);
+    execute(&plan, 0, &subjects[0])
 }
 
-/// Decides what the checks of `subjects` compare.
-pub fn plan(subjects: &[Subject], branch: BranchChanges) -> Plan {
-    let plan_one = |subject: &Subject| {
-        SubjectPlan::for_check(subject.checked_inputs(), subject.load_options())
+/// Decides what the checks or audits of `subjects` compare, and removes the roots that they
+/// [ignore](Subject::ignores_roots) if that can change the plan.
+///
+/// A plan with roots does not look for a record that moved to another file, and skips the other histories of a
+/// directory, so their breaks would pass. Only loading tells whether the roots are ignored, so such files are read
+/// twice.
+pub fn plan(subjects: &mut [Subject], branch: BranchChanges, mode: Mode) -> Plan {
+    let plan_one = |subject: &Subject| match mode {
+        Mode::Check => SubjectPlan::for_check(subject.checked_inputs(), subject.load_options()),
+        Mode::Audit => SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options()),
     };
-    Plan {
+    let mut plan = Plan {
         subjects: subjects.iter().map(plan_one).collect(),
         branch,
+    };
+
+    for (index, subject) in subjects.iter_mut().enumerate() {
+        if !subject.roots.is_empty()
+            && plan.subjects[index].has_only_avro_or_json_files()
+            && subject.ignores_roots(&source::load(&plan, index, subject.load_options(), mode))
+        {
+            subject.roots.clear();
+            plan.subjects[index] = plan_one(subject);
+        }
     }
+    plan
 }
 
 /// Checks `subject`, which is at `index` in `plan`.
 pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
-    let (ref subject, mut loaded) = load(plan, index, subject, Mode::Check);
+    let mut loaded = source::load(plan, index, subject.load_options(), Mode::Check);
     let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
@@ -92,8 +111,10 @@ pub fn audit(subject: &Subject) -> AuditReport {
 
 /// Like [`audit`], but counts the compared pairs of each history in `progress`.
 pub fn audit_with_progress(subject: &Subject, progress: &Progress) -> AuditReport {
-    let (ref subject, mut loaded) =
-        load(&plan_alone(subject, Mode::Audit), 0, subject, Mode::Audit);
+    let mut subjects = [subject.clone()];
+    let plan = plan(&mut subjects, BranchChanges::default(), Mode::Audit);
+    let [subject] = &subjects;
+    let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
     let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     let histories = run(
         subject,
@@ -111,43 +132,6 @@ pub fn audit_with_progress(subject: &Subject, progress: &Progress) -> AuditRepor
             files: loaded.files,
         },
     }
-}
-
-/// Plans a run whose only subject is `subject`.
-fn plan_alone(subject: &Subject, mode: Mode) -> Plan {
-    let subject_plan = match mode {
-        Mode::Check => SubjectPlan::for_check(subject.checked_inputs(), subject.load_options()),
-        Mode::Audit => SubjectPlan::for_audit(subject.inputs.clone(), subject.load_options()),
-    };
-    Plan {
-        subjects: vec![subject_plan],
-        branch: BranchChanges::default(),
-    }
-}
-
-/// Loads `subject`, which is at `index` in `plan`. Also returns the subject for the remaining stages, which has no
-/// roots if the versions turn out not to [need](Subject::has_unneeded_roots) them.
-///
-/// Such a subject is planned and loaded again, because a plan with roots leaves things out: it does not look for a
-/// record that moved to another file, and skips the other histories of a directory. The breaks there would pass.
-/// Neither applies to a registry or a pipe, which are only read once.
-fn load(plan: &Plan, index: usize, subject: &Subject, mode: Mode) -> (Subject, Loaded) {
-    let mut subject = subject.clone();
-    let mut loaded = source::load(plan, index, subject.load_options(), mode);
-    let is_unneeded = |history| subject.has_unneeded_roots(history);
-    if loaded.histories.is_empty() || !loaded.histories.iter().all(is_unneeded) {
-        return (subject, loaded);
-    }
-
-    subject.roots.clear();
-    if subject.inputs.live().is_none() && !subject.inputs.sources().any(Source::is_stream) {
-        loaded = Loaded {
-            // Only the run's plan knows the branch and the other subjects.
-            uncompared_files: loaded.uncompared_files,
-            ..source::load(&plan_alone(&subject, mode), 0, subject.load_options(), mode)
-        };
-    }
-    (subject, loaded)
 }
 
 fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPaths {
@@ -179,9 +163,10 @@ fn run<R>(
     mode: Mode,
     stages: impl Fn(&CheckContext<'_>, &mut Describer<'_>) -> R,
 ) -> Vec<R> {
+    let roots = subject.roots_or_none(loaded);
     let mut results = Vec::new();
     for history in &loaded.histories {
-        for root in subject.roots_or_none() {
+        for &root in &roots {
             let history = subject.root_options(root).since_root_exists(history);
             let context = CheckContext::new(subject, loaded, &history, root, mode);
             let mut describer = Describer::new(&context, allowed_paths);

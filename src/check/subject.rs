@@ -2,9 +2,9 @@
 //!
 //! The command line and the settings file are both converted to subjects.
 
-use crate::history::{History, LoadedVersion, RootOptions};
+use crate::history::{History, RootOptions};
 use crate::model::{AllowEntry, Broker, Direction, Level, LevelPolicy, Profile, Rule, Strategy};
-use crate::source::{Extent, Inputs, LoadOptions, Source};
+use crate::source::{Extent, Inputs, LoadOptions, Loaded, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
 #[derive(Clone, Debug, Default)]
@@ -159,19 +159,20 @@ impl Subject {
         }
     }
 
-    /// Whether there are roots, but `history` is to be compared without them, because each version has its own.
-    pub(super) fn has_unneeded_roots(&self, history: &History) -> bool {
-        let is_stored = |input: &LoadedVersion| input.stored().is_some();
-        let is_known = |root| self.root_options(root).is_already_known(history);
-        if self.inherits_roots && history.versions.iter().all(is_stored) {
-            return !self.roots.is_empty();
-        }
-        self.roots_or_none().into_iter().all(is_known)
+    /// Whether the `loaded` histories are compared as if there were no roots, because each version has its own.
+    pub(super) fn ignores_roots(&self, loaded: &Loaded) -> bool {
+        let needs_no_root = |history: &History| {
+            let mut roots = self.roots.iter().map(|root| self.root_options(Some(root)));
+            let mut versions = history.versions.iter();
+            (self.inherits_roots && versions.all(|input| input.stored().is_some()))
+                || roots.all(|root| root.repeats_last_root(history))
+        };
+        !loaded.histories.is_empty() && loaded.histories.iter().all(needs_no_root)
     }
 
-    /// Returns the root for each result, or a single `None` if no roots are given.
-    pub(super) fn roots_or_none(&self) -> Vec<Option<&str>> {
-        if self.roots.is_empty() {
+    /// Returns the root for each result, or a single `None` if no roots apply to the `loaded` histories.
+    pub(super) fn roots_or_none(&self, loaded: &Loaded) -> Vec<Option<&str>> {
+        if self.roots.is_empty() || self.ignores_roots(loaded) {
             return vec![None];
         }
         self.roots.iter().map(|root| Some(root.as_str())).collect()

@@ -111,7 +111,7 @@ impl RootOptions<'_> {
     ///
     /// A name that only an older version has, or that fits two roots, does not count. If `Load` now wraps the
     /// former root `Sack`, then `--root Sack` asks about a record that a comparison of the two roots can miss.
-    pub fn is_already_known(self, history: &History) -> bool {
+    pub fn repeats_last_root(self, history: &History) -> bool {
         let inputs = history.full_versions();
         let is_named = |root: &String| [root, simple_name(root)].map(Some).contains(&self.name);
         let named = inputs.iter().filter_map(only_root).filter(is_named);

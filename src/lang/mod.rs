@@ -339,7 +339,7 @@ impl Engines {
     }
 
     /// Whether a version was loaded, and has no errors outside its test and vendor files.
-    pub fn is_valid(&self, index: usize) -> bool {
+    pub fn has_no_errors(&self, index: usize) -> bool {
         let mut invalid = self
             .all()
             .flat_map(|engine| engine.validate(0..0, index).invalid_files);

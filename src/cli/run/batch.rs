@@ -1,6 +1,7 @@
 //! Runs subjects in parallel.
 
 use crate::check::{self, Progress, Subject};
+use crate::lang::Mode;
 use crate::model::{CheckReport, Diagnostic, Summary};
 use crate::output::Verbosity;
 use crate::parallel;
@@ -17,9 +18,10 @@ pub(super) fn check_all(
     verbosity: Verbosity,
     progress: &Progress,
 ) -> CheckReport {
-    let plan = check::plan(subjects, branch);
+    let mut subjects = subjects.to_vec();
+    let plan = check::plan(&mut subjects, branch, Mode::Check);
     let mut report = run_all(
-        subjects,
+        &subjects,
         |index, subject| check::execute(&plan, index, subject),
         progress,
     );

@@ -299,9 +299,13 @@ fn has_breaking_rules(buf_file: &Path, inputs: &Inputs) -> bool {
 /// Fails for standard input and pipes, which can only be read once.
 fn ensure_readable_twice(inputs: &Inputs) -> anyhow::Result<()> {
     for source in inputs.proposed.iter().chain(&inputs.against) {
-        if source.is_stream() {
+        if *source == Source::Stdin || source.path().is_some_and(is_pipe) {
             bail!("`{source}` cannot be read twice: save it to a file");
         }
     }
     Ok(())
+}
+
+fn is_pipe(path: &Path) -> bool {
+    path.exists() && !path.is_file() && !path.is_dir()
 }

@@ -55,8 +55,8 @@ impl LiveTopic {
             vec![ComparisonResult::of_version(request.proposed, violation)]
         };
 
-        // A topic with no versions has no root message, so whole files were checked.
         let strategy = self.strategy.unwrap_or(request.strategy);
+        // A topic with no versions has no root message, so whole files were checked.
         let Some(topic) = versions.topic() else {
             let (reason, verdict) = rejection_of_any_root(versions.engines(), request, strategy)?;
             return Some(Evaluation {
@@ -95,25 +95,27 @@ impl LiveTopic {
 /// Returns why a topic without a schema rejects the client of `request`, whichever message that uses, and whether
 /// that is certain (contract, section 8). `strategy` is the topic's.
 ///
-/// As with a root, a consumer also fails if only the user's strategy rejects it.
+/// As with a root, a consumer also fails if only the user's strategy rejects it, and an input with errors gets no
+/// verdict.
 fn rejection_of_any_root(
     engines: &Engines,
     request: &CheckRequest,
     strategy: Strategy,
 ) -> Option<(RejectionReason, RegistryVerdict)> {
-    match request.broker.operation? {
-        Operation::Register if request.broker.no_auto_update => {
-            Some((RejectionReason::NoAutoUpdate, RegistryVerdict::Rejected))
-        }
-        Operation::Consume if request.existing.is_empty() && engines.is_valid(request.proposed) => {
-            let verdict = match (strategy, request.strategy) {
-                (Strategy::AlwaysCompatible, Strategy::AlwaysCompatible) => return None,
-                (Strategy::AlwaysCompatible, _) => RegistryVerdict::Unknown,
-                _ if is_first_consumer(request) => RegistryVerdict::Unknown,
-                _ => RegistryVerdict::Rejected,
-            };
-            Some((RejectionReason::NoSchema, verdict))
-        }
-        _ => None,
+    let operation = request.broker.operation?;
+    if operation == Operation::Register && request.broker.no_auto_update {
+        return Some((RejectionReason::NoAutoUpdate, RegistryVerdict::Rejected));
     }
+
+    let needs_schema = operation == Operation::Consume && request.existing.is_empty();
+    if !needs_schema || !engines.has_no_errors(request.proposed) {
+        return None;
+    }
+    let verdict = match (strategy, request.strategy) {
+        (Strategy::AlwaysCompatible, Strategy::AlwaysCompatible) => return None,
+        (Strategy::AlwaysCompatible, _) => RegistryVerdict::Unknown,
+        _ if is_first_consumer(request) => RegistryVerdict::Unknown,
+        _ => RegistryVerdict::Rejected,
+    };
+    Some((RejectionReason::NoSchema, verdict))
 }

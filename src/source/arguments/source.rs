@@ -146,12 +146,6 @@ impl Source {
         matches!(self, Self::Registry(Locator::Topic(_)))
     }
 
-    /// Whether this is standard input or a pipe, which can only be read once.
-    pub(crate) fn is_stream(&self) -> bool {
-        let is_pipe = |path: &Path| path.exists() && !path.is_file() && !path.is_dir();
-        *self == Self::Stdin || self.path().is_some_and(is_pipe)
-    }
-
     /// Whether the argument starts with `tree:`.
     pub(crate) fn is_tree(&self) -> bool {
         matches!(self, Self::Tree(_) | Self::Git { is_tree: true, .. })

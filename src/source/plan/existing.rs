@@ -239,10 +239,10 @@ impl BaselinePlanner<'_> {
             return Ok(());
         };
         let note = self.note_on_checked_commit(proposed, revision, tracked, latest);
-        let hinted = self.hint_if_behind(proposed, source, path, latest);
         if path.is_some() {
             // Here, only the notes need the checkout and its history, so a failure must not stop the check.
             self.job.notes.diagnostics.extend(note.ok().flatten());
+            _ = self.hint_if_behind(proposed, source, path, latest);
             return Ok(());
         }
         self.job.notes.diagnostics.extend(note?);
@@ -253,7 +253,7 @@ impl BaselinePlanner<'_> {
             let commit = latest.repository.abbreviate(id)?;
             self.job.provenance.compared_with = Some(GitBaseline::fork_point(commit, &latest.name));
         }
-        hinted
+        self.hint_if_behind(proposed, source, path, latest)
     }
 
     /// Suggests the merge base if `baseline` is a branch with commits that the checked one lacks, because their
@@ -273,20 +273,27 @@ impl BaselinePlanner<'_> {
         let repository = self.context.track(proposed).or_else(here)?.repository;
         let checked = proposed.commit();
         let revision = checked.map_or(CheckedRevision::WorkTree, CheckedRevision::Named);
-        if Arc::ptr_eq(&repository, &tip.repository)
-            && repository.is_branch(branch)?
-            && repository.is_behind(revision, id)?
+        if !Arc::ptr_eq(&repository, &tip.repository)
+            || !repository.is_branch(branch)?
+            || !repository.is_behind(revision, id)?
         {
-            let merge_base = format!("{branch}...{}", checked.unwrap_or_default());
-            let argument = shell_quote(&match path {
-                Some(path) if baseline.is_tree() => format!("tree:git:{merge_base}:{path}"),
-                Some(path) => format!("git:{merge_base}:{path}"),
-                None => merge_base,
-            });
-            self.job.notes.hint = Some(format!(
-                "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
-            ));
+            return Ok(());
         }
+
+        let merge_base = format!("{branch}...{}", checked.unwrap_or_default());
+        let argument = shell_quote(&match path {
+            Some(path) if baseline.is_tree() => format!("tree:git:{merge_base}:{path}"),
+            Some(path) => format!("git:{merge_base}:{path}"),
+            None => merge_base,
+        });
+        let mut hint = format!(
+            "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
+        );
+        // The option replaces the baseline of every subject, and comparing another with this path can hide its breaks.
+        if path.is_some() && self.context.inputs.has_subjects {
+            hint.push_str(" in a check of that subject alone");
+        }
+        self.job.notes.hint = Some(hint);
         Ok(())
     }
 

@@ -33,7 +33,7 @@ use crate::lang::{SearchScope, is_schema};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
 };
-use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
+use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::project::place_of;
 use crate::vfs::{
@@ -98,6 +98,20 @@ impl SubjectPlan {
         Self::build(inputs, |context, plan| {
             plan.jobs = audit_jobs(context, options, &mut plan.diagnostics)?;
             Ok(())
+        })
+    }
+
+    /// Whether each version is a regular file that may have its own root, like an `.avsc` file or a saved response.
+    pub fn has_only_avro_or_json_files(&self) -> bool {
+        let mut versions = self.jobs.iter().flat_map(|job| &job.versions);
+        versions.all(|version| match &version.source {
+            VersionSource::File(TreePath { tree, path }) if !tree.is_pipe(path) => {
+                matches!(
+                    InputType::of_name(path),
+                    Some(InputType::Avro | InputType::Native)
+                )
+            }
+            _ => false,
         })
     }
 

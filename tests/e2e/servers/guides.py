@@ -60,7 +60,7 @@ class Team(unittest.TestCase):
         """Checks out a new branch of a repository with the `settings`, and with the schemas and histories that they name."""
         home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.folder = home / "origin"
-        self.env = {"PATH": f"{PROTOWARD.parent}:{os.environ['PATH']}", "HOME": str(home), **self.addresses}
+        self.env = {"PATH": os.environ["PATH"], "HOME": str(home), "PROTOWARD": str(PROTOWARD)}
         self.env |= {f"GIT_{role}_{key}": "a" for role in ["AUTHOR", "COMMITTER"] for key in ["NAME", "EMAIL"]}
 
         self.write("protoward.toml", settings)
@@ -78,12 +78,14 @@ class Team(unittest.TestCase):
         (self.folder / name).write_text(text)
 
     def shell(self, script, status=0):
-        done = subprocess.run(["bash", "-ec", script], cwd=self.folder, env=self.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        # A page offers a comparison with git to teams that cannot reach the server.
+        env = self.env if "--against origin/" in script else self.env | self.addresses
+        script = f'protoward() {{ "$PROTOWARD" "$@"; }}\n{script}'
+        done = subprocess.run(["bash", "-ec", script], cwd=self.folder, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(done.returncode, status, f"{script}\n{done.stdout}")
 
     def follow(self, guide, commands):
         """Runs the `commands` on unchanged schemas, and then with a break in each subject."""
-        self.assertLessEqual({"check", "audit"}, {command.split()[1] for command in commands})
         for broken in [None, *guide.subjects]:
             for subject in guide.subjects:
                 # The blank line gives a hook something to check.
@@ -96,6 +98,10 @@ class Team(unittest.TestCase):
                 fails = broken is not None and guide.is_checked_by(broken, command)
                 with self.subTest(command, broken=broken and broken["name"]):
                     self.shell(command, int(fails))
+
+        # A new layout of the page must not leave out commands unnoticed.
+        for kind in ["protoward check", "--against origin/", "protoward audit"]:
+            self.assertIn(kind, "\n".join(commands))
 
 
 class Pulsar(Team):
