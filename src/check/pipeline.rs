@@ -56,7 +56,7 @@ pub fn plan(subjects: &mut [Subject], branch: BranchChanges, mode: Mode) -> Plan
 
     for (index, subject) in subjects.iter_mut().enumerate() {
         if !subject.roots.is_empty()
-            && plan.subjects[index].has_only_avro_or_json_files()
+            && plan.subjects[index].has_only_rooted_files()
             && subject.ignores_roots(&source::load(&plan, index, subject.load_options(), mode))
         {
             subject.roots.clear();

@@ -101,8 +101,9 @@ impl SubjectPlan {
         })
     }
 
-    /// Whether each version is a regular file that may have its own root, like an `.avsc` file or a saved response.
-    pub fn has_only_avro_or_json_files(&self) -> bool {
+    /// Whether each version is a file whose format can specify its own root, like an `.avsc` file or a saved
+    /// response. A pipe does not count, because it cannot be read twice.
+    pub fn has_only_rooted_files(&self) -> bool {
         let mut versions = self.jobs.iter().flat_map(|job| &job.versions);
         versions.all(|version| match &version.source {
             VersionSource::File(TreePath { tree, path }) if !tree.is_pipe(path) => {
