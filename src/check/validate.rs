@@ -90,7 +90,8 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             };
             diagnostics.note(format!(
                 "`_TRANSITIVE` has no effect, because only {name} is compared: name all \
-                 versions, or {remedy} to compare with the commits before this branch"
+                 versions, or {remedy} to include the commits before this branch, unless the \
+                 settings have an `against`"
             ));
         }
         Baseline::Versions([only])

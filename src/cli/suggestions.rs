@@ -155,7 +155,7 @@ fn for_buf_category(error: &clap::Error) -> Option<String> {
     Some(format!(
         "error: `{category}` is a category of buf, not a profile\n\
          help: the closest profile is `--profile {profile}`\n\
-         help: to translate buf.yaml exactly, run `protoward init`\n"
+         help: to translate buf.yaml, run `protoward init`\n"
     ))
 }
 

@@ -9,7 +9,7 @@ use crate::settings::BufRule;
 use crate::{pip246, wording};
 
 /// Maps phrases in registry errors to rules, for errors without a rule name. The first match wins.
-const ERROR_PHRASES: [(&str, &str); 15] = [
+const ERROR_PHRASES: [(&str, &str); 16] = [
     // Pulsar
     ("root message isn't allow change", "ROOT_MESSAGE_CHANGED"),
     (
@@ -20,6 +20,7 @@ const ERROR_PHRASES: [(&str, &str); 15] = [
     ("exists schema type", "REGISTRY_REJECTS"),
     ("are different schema type", "REGISTRY_REJECTS"),
     ("does not have schema to check", "REGISTRY_REJECTS"),
+    ("active topic with empty(BYTES)", "REGISTRY_REJECTS"),
     ("auto updating is disabled", "REGISTRY_REJECTS"),
     // Confluent
     ("READER_FIELD_MISSING_DEFAULT_VALUE", "AVRO_DEFAULT_MISSING"),

@@ -29,7 +29,7 @@ const LARGE_BYTES: u64 = 100_000;
 type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
 
 /// A version root without the list of compared roots, which differs between jobs that can share a version.
-type RootKey = (PathBuf, Vec<ImportPathOwner>);
+type RootKey = (PathBuf, Vec<ImportPathOwner>, Option<PathBuf>);
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -337,7 +337,7 @@ impl<'a> JobLoader<'a> {
 
         let version = Arc::clone(&planned.version);
         let root = planned.root.clone();
-        let root = root.map(|root| (root.path, root.import_path_owners));
+        let root = root.map(|root| (root.path, root.import_path_owners, root.live_directory));
         let key = (version, planned.source.clone(), root);
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)

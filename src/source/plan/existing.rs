@@ -286,14 +286,20 @@ impl BaselinePlanner<'_> {
             Some(path) => format!("git:{merge_base}:{path}"),
             None => merge_base,
         });
-        let mut hint = format!(
-            "this branch is behind {branch}; to check only its own changes, use `--against {argument}`"
-        );
-        // The option replaces the baseline of every subject, and comparing another with this path can hide its breaks.
-        if path.is_some() && self.context.inputs.has_subjects {
-            hint.push_str(" in a check of that subject alone");
-        }
-        self.job.notes.hint = Some(hint);
+        let remedy = if self.options.is_changelog && checked.is_some() {
+            // `diff` takes `main...topic` for both versions, so it cannot replace only the old one.
+            "their merge base as the old version".to_owned()
+        } else if self.options.is_changelog {
+            format!("`{argument}` as the old version")
+        } else if path.is_some() && self.context.inputs.has_subjects {
+            // The option replaces the baseline of every subject, and comparing another with this path can hide its breaks.
+            format!("`--against {argument}` in a check of that subject alone")
+        } else {
+            format!("`--against {argument}`")
+        };
+        self.job.notes.hint = Some(format!(
+            "this branch is behind {branch}; to check only its own changes, use {remedy}"
+        ));
         Ok(())
     }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use super::directories::layout::series_names;
 use super::job::{Job, PlannedVersion, VersionSource};
 use crate::history::FormerState;
 use crate::lang::{ImportPathOwner, Language, VersionRoot};
@@ -16,7 +17,9 @@ use crate::vfs::{TreePath, path_below};
 
 /// Sets the roots of a job's versions, including its former state, unless all would be the same.
 pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
-    let last = job.versions.last().map(|last| Arc::clone(&last.version));
+    let Some(last) = job.versions.last().cloned() else {
+        return;
+    };
     let former = match &mut job.former_state {
         Some(FormerState::Unedited(version) | FormerState::Predecessor(version)) => Some(version),
         Some(FormerState::Baseline(_)) | None => None,
@@ -38,15 +41,39 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         let owners = import_paths
             .iter()
             .map(|&(path, enclosing)| owner_of(path, enclosing, version, &location));
-        let is_last = last.as_ref() == Some(&version.version);
+        let is_last = last.version == version.version;
         let earlier = if is_last { &roots[..index] } else { &[] };
+        // Outside a history, an `-I` directory around a version wins over its own copies. The note on live
+        // imports would then ask for copies in vain.
+        let is_around = |&(path, enclosing): &(&PathBuf, Option<&Path>)| {
+            enclosing.is_none_or(|root| root == location) && path_below(path, &location).is_some()
+        };
+        let live_directory = if job.ordered_by.is_none() && import_paths.iter().any(is_around) {
+            None
+        } else {
+            live_directory(version, &last)
+        };
         version.root = Some(VersionRoot {
             path: root.path.clone(),
             import_path_owners: owners.collect(),
             compared: Arc::clone(&locations),
             earlier: earlier.iter().flat_map(TreePath::locations).collect(),
+            live_directory,
         });
     }
+}
+
+/// Returns the [`VersionRoot::live_directory`] of an `earlier` version.
+///
+/// A commit imports its own files. `history/v2/` is not live beside `history/v1/`, whether or not the user names
+/// the history: two saved versions can share a file on purpose.
+fn live_directory(earlier: &PlannedVersion, last: &PlannedVersion) -> Option<PathBuf> {
+    let (old, new) = (earlier.source.place()?, last.source.place()?);
+    let are_one_series = series_names(&[&old.location(), &new.location()]).is_some();
+    if old == new || !old.tree.is_disk_or_index() || are_one_series {
+        return None;
+    }
+    Some(source_directory(last)?.location())
 }
 
 /// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.

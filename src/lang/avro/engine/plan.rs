@@ -373,7 +373,10 @@ impl AvroPlanner<'_> {
         for removed in types {
             if !renamed.contains(&removed.element()) {
                 let describe = |noun: &str, name: &str| {
-                    let description = message_removed::describe_removed(noun, name);
+                    let mut description = message_removed::describe_removed(noun, name);
+                    description
+                        .help
+                        .extend(removed.name.map(message_removed::alias_help));
                     also_restore(description, removed.references(), |used| {
                         let definition = definitions.get(used)?;
                         (used != name).then(|| definition.references())

@@ -1,6 +1,7 @@
 //! Finds invalid files and unresolved types.
 
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -101,13 +102,18 @@ fn validate_imports(
         ..Validation::default()
     };
     let both_ways = |old| [(old, proposed), (proposed, old)];
-    for (lacking, complete) in existing.flat_map(both_ways) {
+    for (lacking, complete) in existing.clone().flat_map(both_ways) {
         let note = note_on_one_sided_imports(engine, lacking, complete);
         validation.one_sided_imports.extend(note);
     }
 
     let note = engine.sources(proposed).and_then(note_on_stale_imports);
     validation.diagnostics.extend(note);
+    // An audit proposes each version in turn, but only the last one can be live.
+    if proposed + 1 == engine.options.versions.len() {
+        let note = note_on_live_imports(engine, existing);
+        validation.diagnostics.extend(note);
+    }
     validation
 }
 
@@ -119,6 +125,36 @@ fn note_on_stale_imports(proposed: &FileSet) -> Option<Diagnostic> {
          pass the import root of the real files with `-I DIR`, or restore them if they were deleted"
     );
     (!names.is_empty()).then_some(Diagnostic::note(note))
+}
+
+/// Returns a note on the live files that the `existing` versions import, because they were saved without them.
+///
+/// Each part of the help matters. A copy of today's file already has the break, a copy without its import
+/// path is not found, and `v1/` beside `v1.proto` makes two histories.
+fn note_on_live_imports(engine: &ProtobufEngine, existing: Range<usize>) -> Option<Diagnostic> {
+    let mut versions = Vec::new();
+    let mut imports = BTreeMap::new();
+    let mut action = "add the imports to each version's directory";
+    for index in existing {
+        if let Some(files) = engine.sources(index)
+            && !files.live_imports.is_empty()
+        {
+            versions.push(engine.options.versions[index].origin.path());
+            imports.extend(&files.live_imports);
+            if !files.is_tree {
+                action = "move each version to its own directory, with its imports";
+            }
+        }
+    }
+
+    let note = format!(
+        "changes to {} go unnoticed, because there is no saved copy for {}; \
+         {action} as they were then: {}",
+        wording::list(imports.keys()),
+        wording::list(&versions),
+        wording::list(imports.values())
+    );
+    (!versions.is_empty()).then_some(Diagnostic::note(note))
 }
 
 /// Returns a note on the first import whose path only differs from a file in case, such as

@@ -106,6 +106,7 @@ pub fn load(
     files.is_tree = is_tree;
     files.selection = selection;
     files.stale_imports = resolver.stale_imports();
+    files.live_imports = resolver.live_imports();
 
     Ok(files)
 }
@@ -331,6 +332,7 @@ impl ImportLoader<'_, '_> {
 
         // Otherwise, search on disk or in git.
         if let Some(place) = self.resolver.find(import, importer, import_root)? {
+            self.resolver.record_if_live(import, &place, importer);
             if let Some(name) = loaded.names_by_place.get(&place) {
                 return Ok(ImportTarget::Known(Arc::clone(name)));
             }

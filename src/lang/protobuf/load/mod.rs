@@ -115,6 +115,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     )?;
     if let Some(chosen) = chosen {
         files.stale_imports.extend_from_slice(&chosen.stale_imports);
+        files.live_imports.extend(chosen.live_imports.clone());
     }
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);

@@ -12,6 +12,7 @@ use std::path::PathBuf;
 
 use import_graph::{Age, ImportGraph};
 
+use super::files::LiveImports;
 use super::resolver::NamedFile;
 use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::FileSelection;
@@ -35,6 +36,8 @@ pub struct ChosenFiles {
     pub selection: FileSelection,
     /// The [stale imports](super::ImportResolver::stale_imports) of all files, chosen or not.
     pub stale_imports: Vec<String>,
+    /// Likewise, the live files that they import.
+    pub live_imports: LiveImports,
 }
 
 /// Selects the files to parse in two directories. Returns `None` if all must be parsed.
@@ -92,6 +95,7 @@ fn chosen_files(
         size: 0,
         selection: FileSelection::default(),
         stale_imports: age.of(&import_graph.stale_imports).clone(),
+        live_imports: age.of(&import_graph.live_imports).clone(),
     };
 
     for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {

@@ -32,6 +32,9 @@ use crate::wording;
 /// The maximum number of errors reported per input.
 pub const MAX_ERRORS: usize = 100;
 
+/// Maps the paths of live files to their import paths: `proto/units/heat.proto` to `units/heat.proto`.
+pub type LiveImports = BTreeMap<String, String>;
+
 /// A set of linked files. The default is empty, which can represent a deleted schema.
 #[derive(Debug, Default)]
 pub struct FileSet {
@@ -68,6 +71,8 @@ pub struct FileSet {
     /// For the last version, the paths of the imported files that belong to an earlier one, even if their
     /// importers were not selected. Unsorted, and with duplicates.
     pub stale_imports: Vec<String>,
+    /// The opposite, for a saved version: the files that it imports from the live sources.
+    pub live_imports: LiveImports,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,

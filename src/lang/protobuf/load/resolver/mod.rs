@@ -10,6 +10,7 @@
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
+mod live_imports;
 mod namesakes;
 mod other_versions;
 
@@ -17,7 +18,7 @@ use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use memchr::memchr2;
 use other_versions::ReleasePath;
 
@@ -47,6 +48,8 @@ pub struct ImportResolver<'a> {
     compared_roots: Arc<[PathBuf]>,
     /// See [`VersionRoot::earlier`].
     earlier_roots: Vec<ReleasePath>,
+    /// See [`VersionRoot::live_directory`].
+    live_directory: Option<PathBuf>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -59,6 +62,8 @@ pub struct ImportResolver<'a> {
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
     /// The files of earlier versions that the fallback has found so far.
     stale_imports: RefCell<HashSet<TreePlace>>,
+    /// The live files that this version has imported so far, each with its import path.
+    live_imports: RefCell<HashMap<TreePlace, String>>,
 }
 
 struct ImportDirectory {
@@ -102,6 +107,7 @@ impl<'a> ImportResolver<'a> {
             root: root_from_top.map(TreePlace::in_input_tree),
             compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
             earlier_roots: earlier_roots.map(|root| ReleasePath::new(root)).collect(),
+            live_directory: root.and_then(|root| root.live_directory.clone()),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
@@ -109,6 +115,7 @@ impl<'a> ImportResolver<'a> {
             lookups: Cache::default(),
             name_parts: Cache::default(),
             stale_imports: RefCell::default(),
+            live_imports: RefCell::default(),
         };
         resolver.add_import_directories(root.map_or(&[], |root| &root.import_path_owners))?;
         Ok(resolver)
@@ -201,14 +208,17 @@ impl<'a> ImportResolver<'a> {
     pub fn stale_imports(&self) -> Vec<String> {
         let mut paths = Vec::new();
         for file in self.stale_imports.borrow().iter() {
-            let path = self.input_tree().path_to_read(&file.path);
-            let only_defines_options = OPTION_FILES.iter().any(|known| path.ends_with(known.path))
-                || self.scan(file, only_extends_options) == Some(true);
-            if !only_defines_options {
-                paths.push(with_slashes(&path));
+            if !self.only_defines_options(file) {
+                paths.push(with_slashes(&self.input_tree().path_to_read(&file.path)));
             }
         }
         paths
+    }
+
+    fn only_defines_options(&self, file: &TreePlace) -> bool {
+        let path = self.trees[file.tree].path_to_read(&file.path);
+        OPTION_FILES.iter().any(|known| path.ends_with(known.path))
+            || self.scan(file, only_extends_options) == Some(true)
     }
 
     /// Returns the path of a file that differs only in case from an unresolved `import`.

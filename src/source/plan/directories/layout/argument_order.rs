@@ -41,7 +41,7 @@ fn is_alphabetical(paths: &[&Path]) -> bool {
 
 /// Parses the first component in which the paths differ. Returns `None` unless those form one series
 /// with a clear order.
-fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
+pub fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
     let components = |depth| paths.iter().map(move |path| path.iter().nth(depth));
     let depth = (0..paths.first()?.iter().count()).find(|&depth| !components(depth).all_equal())?;
 
