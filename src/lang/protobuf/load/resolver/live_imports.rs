@@ -43,7 +43,9 @@ impl ImportResolver<'_> {
             return;
         }
 
-        if self.is_nearest_to(live, import, file) && !self.is_library(import, file) {
+        // A live importer ignores the version's copy. Only that importer is then missing.
+        let has_copy = matches!(self.look_up(&root.join(import)), Ok(Some(copy)) if copy != *file);
+        if !has_copy && self.is_nearest_to(live, import, file) && !self.is_library(import, file) {
             recorded.insert(file.clone(), import.to_owned());
         }
     }
