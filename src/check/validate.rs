@@ -83,15 +83,15 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             if request.strategy.is_transitive() && names_one_commit(context, only) =>
         {
             let name = only.version.name();
-            // An input that is compared with another path may be built, and then needs `--against`.
+            // An input that is compared with another path may be built, and then needs `--against`. Without
+            // that option, the `against` of a subject applies, if there is one.
             let remedy = match only.commit {
-                Some(_) => "omit `--against`",
-                None => "also check the tracked sources on their own,",
+                Some(_) => "omit `--against` and any `against` setting",
+                None => "also check the tracked sources on their own, without any `against`,",
             };
             diagnostics.note(format!(
                 "`_TRANSITIVE` has no effect, because only {name} is compared: name all \
-                 versions, or {remedy} to include the commits before this branch, unless the \
-                 settings have an `against`"
+                 versions, or {remedy} to compare with the commits before this branch"
             ));
         }
         Baseline::Versions([only])

@@ -41,8 +41,8 @@ pub struct VersionRoot {
     /// For the last version, the locations of the earlier roots, with and without symlinks. Empty for the
     /// other versions. They only affect a note.
     pub earlier: Vec<PathBuf>,
-    /// For a saved version, the location of the directory with the last version's sources, if those are live:
-    /// the team edits them, and has not saved them as a version. It only affects a note.
+    /// For a saved version, the directory with the last version's sources, if those are live: the team edits
+    /// them, and has not saved them as a version. This is a location without symlinks, and only affects a note.
     pub live_directory: Option<PathBuf>,
 }
 

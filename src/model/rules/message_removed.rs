@@ -15,14 +15,6 @@ pub fn describe_removed(noun: &str, name: &str) -> Description {
     )
 }
 
-/// Returns more help for a removed Avro type with this full `name`. If a record was renamed with its file and
-/// keeps few of its fields, only an alias tells that from a removal.
-pub fn alias_help(name: &str) -> String {
-    // An alias without a dot would be in the namespace of the new type.
-    let dot = if name.contains('.') { "" } else { "." };
-    format!("if it was renamed, add `\"{dot}{name}\"` to its `aliases`, so that it is compared")
-}
-
 /// Reports that a removed type would cause `first_break`, if the new one is the same type.
 pub fn possibly_renamed(OldNew { old, new }: OldNew<CopySite>, first_break: &str) -> FileViolation {
     let description = Description::new(

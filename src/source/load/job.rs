@@ -28,8 +28,9 @@ const LARGE_BYTES: u64 = 100_000;
 /// Identifies a version, including where its imports are found.
 type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
 
-/// A version root without the list of compared roots, which differs between jobs that can share a version.
-type RootKey = (PathBuf, Vec<ImportPathOwner>, Option<PathBuf>);
+/// A version root without the parts that only affect notes and help, which differ between jobs that can share a
+/// version. Such jobs get the first one's note on live imports, instead of loading the version once each.
+type RootKey = (PathBuf, Vec<ImportPathOwner>);
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -337,7 +338,7 @@ impl<'a> JobLoader<'a> {
 
         let version = Arc::clone(&planned.version);
         let root = planned.root.clone();
-        let root = root.map(|root| (root.path, root.import_path_owners, root.live_directory));
+        let root = root.map(|root| (root.path, root.import_path_owners));
         let key = (version, planned.source.clone(), root);
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)

@@ -287,8 +287,8 @@ impl BaselinePlanner<'_> {
             None => merge_base,
         });
         let remedy = if self.options.is_changelog && checked.is_some() {
-            // `diff` takes `main...topic` for both versions, so it cannot replace only the old one.
-            "their merge base as the old version".to_owned()
+            // For `diff`, `main...topic` names both versions.
+            format!("`{argument}` in place of both revisions")
         } else if self.options.is_changelog {
             format!("`{argument}` as the old version")
         } else if path.is_some() && self.context.inputs.has_subjects {

@@ -43,22 +43,22 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
             .map(|&(path, enclosing)| owner_of(path, enclosing, version, &location));
         let is_last = last.version == version.version;
         let earlier = if is_last { &roots[..index] } else { &[] };
-        // Outside a history, an `-I` directory around a version wins over its own copies. The note on live
-        // imports would then ask for copies in vain.
-        let is_around = |&(path, enclosing): &(&PathBuf, Option<&Path>)| {
+        // The note on live imports asks for copies. An `-I` directory around the version would win over them,
+        // unless `--against` names a history.
+        let is_in_import_path = import_paths.iter().any(|&(path, enclosing)| {
             enclosing.is_none_or(|root| root == location) && path_below(path, &location).is_some()
-        };
-        let live_directory = if job.ordered_by.is_none() && import_paths.iter().any(is_around) {
-            None
-        } else {
-            live_directory(version, &last)
-        };
+        });
+        let would_use_copies = job.ordered_by.is_some() || !is_in_import_path;
         version.root = Some(VersionRoot {
             path: root.path.clone(),
             import_path_owners: owners.collect(),
             compared: Arc::clone(&locations),
             earlier: earlier.iter().flat_map(TreePath::locations).collect(),
-            live_directory,
+            live_directory: if would_use_copies {
+                live_directory(version, &last)
+            } else {
+                None
+            },
         });
     }
 }
@@ -69,11 +69,12 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
 /// the history: two saved versions can share a file on purpose.
 fn live_directory(earlier: &PlannedVersion, last: &PlannedVersion) -> Option<PathBuf> {
     let (old, new) = (earlier.source.place()?, last.source.place()?);
-    let are_one_series = series_names(&[&old.location(), &new.location()]).is_some();
-    if old == new || !old.tree.is_disk_or_index() || are_one_series {
+    let is_last_saved =
+        last.is_history_directory || series_names(&[&old.location(), &new.location()]).is_some();
+    if old == new || !old.tree.is_disk_or_index() || is_last_saved {
         return None;
     }
-    Some(source_directory(last)?.location())
+    source_directory(last)?.locations().pop()
 }
 
 /// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.

@@ -21,7 +21,7 @@ use crate::lang::avro::compare::changed_types::{
 };
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroSchema, AvroType};
-use crate::lang::avro::explain::advice::also_restore;
+use crate::lang::avro::explain::advice::{alias_if_renamed, also_restore};
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, AvroSet, Externals, ScannedText};
@@ -374,9 +374,7 @@ impl AvroPlanner<'_> {
             if !renamed.contains(&removed.element()) {
                 let describe = |noun: &str, name: &str| {
                     let mut description = message_removed::describe_removed(noun, name);
-                    description
-                        .help
-                        .extend(removed.name.map(message_removed::alias_help));
+                    description.help.extend(removed.name.map(alias_if_renamed));
                     also_restore(description, removed.references(), |used| {
                         let definition = definitions.get(used)?;
                         (used != name).then(|| definition.references())

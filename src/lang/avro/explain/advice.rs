@@ -356,6 +356,22 @@ pub(in crate::lang::avro) fn also_restore<'n>(
     description
 }
 
+/// Returns more help for a removed type with this full `name`. If a record was renamed with its file and keeps few
+/// of its fields, only an alias tells that from a removal.
+///
+/// The usual text omits the name, so that a report prints it once for many removals.
+pub(in crate::lang::avro) fn alias_if_renamed(name: &str) -> String {
+    // An alias without a dot would be in the namespace of the new type.
+    let alias = if namespace_of(name).is_empty() {
+        &format!("`\".{name}\"`")
+    } else {
+        "its old full name"
+    };
+    format!(
+        "if it was renamed, add {alias} to the `aliases` of the new type, so that the two are compared"
+    )
+}
+
 /// Returns `None` if the new type is already known by the old name.
 fn add_type_alias(types: OldNew<&AvroType>) -> Option<String> {
     let OldNew { old, new } = types.map(AvroType::label);

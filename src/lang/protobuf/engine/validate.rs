@@ -134,22 +134,18 @@ fn note_on_stale_imports(proposed: &FileSet) -> Option<Diagnostic> {
 fn note_on_live_imports(engine: &ProtobufEngine, existing: Range<usize>) -> Option<Diagnostic> {
     let mut versions = Vec::new();
     let mut imports = BTreeMap::new();
-    let mut action = "add the imports to each version's directory";
     for index in existing {
         if let Some(files) = engine.sources(index)
             && !files.live_imports.is_empty()
         {
             versions.push(engine.options.versions[index].origin.path());
             imports.extend(&files.live_imports);
-            if !files.is_tree {
-                action = "move each version to its own directory, with its imports";
-            }
         }
     }
 
     let note = format!(
-        "changes to {} go unnoticed, because there is no saved copy for {}; \
-         {action} as they were then: {}",
+        "changes to {} go unnoticed, because imports were not saved with {}; move each version to \
+         its own directory if it has none, and add these imports there as they were then: {}",
         wording::list(imports.keys()),
         wording::list(&versions),
         wording::list(imports.values())

@@ -13,6 +13,7 @@ use crate::compiler::FileHeader;
 use crate::lang::protobuf::load::files::LiveImports;
 use crate::lang::protobuf::load::tree::TreePlace;
 use crate::model::{is_test_or_third_party, with_slashes};
+use crate::vfs::path_below;
 
 impl ImportResolver<'_> {
     /// Returns what [`Self::record_if_live`] has recorded.
@@ -43,8 +44,9 @@ impl ImportResolver<'_> {
             return;
         }
 
-        // A live importer ignores the version's copy. Only that importer is then missing.
-        let has_copy = matches!(self.look_up(&root.join(import)), Ok(Some(copy)) if copy != *file);
+        // If only `scale.proto` was saved, today's `heat.proto` still imports today's `scale.proto`. The version
+        // only lacks `heat.proto`.
+        let has_copy = matches!(self.look_up(&root.join(import)), Ok(Some(_)));
         if !has_copy && self.is_nearest_to(live, import, file) && !self.is_library(import, file) {
             recorded.insert(file.clone(), import.to_owned());
         }
@@ -53,15 +55,15 @@ impl ImportResolver<'_> {
     /// Whether `file` is the first match for `import` in the absolute `directory` and those around it.
     ///
     /// For `proto/kiln`, that is `proto/units/heat.proto`. It is never a file in `deps/` or in a sibling module,
-    /// and not a file that the sources in `directory` replace with their own.
+    /// even through a symlink, and not a file that the sources in `directory` replace with their own.
     fn is_nearest_to(&self, directory: &Path, import: &str, file: &TreePlace) -> bool {
         let top = self.location(&TreePlace::top_of(file.tree));
-        let Ok(directory) = directory.strip_prefix(top) else {
+        let Some(directory) = path_below(&top, directory) else {
             return false;
         };
         let in_root = |root| TreePlace::new(file.tree, &with_slashes(root), import);
-        let candidates = directory.ancestors().map(in_root);
-        matches!(self.first_file(candidates, None), Ok(Some(nearest)) if nearest == *file)
+        let exists = |place: &TreePlace| matches!(self.look_up(place), Ok(Some(_)));
+        directory.ancestors().map(in_root).find(exists).as_ref() == Some(file)
     }
 
     /// Whether versions share `file` on purpose, although it is among the team's sources.
