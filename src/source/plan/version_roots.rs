@@ -4,6 +4,7 @@
 //! `check new/a.proto --against old/a.proto -I new` would read the imports of both versions from `new`,
 //! and miss a break in one of them.
 
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -34,41 +35,51 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
 
     let roots = choose_roots(&versions, directories);
     let locations: Arc<[_]> = roots.iter().map(TreePath::location).collect();
-    let enclosing = import_paths.iter().map(|path| innermost(&locations, path));
-    let import_paths = import_paths.iter().zip(enclosing).collect_vec();
+    let enclosing = import_paths
+        .iter()
+        .map(|path| innermost(&locations, path))
+        .collect_vec();
     for (index, (version, root)) in versions.into_iter().zip(&roots).enumerate() {
         let location = root.location();
-        let owners = import_paths
-            .iter()
-            .map(|&(path, enclosing)| owner_of(path, enclosing, version, &location));
+        let owners = zip(import_paths, &enclosing)
+            .map(|(path, &enclosing)| owner_of(path, enclosing, version, &location))
+            .collect_vec();
         let is_last = last.version == version.version;
         let earlier = if is_last { &roots[..index] } else { &[] };
-        // The note on live imports asks for copies. An `-I` directory around the version would win over them,
-        // unless `--against` names a history.
-        let is_in_import_path = import_paths.iter().any(|&(path, enclosing)| {
-            enclosing.is_none_or(|root| root == location) && path_below(path, &location).is_some()
-        });
-        let would_use_copies = job.ordered_by.is_some() || !is_in_import_path;
+
+        // The note on live imports asks for copies, so the version must be able to use them. The entry of a
+        // history can, once it is a directory.
+        let is_in_history = job.ordered_by.is_some();
+        let live_directory = if is_in_history || !is_shadowed(&location, import_paths, &owners) {
+            live_directory(version, &last)
+        } else {
+            None
+        };
         version.root = Some(VersionRoot {
             path: root.path.clone(),
-            import_path_owners: owners.collect(),
+            import_path_owners: owners,
             compared: Arc::clone(&locations),
             earlier: earlier.iter().flat_map(TreePath::locations).collect(),
-            live_directory: if would_use_copies {
-                live_directory(version, &last)
-            } else {
-                None
-            },
+            live_directory,
         });
     }
 }
 
-/// Returns the [`VersionRoot::live_directory`] of an `earlier` version.
+/// Whether an `-I` directory around `root` takes precedence over the copies in `root`. In
+/// `check proto --against released -I .`, both versions read `proto/heat.proto` for that import, even if
+/// `released/proto/heat.proto` exists.
+fn is_shadowed(root: &Path, import_paths: &[PathBuf], owners: &[ImportPathOwner]) -> bool {
+    zip(import_paths, owners).any(|(path, owner)| {
+        *owner == ImportPathOwner::ThisVersion && path_below(path, root).is_some()
+    })
+}
+
+/// Returns the [`VersionRoot::live_directory`] of `version`, which is `None` for the `last` one itself.
 ///
 /// A commit imports its own files. `history/v2/` is not live beside `history/v1/`, whether or not the user names
 /// the history: two saved versions can share a file on purpose.
-fn live_directory(earlier: &PlannedVersion, last: &PlannedVersion) -> Option<PathBuf> {
-    let (old, new) = (earlier.source.place()?, last.source.place()?);
+fn live_directory(version: &PlannedVersion, last: &PlannedVersion) -> Option<PathBuf> {
+    let (old, new) = (version.source.place()?, last.source.place()?);
     let is_last_saved =
         last.is_history_directory || series_names(&[&old.location(), &new.location()]).is_some();
     if old == new || !old.tree.is_disk_or_index() || is_last_saved {

@@ -36,7 +36,7 @@ pub struct ChosenFiles {
     pub selection: FileSelection,
     /// The [stale imports](super::ImportResolver::stale_imports) of all files, chosen or not.
     pub stale_imports: Vec<String>,
-    /// Likewise, the live files that they import.
+    /// The [live imports](super::ImportResolver::live_imports) of all files, chosen or not.
     pub live_imports: LiveImports,
 }
 

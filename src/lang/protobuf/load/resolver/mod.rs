@@ -215,6 +215,7 @@ impl<'a> ImportResolver<'a> {
         paths
     }
 
+    /// Whether `file` is a well-known file of options, or declares nothing but options.
     fn only_defines_options(&self, file: &TreePlace) -> bool {
         let path = self.trees[file.tree].path_to_read(&file.path);
         OPTION_FILES.iter().any(|known| path.ends_with(known.path))
