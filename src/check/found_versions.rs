@@ -8,8 +8,8 @@ use super::compare::{compare_with_rejections, comparisons_of};
 use super::context::CheckContext;
 use super::old_breaks::OldBreaks;
 use crate::lang::ComparisonResult;
-use crate::model::Comparison;
 use crate::model::rules::not_compared;
+use crate::model::{Cause, Comparison};
 use crate::registry::CheckRequest;
 
 /// The number of new violations after which no older version is compared. One change can be a violation
@@ -73,7 +73,12 @@ pub fn stopped_at(context: &CheckContext<'_>, oldest: &str) -> ComparisonResult 
     let message =
         format!("there are too many findings, so the versions before {oldest} were not compared");
     let help = "split the change, or check one directory at a time".to_owned();
-    let violation = not_compared::change(context.options.strategy.to_string(), message, help);
+    let violation = not_compared::change(
+        Cause::Limit,
+        context.options.strategy.to_string(),
+        message,
+        help,
+    );
     ComparisonResult::of_version(context.last(), violation)
 }
 

@@ -8,7 +8,7 @@
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | select | `old_breaks`, `old_reuse`, `found_versions` | compares with found versions, and leaves out old breaks |
-//! | validate | `validate` | reports the parts that could not be compared |
+//! | validate | `validate`, `coverage` | reports the parts that could not be compared, and the gaps in the ledger |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress` | decides which breaks are accepted or allowed |
 //! | describe | `describe` | builds the findings |
@@ -30,6 +30,7 @@ mod suppress;
 mod describe;
 mod audit;
 mod validate;
+mod coverage;
 mod summary;
 mod pipeline;
 

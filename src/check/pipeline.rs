@@ -15,11 +15,12 @@ use super::describe::{Describer, note_on_partial_set};
 use super::merge::{ViolationGroup, merge};
 use super::progress::Progress;
 use super::subject::Subject;
-use super::{found_versions, old_reuse, summary, validate};
+use super::{coverage, found_versions, old_reuse, summary, validate};
 use crate::lang::{ComparisonResult, Mode, Rollout};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
-    ErrorKind, Finding, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict, Version,
+    ErrorKind, Finding, InputLog, Ledger, Level, RejectedClients, SubjectResult, Summary, Verdict,
+    Version,
 };
 use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
 use crate::source::{BranchChanges, Loaded, Plan, SubjectPlan};
@@ -78,12 +79,14 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
 
     let subjects = run(subject, &loaded, &allowed_paths, Mode::Check, check_latest);
     let mut findings = Vec::new();
+    let mut ledger = Ledger::default();
     if let Some(history) = &loaded.uncompared_files {
         let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
         let (uncompared, diagnostics) =
             report_uncompared_files(&context, &mut Describer::new(&context, &allowed_paths));
         drop(context);
         findings = uncompared;
+        ledger.clone_from(&history.ledger);
         loaded.diagnostics.extend(diagnostics);
     }
 
@@ -92,6 +95,7 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
         accept_arguments: None,
         subjects,
         findings,
+        ledger,
         diagnostics: loaded.diagnostics,
         inputs: InputLog {
             lines: loaded.log,
@@ -150,7 +154,12 @@ fn report_uncompared_files(
     let request = context.request(0);
     let mut diagnostics =
         validate::enforce_denied_rules(context.history.notes.diagnostics.clone(), context);
-    let results = validate::uncompared(context, &request, None, &mut diagnostics);
+    let mut results = validate::uncompared(context, &request, None, &mut diagnostics);
+    results.extend(coverage::report_gaps(
+        &context.history.ledger,
+        0,
+        &diagnostics,
+    ));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
     (findings, diagnostics)
 }
@@ -182,6 +191,9 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     let mut diagnostics = validate::of_check(context, &request);
 
     let (compared, mut evaluation) = compare_and_evaluate(context, &request);
+    let mut ledger = context.history.ledger.clone();
+    let receipts = compared.results.iter().filter_map(|result| result.existing);
+    ledger.append(coverage::of_versions(context, &request, receipts));
     let mut results = compared.results;
     results.append(&mut evaluation.rejections);
     results.append(&mut evaluation.warnings);
@@ -206,6 +218,11 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         validate::extend_once(&mut results, mem::take(&mut evaluation.missing_types));
         validate::extend_once(&mut results, uncompared);
     }
+    results.extend(coverage::report_gaps(
+        &ledger,
+        request.proposed,
+        &diagnostics,
+    ));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
 
     let rollout = Rollout::from_results(&results);
@@ -215,16 +232,26 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
 
-    let summary = summary::for_check(context, &results, &findings, &evaluation, &diagnostics);
+    let summary = summary::for_check(
+        context,
+        &results,
+        &findings,
+        &evaluation,
+        &ledger,
+        &diagnostics,
+    );
     // A schema that the baseline lacks is not new if it was compared with an earlier commit.
     let is_new = context.history.is_new() && all.comparisons.is_empty();
     CheckResult {
         declared: context.declared_names(&findings),
         subject: subject_result(
             context,
-            all.comparisons,
-            findings,
-            diagnostics,
+            Outcome {
+                comparisons: all.comparisons,
+                findings,
+                ledger,
+                diagnostics,
+            },
             evaluation.verdict,
             summary,
         ),
@@ -300,6 +327,7 @@ fn check_every_version(
 
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
+    let mut ledger = Ledger::default();
     for (proposed, results) in audit.results_by_version.into_iter().enumerate() {
         let request = context.request(proposed);
         let compared = SelectedComparisons {
@@ -312,6 +340,11 @@ fn check_every_version(
         verdict = verdict.max(evaluation.verdict);
         diagnostics.extend(evaluation.diagnostics);
 
+        let gaps = coverage::of_versions(
+            context,
+            &request,
+            audit.compared_by_version[proposed].iter().copied(),
+        );
         let mut results = compared.results;
         results.extend(reported.only_new(evaluation.rejections));
         if proposed == context.last() {
@@ -319,6 +352,8 @@ fn check_every_version(
         }
         let uncompared = validate::uncompared(context, &request, None, &mut diagnostics);
         results.extend(uncompared);
+        results.extend(coverage::report_gaps(&gaps, proposed, &diagnostics));
+        ledger.append(gaps);
         let introduced = findings(context, describer, &request, &results, &mut diagnostics);
         all_findings.extend(introduced);
     }
@@ -336,9 +371,12 @@ fn check_every_version(
         accept_command: accept_command(context, &all_findings),
         subject: subject_result(
             context,
-            audit.comparisons,
-            all_findings,
-            diagnostics,
+            Outcome {
+                comparisons: audit.comparisons,
+                findings: all_findings,
+                ledger,
+                diagnostics,
+            },
             verdict,
             summary,
         ),
@@ -388,15 +426,27 @@ fn findings(
     describer.findings(request.proposed, results, listed)
 }
 
+/// What the stages have found in a history.
+struct Outcome {
+    comparisons: Vec<Comparison>,
+    findings: Vec<Finding>,
+    ledger: Ledger,
+    diagnostics: Diagnostics,
+}
+
 /// Builds the part of a result that checks and audits share.
 fn subject_result(
     context: &CheckContext<'_>,
-    comparisons: Vec<Comparison>,
-    findings: Vec<Finding>,
-    diagnostics: Diagnostics,
+    outcome: Outcome,
     verdict: RegistryVerdict,
     summary: Option<Summary>,
 ) -> SubjectResult {
+    let Outcome {
+        comparisons,
+        findings,
+        ledger,
+        diagnostics,
+    } = outcome;
     let history = context.history;
     let registry_strategy = history.live.strategy.unwrap_or(context.options.strategy);
 
@@ -425,6 +475,7 @@ fn subject_result(
         size: context.size(context.last()),
         comparisons,
         findings,
+        ledger,
         registry_accepts: verdict.accepts(&context.history.notes.violations, &diagnostics),
         diagnostics,
         summary,

@@ -14,7 +14,7 @@ use crate::model::rules::{
     file_skipped, name_reused, not_compared, number_reused, settings_changed,
 };
 use crate::model::{
-    Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
+    Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
     MissingData, MissingInput, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
@@ -291,7 +291,12 @@ pub fn missing_history(
     let message = format!(
         "{strategy} needs all earlier versions, but this shallow or partial clone lacks them"
     );
-    let violation = not_compared::change(strategy.to_string(), message, missing.help());
+    let violation = not_compared::change(
+        Cause::MissingHistory,
+        strategy.to_string(),
+        message,
+        missing.help(),
+    );
     Some(ComparisonResult::of_version(context.last(), violation))
 }
 

@@ -16,7 +16,7 @@ use crate::history::{Content, History, LoadedVersion, NewSchema};
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
 use crate::model::rules::not_compared;
-use crate::model::{ErrorKind, FileViolation, InputError, Origin, Result, Version};
+use crate::model::{Cause, ErrorKind, FileViolation, InputError, Origin, Result, Version};
 use crate::registry::pulsar::envelope;
 use crate::{compiler, wording};
 
@@ -166,7 +166,7 @@ pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>
         ),
         None => "check the name, or accept this change if it has not been created yet".to_owned(),
     };
-    let violation = not_compared::change(origin.to_string(), message, help);
+    let violation = not_compared::change(Cause::Registry, origin.to_string(), message, help);
     let mut history = History::default();
     history.notes.violations.push(violation);
     history.provenance.why_new = Some(NewSchema::NotRegistered);
@@ -462,7 +462,7 @@ fn report_missing(reference: &Reference, version: &Version) -> FileViolation {
         Origin::Registry(_) => format!("restore {wanted} in the registry, or accept this change"),
         _ => format!("append the response for {wanted} to the file that references it"),
     };
-    not_compared::change(name, message, help)
+    not_compared::change(Cause::Registry, name, message, help)
 }
 
 /// Appends the version number, if any: `orders (v3)`.

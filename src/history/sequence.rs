@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, IncompleteCause,
-    InputError, Origin, Strategy,
+    InputError, Ledger, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -22,6 +22,8 @@ pub struct History {
     pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
     pub notes: Notes,
+    /// The changed files that this history is responsible for, but that loading did not read.
+    pub ledger: Ledger,
     /// The exclusions that the versions were loaded with.
     pub exclusions: Arc<Exclusions>,
     pub live: LiveAnswers,

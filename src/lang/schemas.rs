@@ -22,6 +22,9 @@ pub trait SetContents {
     /// Estimates the memory that the set needs.
     fn estimated_bytes(&self) -> u64;
 
+    /// Whether the set has read a file, given its path in the loaded directory.
+    fn has_file(&self, file: &str) -> bool;
+
     /// Whether one of the set's files has errors, given its path in the loaded directory.
     fn has_errors_in(&self, file: &str) -> bool;
 

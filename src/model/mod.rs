@@ -15,6 +15,7 @@ mod scanned;
 mod finding;
 pub mod rules;
 mod level_policy;
+mod ledger;
 mod report;
 
 pub(crate) use error::Result;
@@ -24,6 +25,7 @@ pub use finding::acceptance::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ChangeClass, ElementKind,
     SuppressionKey,
 };
+pub use finding::cause::Cause;
 pub use finding::change::{Change, ChangeKind, InnerProperty, Property};
 pub use finding::described::{
     Description, Evidence, Example, ExampleText, Finding, Occurrence, Signature, Status, UsedBy,
@@ -35,6 +37,7 @@ pub use finding::help::Help;
 pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
 pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};
+pub use ledger::{Ledger, Obligation};
 pub use level_policy::LevelPolicy;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32, with_lf};
 pub use old_new::OldNew;

@@ -179,6 +179,7 @@ fn finding(listed: &ListedFinding<'_>) -> impl Serialize {
         rule: finding.rule.id,
         level: finding.level.to_string(),
         undecided: finding.status == Status::Undecided,
+        cause: finding.cause.map(|cause| cause.to_string()),
         element: &finding.element,
         changes: array(&finding.changes, change),
         registry_reasons: &finding.registry_reasons,

@@ -34,6 +34,8 @@ pub struct Audit {
     /// For each version, the results selected by the strategy, with only the violations that the
     /// version introduced.
     pub results_by_version: Vec<Vec<ComparisonResult>>,
+    /// For each version, the earlier ones that it was compared with.
+    pub compared_by_version: Vec<Vec<usize>>,
     /// The verdicts of those results, which also count the violations that earlier versions introduced.
     pub comparisons: Vec<Comparison>,
     /// The compatibility matrix, or `None` if the history is too large.
@@ -52,8 +54,12 @@ impl Audit {
 
         let count = context.version_count();
         let mut results_by_version: Vec<Vec<_>> = (0..count).map(|_| Vec::new()).collect();
+        let mut compared_by_version = vec![Vec::new(); count];
         let mut comparisons = Vec::new();
         for row in rows {
+            for proposed in row.compared {
+                compared_by_version[proposed].push(row.existing);
+            }
             for result in row.results {
                 results_by_version[result.proposed].push(result);
             }
@@ -69,6 +75,7 @@ impl Audit {
         progress.reset();
         Self {
             results_by_version,
+            compared_by_version,
             comparisons,
             matrix,
         }

@@ -17,7 +17,9 @@ use crate::model::{Comparison, OldNew};
 
 /// The strategy's comparisons of one existing version with later versions.
 pub struct AuditRow<'a> {
-    existing: usize,
+    pub existing: usize,
+    /// The later versions for which the engines gave a result, even if it had nothing new.
+    pub compared: Vec<usize>,
     /// The violations of the latest usable version that this row has compared so far.
     known: HashSet<ViolationKey>,
     /// The results selected by the strategy, with only newly introduced violations.
@@ -44,6 +46,7 @@ impl<'a> AuditRow<'a> {
     ) -> Self {
         Self {
             existing,
+            compared: Vec::new(),
             known: HashSet::default(),
             results: Vec::new(),
             comparisons: Vec::new(),
@@ -91,6 +94,9 @@ impl<'a> AuditRow<'a> {
             let request = context.request(indices.new).only_against(indices.old);
             compare(context, &request).results
         };
+        if !results.is_empty() {
+            self.compared.push(indices.new);
+        }
         if let Some(matrix) = self.matrix {
             matrix.add_selected(indices, &results);
         }

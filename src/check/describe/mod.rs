@@ -143,6 +143,7 @@ impl<'a> Describer<'a> {
             rule: main.violation.rule,
             level: main.level,
             status,
+            cause: main.violation.cause,
             blocks_deployment: group.blocks_deployment(),
             element: main.violation.element.clone(),
             package: main.violation.node.element().namespace,

@@ -19,7 +19,9 @@ use crate::history::{History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::Loader;
 use crate::lang::protobuf::ImportResolver;
 use crate::model::rules::not_compared;
-use crate::model::{ErrorKind, FileViolation, InputError, Origin, Result, Strategy, Version};
+use crate::model::{
+    Cause, ErrorKind, FileViolation, InputError, Origin, Result, Strategy, Version,
+};
 use crate::registry::is_name;
 use crate::{parallel, wording};
 
@@ -266,6 +268,7 @@ impl ConfluentSubject<'_> {
             Err(why) => {
                 let message = self.server.quote(&why);
                 return Err(not_compared::change(
+                    Cause::Registry,
                     &subject,
                     message,
                     "accept this change",

@@ -9,7 +9,8 @@ use super::fix::Fix;
 use super::help::Help;
 use super::impact::Impact;
 use crate::model::{
-    BrokerFacts, Component, Direction, Fingerprint, Level, Location, OldNew, Origin, Rule, Version,
+    BrokerFacts, Cause, Component, Direction, Fingerprint, Level, Location, OldNew, Origin, Rule,
+    Version,
 };
 use crate::wording;
 
@@ -23,6 +24,8 @@ pub struct Finding {
     pub level: Level,
     /// Whether the finding is open, undecided or accepted.
     pub status: Status,
+    /// Why the element was not compared, if the rule is `NOT_COMPARED`.
+    pub(crate) cause: Option<Cause>,
     /// Whether the registry rejects the edit in a deployment check. If so, the finding cannot be
     /// accepted.
     pub blocks_deployment: bool,

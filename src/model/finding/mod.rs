@@ -1,6 +1,7 @@
 //! Types for findings and the data they are built from. A rule reports a `violation` for a
 //! `change`, and `described` defines the finding that users see.
 
+pub mod cause;
 pub mod change;
 pub mod impact;
 pub mod violation;

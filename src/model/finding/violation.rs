@@ -5,7 +5,7 @@
 
 use super::change::{Change, ChangeKind, Property};
 use super::impact::Impact;
-use crate::model::{BrokerFacts, Direction, Rule, RuleClass};
+use crate::model::{BrokerFacts, Cause, Direction, Rule, RuleClass};
 
 /// A rule's report on changes to one declaration, including the readers they affect.
 ///
@@ -29,6 +29,8 @@ pub struct Violation<S> {
     pub dedup_key: DedupKey,
     /// Whether this violation reports an incomplete comparison.
     pub is_undecided: bool,
+    /// Why the comparison is incomplete, if the rule is `NOT_COMPARED`.
+    pub cause: Option<Cause>,
     /// Whether the existing version is invalid or uses an unsupported construct, in which case
     /// editing the proposed version cannot help.
     pub blames_existing: bool,
@@ -64,6 +66,7 @@ impl<S> Violation<S> {
             changes,
             dedup_key,
             is_undecided: rule.class == RuleClass::Undecided,
+            cause: None,
             blames_existing: false,
             direction: None,
             is_in_response: false,
@@ -83,6 +86,12 @@ impl<S> Violation<S> {
         self
     }
 
+    #[must_use]
+    pub fn caused_by(mut self, cause: Cause) -> Self {
+        self.cause = Some(cause);
+        self
+    }
+
     /// Restricts the violation to strategies that check `direction`.
     #[must_use]
     pub fn in_direction(mut self, direction: Direction) -> Self {
@@ -99,6 +108,7 @@ impl<S> Violation<S> {
             changes: self.changes,
             dedup_key: self.dedup_key,
             is_undecided: self.is_undecided,
+            cause: self.cause,
             blames_existing: self.blames_existing,
             direction: self.direction,
             is_in_response: self.is_in_response,

@@ -11,7 +11,7 @@ use super::matrix::Matrix;
 use super::rejected_clients::{RejectedClients, Rejection};
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Version};
+use crate::model::{Finding, InputError, Ledger, Version};
 
 /// The report of an [audit](crate::audit()).
 #[derive(Debug, Default)]
@@ -28,7 +28,8 @@ pub struct AuditReport {
 impl AuditReport {
     /// Returns the worst verdict of all histories and of the run itself.
     pub fn verdict(&self) -> Verdict {
-        let run_verdict = Verdict::of([], &self.diagnostics);
+        // Each obligation of an audit belongs to one of its histories.
+        let run_verdict = Verdict::of(&Ledger::default(), [], &self.diagnostics);
         self.histories
             .iter()
             .map(AuditResult::verdict)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::diagnostic::Diagnostics;
 use super::verdict::Verdict;
 use crate::model::{
-    Broker, Component, Direction, Finding, Fingerprint, Profile, Strategy, Version, Work,
+    Broker, Component, Direction, Finding, Fingerprint, Ledger, Profile, Strategy, Version, Work,
 };
 
 /// The settings, comparisons and findings of one subject and root message.
@@ -36,6 +36,8 @@ pub struct SubjectResult {
     /// The findings, errors first. For a topic, the broker reports the first occurrence of the
     /// first error, unless its level was overridden.
     pub findings: Vec<Finding>,
+    /// The gaps, each of which is also one of the findings.
+    pub(crate) ledger: Ledger,
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,
     /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
@@ -56,8 +58,8 @@ impl SubjectResult {
     }
 
     /// Returns the verdict, ignoring rejected clients. Audits account for those separately.
-    pub(super) fn verdict(&self) -> Verdict {
-        Verdict::of(&self.findings, &self.diagnostics)
+    pub(crate) fn verdict(&self) -> Verdict {
+        Verdict::of(&self.ledger, &self.findings, &self.diagnostics)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The rule for changed files that were not compared.
 
 use super::not_compared;
-use crate::model::{Description, FileViolation, InputError, Origin, Rule, rule};
+use crate::model::{Cause, Description, FileViolation, InputError, Origin, Rule, rule};
 
 pub static RULE: Rule = rule!(
     FILE_SKIPPED,
@@ -37,7 +37,8 @@ pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
         error.message
     );
     let help = "review its changes by hand, and accept this";
-    not_compared::change(name, message, help).located(error.location.clone())
+    not_compared::change(Cause::InvalidBaseline, name, message, help)
+        .located(error.location.clone())
 }
 
 /// Reports a test or third-party file that was skipped because its new contents are invalid.

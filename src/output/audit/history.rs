@@ -4,7 +4,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Matrix, OldNew, Verdict,
+    AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Ledger, Matrix, OldNew, Verdict,
     WriterReader,
 };
 use crate::output::parts::entry::{Entry, Severity};
@@ -213,7 +213,12 @@ fn describe_effect(
         return (Verdict::Invalid, "could not be read".to_owned());
     }
 
-    let verdict = Verdict::of(findings.iter().copied(), &Diagnostics::default());
+    // The gaps of this version are among its findings.
+    let verdict = Verdict::of(
+        &Ledger::default(),
+        findings.iter().copied(),
+        &Diagnostics::default(),
+    );
     if verdict == Verdict::Incompatible {
         let breaks = with_severity(findings, Severity::Error);
         let affected = list_affected_versions(matrix, &breaks);

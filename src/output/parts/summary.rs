@@ -13,8 +13,8 @@ use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::rules::{added, file_skipped, settings_changed};
 use crate::model::{
-    ChangeKind, Diagnostics, Finding, Impact, Level, Origin, Property, Rejection, SubjectResult,
-    Summary, UpgradeOrder, Verdict,
+    ChangeKind, CheckReport, Diagnostics, Finding, Impact, Level, Origin, Property, Rejection,
+    SubjectResult, Summary, UpgradeOrder, Verdict,
 };
 use crate::wording;
 
@@ -132,7 +132,12 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
 
 /// Counts the run-level findings, if there are any: `1 warning about settings`.
 pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> {
-    let findings = report.run_findings();
+    let ReportView::Check(CheckReport {
+        findings, ledger, ..
+    }) = report
+    else {
+        return None;
+    };
     let passing = PassingCounts::new(findings.iter());
     let problems = count_problems(findings.iter(), iter::empty(), 0);
     let counts =
@@ -145,7 +150,7 @@ pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> 
         }
     });
     Some(VerdictSentence {
-        verdict: Verdict::of(findings, &Diagnostics::default()),
+        verdict: Verdict::of(ledger, findings, &Diagnostics::default()),
         start: counts,
         rest: format!(" about {}", topics.unique().join(" and ")),
     })

@@ -193,7 +193,9 @@ impl Reader<'_> {
             .iter()
             .map(|set| set.contents().fatal_errors())
             .collect();
-        if let Some(errors) = fatal {
+        if let Some(errors) = fatal
+            && !sets.is_empty()
+        {
             return Err(errors.concat());
         }
 

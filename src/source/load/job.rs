@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::{found, json_files, links};
+use super::{found, json_files, links, unread_files};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
@@ -95,7 +95,10 @@ impl<'a> JobLoader<'a> {
                 )
             };
 
-        history.notes.diagnostics.extend(selection.new.incomplete);
+        history
+            .notes
+            .diagnostics
+            .extend(selection.new.incomplete.clone());
         history
             .notes
             .log
@@ -104,6 +107,7 @@ impl<'a> JobLoader<'a> {
             history.notes.diagnostics.push(error);
         }
         history.versions.push(proposed);
+        history.ledger = unread_files::find(self.context, job, selection.as_ref(), &history);
         if let Baseline::New(why_new) = history.baseline() {
             history.notes.log.push(format!("no baseline: {why_new}"));
         }

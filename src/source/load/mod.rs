@@ -14,6 +14,7 @@
 mod links;
 mod json_files;
 mod found;
+mod unread_files;
 mod job;
 mod loaded;
 mod accept_files;

@@ -10,7 +10,7 @@ use super::loaded::Loaded;
 use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
-use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result};
+use crate::model::{Diagnostics, ErrorKind, InputError, Ledger, Origin, Result};
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::Plan;
@@ -71,8 +71,9 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
     let no_schemas = LoadedVersion::empty(Path::new(".").into());
 
     let mut notes = Notes::default();
+    let mut ledger = Ledger::default();
     if index == 0 {
-        notes.violations = plan.violations();
+        notes.violations = plan.violations(&mut ledger);
         notes.diagnostics = plan.branch.diagnostics.clone();
     }
     notes.violations.extend(subject.violations.iter().cloned());
@@ -82,12 +83,13 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
             Err(error) => notes.diagnostics.push(error),
         }
     }
-    if notes.violations.is_empty() && notes.diagnostics.is_empty() {
+    if notes.violations.is_empty() && notes.diagnostics.is_empty() && ledger.is_empty() {
         return None;
     }
 
     let mut history = History::from(no_schemas);
     history.notes = notes;
+    history.ledger = ledger;
     history.provenance.base = plan.branch.base.clone().or_else(|| subject.base.clone());
     Some(history)
 }

@@ -13,8 +13,10 @@ use itertools::Itertools;
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use crate::lang::{Language, is_schema};
-use crate::model::rules::{file_skipped, not_compared};
-use crate::model::{Diagnostics, FileViolation, OldNew, Origin, SourceFile, with_slashes};
+use crate::model::rules::file_skipped;
+use crate::model::{
+    Diagnostics, FileViolation, Ledger, Obligation, OldNew, Origin, SourceFile, with_slashes,
+};
 use crate::source::arguments::Inputs;
 use crate::source::formats::is_upload;
 use crate::vfs::{
@@ -64,8 +66,9 @@ impl Plan {
         claims.describe(self.candidates(is_schema))
     }
 
-    /// Returns the violations that belong to no job: edited settings, and files that nothing checks.
-    pub fn violations(&self) -> Vec<FileViolation> {
+    /// Returns the violations that belong to no job, such as edited settings. Each changed file without a status
+    /// becomes an obligation in `ledger`, which nothing will settle.
+    pub fn violations(&self, ledger: &mut Ledger) -> Vec<FileViolation> {
         let claims = Claims::new(self);
         let moved = LazyCell::new(|| self.harmless_moves(&claims));
         let unchecked = self.candidates(is_schema).filter(|file| {
@@ -84,17 +87,7 @@ impl Plan {
                     violations.push(file_skipped::has_no_subject(&origin));
                 }
                 Some(_) => {}
-                None => {
-                    let message = format!("`{origin}` changed, but is not part of any comparison");
-                    violations.push(
-                        not_compared::change(
-                            origin.path(),
-                            message,
-                            "review its changes by hand, and then accept them",
-                        )
-                        .in_file(&origin),
-                    );
-                }
+                None => ledger.require(Obligation::File(origin)),
             }
         }
         violations.extend(self.skipped_uploads(&claims));

@@ -86,13 +86,7 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             .collect();
         let result = &audited.histories[0];
         let of_steps = checked.iter().map(CheckReport::verdict).max();
-        assert_eq!(
-            Some(Verdict::of(
-                &result.subject.findings,
-                &result.subject.diagnostics
-            )),
-            of_steps
-        );
+        assert_eq!(Some(result.subject.verdict()), of_steps);
         // A consumer can be rejected even if every step is compatible.
         let rejected = result
             .rejected_clients

@@ -32,8 +32,8 @@ use crate::lang::loader::SearchScope;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::rules::{added, message_removed, not_compared, schema_reconstruction_failed};
 use crate::model::{
-    Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin, Profile,
-    Property, Result, Rule, SourceFile, with_slashes,
+    Cause, Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin,
+    Profile, Property, Result, Rule, SourceFile, with_slashes,
 };
 
 /// The differences between two sets of schemas, before any schema is compared.
@@ -654,8 +654,13 @@ fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
 fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
     let name = user.element();
     let message = format!("`{name}` uses a type that no longer resolves to a single definition");
-    not_compared::change(&name, message, "select the imported file with `-I DIR`")
-        .affecting([user.to_source_file()])
+    not_compared::change(
+        Cause::LostDefinition,
+        &name,
+        message,
+        "select the imported file with `-I DIR`",
+    )
+    .affecting([user.to_source_file()])
 }
 
 /// Reports a protocol whose file was deleted, and that only remains as a copy in another file.

@@ -162,6 +162,11 @@ impl SetContents for AvroSet {
         BYTES_PER_PARSED_BYTE * entries.map(|entry| entry.text.size()).sum::<u64>()
     }
 
+    fn has_file(&self, file: &str) -> bool {
+        self.files()
+            .is_some_and(|files| files.index().files.contains_key(&files.checked.join(file)))
+    }
+
     fn has_errors_in(&self, file: &str) -> bool {
         self.files().is_some_and(|files| {
             let file = files.checked.join(file);

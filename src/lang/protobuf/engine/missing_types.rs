@@ -20,7 +20,7 @@ use crate::compiler::schema::{
 };
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
-use crate::model::{DedupKey, FileViolation, OldNew, Property, Version};
+use crate::model::{Cause, DedupKey, FileViolation, OldNew, Property, Version};
 use crate::wording;
 
 /// A use of an unresolved type in a file.
@@ -233,7 +233,12 @@ pub fn services_of_libraries(OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileV
         if libraries.contains(path) && old.is_own(*file) {
             let message = format!("service `{name}` was not compared because `{path}` is missing");
             let help = "restore the file or, if it is a library, add its directory with `-I DIR`";
-            violations.push(not_compared::change(&**name, message, help));
+            violations.push(not_compared::change(
+                Cause::MissingImport,
+                &**name,
+                message,
+                help,
+            ));
         }
     }
     violations
@@ -279,7 +284,7 @@ fn report_formerly_declared(
             ),
         ),
     };
-    report(pool, user, type_name, &cause, help)
+    report(pool, user, type_name, &cause, help).caused_by(Cause::LostDefinition)
 }
 
 /// Reports that `user` has an unknown type. `rest` continues the message after the name of the type.
@@ -293,7 +298,7 @@ fn report(
     let element = pool.full_name(user);
     let message = format!("`{element}` uses `{}`{rest}", wording::cut(type_name));
 
-    let mut violation = not_compared::change(element, message, help);
+    let mut violation = not_compared::change(Cause::MissingImport, element, message, help);
     // The comparison rules can report the same problem as a type change, so use their deduplication
     // key.
     violation.dedup_key = DedupKey::Property(Property::Type);

@@ -165,6 +165,10 @@ impl SetContents for FileSet {
         (self.pool().declaration_count() * DECLARATION_BYTES + texts) as u64
     }
 
+    fn has_file(&self, file: &str) -> bool {
+        self.texts.contains_key(file)
+    }
+
     fn has_errors_in(&self, file: &str) -> bool {
         self.is_broken(file)
     }

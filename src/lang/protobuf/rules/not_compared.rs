@@ -9,6 +9,7 @@ use super::prelude::*;
 use crate::compiler::descriptor::WireType;
 use crate::compiler::schema::File;
 use crate::lang::protobuf::annotations::options::OptionMeaning;
+use crate::model::Cause;
 pub use crate::model::rules::not_compared::RULE;
 use crate::wording;
 
@@ -17,10 +18,11 @@ pub(super) fn check_unknown_types(diff: &Diff<'_>, violations: &mut Collector<'_
     for edit in diff.edits() {
         if keeps_unknown_type(diff.pools, edit) {
             for change in changes_that_depend_on_type(edit) {
-                violations.add(diff.violation(&RULE, edit, change, |context| {
+                let violation = diff.violation(&RULE, edit, change, |context| {
                     let (cause, help) = explain_missing(context);
                     describe_change(context, &format!("but its type is unknown: {cause}"), help)
-                }));
+                });
+                violations.add(violation.caused_by(Cause::MissingImport));
             }
         }
     }
@@ -53,10 +55,11 @@ pub(super) fn check_rest(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for edit in diff.edits().filter(|edit| !edit.is_addition()) {
         for change in &edit.changes {
             if !edited::is_harmless(edit, change, violations) {
-                violations.add(diff.violation(&RULE, edit, change, |context| {
+                let violation = diff.violation(&RULE, edit, change, |context| {
                     let help = "compare the versions manually, then accept the change";
                     describe_change(context, "but no rule covers this change", help)
-                }));
+                });
+                violations.add(violation.caused_by(Cause::NoRule));
             }
         }
     }
@@ -80,7 +83,7 @@ pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<Proto
     let node = reading.node_of(pair, Aspect::Type);
     let changes = reading.changes_of(pair, &[Property::Type, Property::Default]);
     let violation = reading.violation(&RULE, node, changes, None, describe_types);
-    Some(pair.adjust_dedup_key(violation))
+    Some(pair.adjust_dedup_key(violation.caused_by(Cause::MissingImport)))
 }
 
 /// Reports a switch between two messages when at least one of them is unresolved.
@@ -91,13 +94,15 @@ pub fn messages_violation(
     let ids = reading.versions(ids);
     let names = reading.matching.pools.get(ids).map(|message| &message.name);
     let changes = vec![Change::new(Property::UsedType, names)];
-    reading.violation(
-        &RULE,
-        NodePair::of(ids.map(ElementId::Message)),
-        changes,
-        None,
-        describe_types,
-    )
+    reading
+        .violation(
+            &RULE,
+            NodePair::of(ids.map(ElementId::Message)),
+            changes,
+            None,
+            describe_types,
+        )
+        .caused_by(Cause::MissingImport)
 }
 
 /// Describes a type change in which one of the types is unresolved.

@@ -7,8 +7,8 @@ use crate::model::rules::{
     always_incompatible, not_compared, schema_reconstruction_failed, unknown_strategy,
 };
 use crate::model::{
-    BrokerFacts, DedupKey, Description, FileViolation, LineForm, Profile, Role, Rule, Strategy,
-    Version,
+    BrokerFacts, Cause, DedupKey, Description, FileViolation, LineForm, Profile, Role, Rule,
+    Strategy, Version,
 };
 use crate::registry::pulsar::line::{self, RuleLine};
 use crate::registry::pulsar::rules::registry_rejects::{self, RejectionReason};
@@ -61,6 +61,9 @@ impl SchemaRejection {
         // the user sees only one finding.
         if matches!(self, Self::Other(RejectionReason::OtherRoot(_))) {
             violation.dedup_key = DedupKey::Root;
+        }
+        if matches!(self, Self::UnknownClass) {
+            violation.cause = Some(Cause::NoRule);
         }
         if profile == Profile::Pulsar {
             violation.pulsar_rejection = self.facts(existing).map(Box::new);

@@ -20,7 +20,7 @@ use state::{RepositoryState, SymlinkPath};
 use crate::history::LoadedVersion;
 use crate::lang::{Language, Schemas, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
-use crate::model::{FileViolation, OldNew, Result, SourceFile, operand, with_slashes};
+use crate::model::{Cause, FileViolation, OldNew, Result, SourceFile, operand, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
 use crate::vfs::{FileChange, TreePath, shell_quote};
@@ -258,7 +258,7 @@ fn may_have_moved(files: &[&Path], submodule: &Link) -> FileViolation {
     let files = wording::list(files.iter().map(|file| with_slashes(file)));
     let message = format!("the schemas in {files} may have moved into submodule `{path}`");
     let help = "compare its schemas with the deleted ones, then accept this change";
-    not_compared::change(path, message, help)
+    not_compared::change(Cause::Submodule, path, message, help)
 }
 
 fn skipped(submodule: &Link) -> FileViolation {
@@ -276,30 +276,35 @@ fn undecided(link: &Link) -> FileViolation {
         LinkChange::AddedSubmodule => {
             let message = format!("schemas may have moved into the new submodule `{path}`");
             let help = "compare its schemas with the former ones, then accept this change";
-            not_compared::change(path, message, help)
+            not_compared::change(Cause::Submodule, path, message, help)
         }
         LinkChange::RemovedSubmodule => {
             let message = format!("the removed submodule `{path}` may have held schemas");
             let help = "confirm that its schemas are unused or unchanged, then accept this change";
-            not_compared::change(path, message, help)
+            not_compared::change(Cause::Submodule, path, message, help)
         }
         LinkChange::UpdatedSubmodule if link.schemas.is_incomplete => {
             let message = format!("schemas may have changed in submodule `{path}`");
             let pattern = shell_quote(&operand(&format!("{path}/")));
             let help =
                 format!("check out the submodule with its history, or pass `--exclude {pattern}`");
-            not_compared::change(path, message, help)
+            not_compared::change(Cause::Submodule, path, message, help)
         }
         LinkChange::UpdatedSubmodule => {
             let command = format!("protoward check --against git:{}", link.contents.old);
             let help = format!("run `{command}` inside the submodule, then accept this change");
-            not_compared::change(path, format!("schemas changed in submodule `{path}`"), help)
+            not_compared::change(
+                Cause::Submodule,
+                path,
+                format!("schemas changed in submodule `{path}`"),
+                help,
+            )
         }
         LinkChange::AddedSymlink | LinkChange::Symlink => {
             let message =
                 format!("git does not have both the old and the new schemas of symlink `{path}`");
             let help = "correct the symlink, or review its target and accept this change";
-            not_compared::change(path, message, help)
+            not_compared::change(Cause::Symlink, path, message, help)
         }
     }
 }

@@ -10,7 +10,7 @@ use super::types::PairedFile;
 use crate::lang::avro::{AvroFile, AvroHeader, AvroMessage, AvroProtocol};
 use crate::model::rules::{added, edited, generated_code_changed, not_compared};
 use crate::model::{
-    Change, Description, FileViolation, LevelPolicy, OldNew, Property, Result, with_slashes,
+    Cause, Change, Description, FileViolation, LevelPolicy, OldNew, Property, Result, with_slashes,
 };
 
 /// A violation, plus the byte offset of its element in each version that contains it.
@@ -171,5 +171,8 @@ fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Opti
         format!("message `{name}` {what_happened}, but protocol messages are not compared");
     let help = "check that its clients and servers are still compatible, then accept the change";
     let signatures = messages.map(|message| message.map_or("", |message| &message.signature));
-    Some(not_compared::change(name, message, help).with_content(signatures.map(str::to_owned)))
+    Some(
+        not_compared::change(Cause::NoRule, name, message, help)
+            .with_content(signatures.map(str::to_owned)),
+    )
 }

@@ -1,0 +1,26 @@
+//! The reasons for which a change can go uncompared.
+
+/// Why something was not compared. JSON reports have these names, and each has a scenario in
+/// `tests/data/scenarios/coverage/help/` that follows its help.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Cause {
+    /// A gap in the ledger that no stage has explained.
+    Overlooked,
+    /// A type comes from an import that was not found.
+    MissingImport,
+    /// A type or import is still in use, but what defined it is gone.
+    LostDefinition,
+    /// The old version of a changed file has errors.
+    InvalidBaseline,
+    /// The clone lacks commits or files that the comparison needs.
+    MissingHistory,
+    /// A limit ended the comparisons.
+    Limit,
+    Submodule,
+    Symlink,
+    /// A registry or a saved response lacks a subject or reference, or has one that cannot be read.
+    Registry,
+    /// No rule can judge this kind of change, such as that to a message of an Avro protocol.
+    NoRule,
+}
