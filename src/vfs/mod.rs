@@ -1,6 +1,6 @@
 //! File trees on disk, in memory and in git, behind one interface: [`FileTree`].
 //!
-//! Start with `tree`, which defines that interface. Most other modules fall into four groups:
+//! Start with `tree`, which defines that interface. Most other modules fall into four groups, and `buf` reads the modules of a buf workspace:
 //!
 //! - Storage: `file_system` (on top of `disk` and `attributes`), `memory` and `git` hold the files.
 //! - Listings: `file_index` and `linked_files` list the schemas of a tree, and `changed_files` lists the
@@ -33,6 +33,7 @@ mod attributes;
 mod file_system;
 mod changed_files;
 mod tree;
+pub mod buf;
 
 pub use baseline::{
     BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, OtherBranches, name_or_head,

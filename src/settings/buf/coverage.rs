@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 
-use super::workspace::BufModule;
 use crate::compiler::FileHeader;
 use crate::model::{is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile};
+use crate::vfs::buf::BufModule;
 
 /// Returns the directories to list for a module's subject: the module's own, plus subdirectories
 /// that would otherwise be treated as test or third-party code. `excluded` holds the paths that buf

@@ -18,10 +18,11 @@ use document::ModuleSubject;
 use notes::TranslationNotes;
 use policy::Policy;
 pub use rules::BufRule;
-use workspace::{BufModule, BufWorkspace};
+use workspace::BufWorkspace;
 
 use crate::lang::Language;
 use crate::model::{Result, with_slashes};
+use crate::vfs::buf::BufModule;
 use crate::vfs::{disk, path_below};
 use crate::wording;
 

@@ -13,12 +13,13 @@ use itertools::Itertools;
 
 use super::notes::TranslationNotes;
 use super::rules::{BufRule, Counterpart};
-use super::workspace::BufModule;
+
 use crate::lang::protobuf::rules::{
     field_behavior_changed, http_route_changed, validation_tightened,
 };
 use crate::model::rules::{name_reused, number_reused};
 use crate::model::{ChangeClass, Level, Profile, Rule, RuleClass};
+use crate::vfs::buf::BufModule;
 use crate::wording;
 
 /// The category that buf uses if `use` is empty.

@@ -12,9 +12,9 @@
 //! counterpart identically.
 
 use itertools::Itertools;
-use serde::Deserialize;
 
 use crate::model::Rule;
+use crate::vfs::buf::BufVersion;
 use crate::wording;
 
 /// Deprecated buf rules and their replacements.
@@ -28,30 +28,6 @@ const REPLACEMENTS: [(&str, &str); 5] = [
         "FIELD_SAME_JAVA_UTF8_VALIDATION",
     ),
 ];
-
-/// The `version` of a `buf.yaml`, which determines the rules in each category.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(try_from = "String")]
-pub enum BufVersion {
-    /// The oldest version, and buf's default.
-    #[default]
-    V1Beta1,
-    V1,
-    V2,
-}
-
-impl TryFrom<String> for BufVersion {
-    type Error = &'static str;
-
-    fn try_from(name: String) -> Result<Self, Self::Error> {
-        match name.as_str() {
-            "v1beta1" => Ok(Self::V1Beta1),
-            "v1" => Ok(Self::V1),
-            "v2" => Ok(Self::V2),
-            _ => Err("`version` must be v1beta1, v1 or v2"),
-        }
-    }
-}
 
 /// A `buf breaking` rule.
 #[derive(Clone, Copy, Debug)]

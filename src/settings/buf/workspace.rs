@@ -1,34 +1,16 @@
-//! Reads `buf.yaml` and `buf.work.yaml`.
-//!
-//! Each format version lists modules and resolves paths differently. This module normalizes them to
-//! [`BufModule`]s, whose paths are relative to the working directory.
+//! Finds the buf modules that `init` translates. Their paths are relative to the working directory.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Component, Path, PathBuf};
-
-use serde::Deserialize;
-use serde::de::IgnoredAny;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use super::notes::TranslationNotes;
-use super::rules::BufVersion;
 use crate::lang::Language;
-use crate::model::{ErrorKind, InputError, Origin, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile, schema_files_in};
-
-const MODULE_FILE: &str = "buf.yaml";
-const WORKSPACE_FILE: &str = "buf.work.yaml";
+use crate::vfs::buf::{BufConfig, BufModule, MODULE_FILE, WORKSPACE_FILE};
 
 /// Maximum directory depth when searching for these files.
 const MAX_DEPTH: u32 = 5;
-
-/// The maximum size of each file.
-const MAX_KIB: usize = 64;
-
-/// The maximum number of YAML aliases, each of which can multiply the size of a document.
-const MAX_ALIASES: usize = 12;
-
-/// Keys that do not affect `buf breaking`.
-const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
 
 /// The buf modules in a directory tree.
 #[derive(Default)]
@@ -43,72 +25,6 @@ pub struct BufWorkspace {
     /// Shared by all lookups, so that git lists the repository only once.
     inputs: Inputs,
 }
-
-/// A directory that buf checks. All other paths in this struct are inside `path`.
-#[derive(Default)]
-pub struct BufModule {
-    /// Empty for the working directory.
-    pub path: PathBuf,
-    pub version: BufVersion,
-    /// If non-empty, restricts the module to these directories.
-    pub includes: Vec<PathBuf>,
-    pub excludes: Vec<PathBuf>,
-    pub breaking: BreakingSection,
-}
-
-/// The `breaking` section of `buf.yaml`. Names refer to rules or categories.
-#[derive(Clone, Default, PartialEq, Deserialize)]
-#[serde(default, expecting = "keys such as `use`")]
-pub struct BreakingSection {
-    #[serde(rename = "use")]
-    pub used: Vec<String>,
-    pub except: Vec<String>,
-    pub ignore: Vec<PathBuf>,
-    pub ignore_only: BTreeMap<String, Vec<PathBuf>>,
-    pub ignore_unstable_packages: bool,
-    #[serde(flatten)]
-    others: OtherKeys,
-}
-
-/// A `buf.yaml` or `buf.work.yaml` of any version. Empty values are treated as missing.
-#[derive(Default, Deserialize)]
-#[serde(default, expecting = "keys such as `version`")]
-struct BufFile {
-    version: BufVersion,
-    /// The modules of a `buf.work.yaml`.
-    directories: Vec<PathBuf>,
-    /// The modules of a v2 `buf.yaml`.
-    modules: Vec<ModuleSection>,
-    /// The single module of a v1 or v1beta1 `buf.yaml`.
-    build: BuildSection,
-    breaking: BreakingSection,
-    #[serde(flatten)]
-    others: OtherKeys,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default, expecting = "keys such as `path`")]
-struct ModuleSection {
-    path: PathBuf,
-    includes: Vec<PathBuf>,
-    excludes: Vec<PathBuf>,
-    breaking: BreakingSection,
-    #[serde(flatten)]
-    others: OtherKeys,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default, expecting = "keys such as `excludes`")]
-struct BuildSection {
-    /// Import roots (v1beta1 only).
-    roots: Vec<PathBuf>,
-    excludes: Vec<PathBuf>,
-    #[serde(flatten)]
-    others: OtherKeys,
-}
-
-/// The keys that are not translated.
-type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 
 impl BufWorkspace {
     /// Reads the configuration in the working directory, falling back to the nearest
@@ -211,169 +127,17 @@ impl BufWorkspace {
 
     /// Adds the modules of a `buf.yaml` or `buf.work.yaml`.
     pub fn add_file(&mut self, path: &Path, bytes: &[u8]) -> Result<()> {
-        let file = self.read(path, bytes)?;
-        if file.directories.is_empty() {
-            return self.add_modules(path, file);
-        }
-
-        for directory in &file.directories {
-            let directory = resolve(path, directory)?;
-            match SettingsFile::below(&directory, &[MODULE_FILE], 0, &self.inputs)?.pop() {
-                Some(SettingsFile { path, bytes, .. }) if !self.is_ignored(&directory)? => {
-                    let file = self.read(&path, &bytes)?;
-                    self.add_modules(&path, file)?;
-                }
-                // A workspace module does not need its own `buf.yaml`.
-                _ => self.modules.push(BufModule {
-                    path: directory,
-                    version: BufVersion::V1,
-                    ..BufModule::default()
-                }),
+        let config = BufConfig::parse(path, bytes, |directory| {
+            match SettingsFile::below(directory, &[MODULE_FILE], 0, &self.inputs)?.pop() {
+                Some(file) if !self.is_ignored(directory)? => Ok(Some(file.bytes)),
+                _ => Ok(None),
             }
+        })?;
+        self.files.extend(config.files);
+        self.modules.extend(config.modules);
+        for note in &config.notes {
+            self.notes.add(note);
         }
         Ok(())
     }
-
-    /// Parses a configuration file, records its path, and notes any untranslated keys.
-    fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
-        if bytes.len() > MAX_KIB * 1024 || count_aliases(bytes) > MAX_ALIASES {
-            let message = format!("exceeds the limit of {MAX_KIB} KiB or {MAX_ALIASES} aliases");
-            return Err(invalid(path, message));
-        }
-        let file: BufFile =
-            yaml_serde::from_slice(bytes).map_err(|error| invalid(path, error.to_string()))?;
-
-        self.files.push(path.to_owned());
-        self.note_keys(&file.others);
-        self.note_keys(&file.build.others);
-        Ok(file)
-    }
-
-    /// Adds the modules of the `buf.yaml` at `path`.
-    fn add_modules(&mut self, path: &Path, mut file: BufFile) -> Result<()> {
-        // Only version 2 lists its modules, and even there the list is optional.
-        if file.modules.is_empty() {
-            file.modules = file.build.into_modules(&file.breaking);
-        }
-
-        for section in file.modules {
-            // A module's `breaking` section replaces the top-level section rather than extending
-            // it.
-            let mut breaking = section.breaking;
-            if breaking == BreakingSection::default() {
-                breaking = file.breaking.clone();
-            }
-            self.note_keys(&section.others);
-            self.note_keys(&breaking.others);
-
-            let directory = resolve(path, &section.path)?;
-            for paths in breaking.path_lists() {
-                *paths = self.paths_in(&directory, path, paths)?;
-            }
-            let module = BufModule {
-                version: file.version,
-                includes: self.paths_in(&directory, path, &section.includes)?,
-                excludes: self.paths_in(&directory, path, &section.excludes)?,
-                breaking,
-                path: directory,
-            };
-            self.modules.push(module);
-        }
-        Ok(())
-    }
-
-    /// Resolves `paths` relative to `file`, keeping only the paths that buf applies to `module`.
-    fn paths_in(&mut self, module: &Path, file: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>> {
-        let mut applied = Vec::new();
-        for path in paths {
-            let path = resolve(file, path)?;
-            if path.to_string_lossy().contains('*') {
-                let path = path.display();
-                self.notes
-                    .add(&format!("skipped `{path}`: in buf, `*` matches nothing"));
-            } else if path.starts_with(module) {
-                applied.push(path);
-            }
-        }
-        Ok(applied)
-    }
-
-    /// Adds a note for each untranslated key that could affect `buf breaking`.
-    fn note_keys(&mut self, keys: &OtherKeys) {
-        for key in keys.keys() {
-            if !UNRELATED_KEYS.contains(&key.as_str()) {
-                self.notes.add(&format!("`{key}` is not translated"));
-            }
-        }
-    }
-}
-
-impl BufModule {
-    /// Returns the directories that contain the module's files.
-    pub fn directories(&self) -> &[PathBuf] {
-        if self.includes.is_empty() {
-            std::slice::from_ref(&self.path)
-        } else {
-            &self.includes
-        }
-    }
-}
-
-impl BreakingSection {
-    /// Returns all path lists in `ignore` and `ignore_only`.
-    fn path_lists(&mut self) -> impl Iterator<Item = &mut Vec<PathBuf>> {
-        self.ignore_only.values_mut().chain([&mut self.ignore])
-    }
-}
-
-impl BuildSection {
-    /// Converts to v2 modules, one per root.
-    fn into_modules(mut self, breaking: &BreakingSection) -> Vec<ModuleSection> {
-        if self.roots.is_empty() {
-            self.roots.push(PathBuf::new());
-        }
-
-        let mut modules = Vec::new();
-        for root in self.roots {
-            // Unlike `excludes`, the paths in `breaking` are relative to the import root.
-            let mut breaking = breaking.clone();
-            for path in breaking.path_lists().flatten() {
-                *path = root.join(&*path);
-            }
-            modules.push(ModuleSection {
-                path: root,
-                excludes: self.excludes.clone(),
-                breaking,
-                ..ModuleSection::default()
-            });
-        }
-        modules
-    }
-}
-
-/// Converts a path relative to `file` to a path relative to the working directory.
-fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
-    let mut resolved = file.parent().map(Path::to_owned).unwrap_or_default();
-    for part in path.components() {
-        match part {
-            Component::CurDir => {}
-            Component::Normal(name) => resolved.push(name),
-            _ => {
-                let path = path.display();
-                let message = format!("`{path}` is outside this file's directory");
-                return Err(invalid(file, message));
-            }
-        }
-    }
-    Ok(resolved)
-}
-
-/// Estimates the number of YAML aliases, such as `*defaults`.
-fn count_aliases(text: &[u8]) -> usize {
-    let is_alias = |bytes: &&[u8]| matches!(bytes, [b' ' | b'[' | b',' | b'{', b'*', b'!'..=b'~']);
-    text.windows(3).filter(is_alias).count()
-}
-
-fn invalid(file: &Path, message: String) -> InputError {
-    InputError::new(ErrorKind::Config, &Origin::from(file), message)
 }

@@ -298,6 +298,7 @@ impl FileTree {
             storage: self.0.storage.clone(),
             changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
             listed: None,
+            overlays: Vec::new(),
         })))
     }
 

@@ -2,12 +2,13 @@
 //!
 //! [`FileTree`] is the only way to read a checked file. Its storage is private, so that callers treat all
 //! trees alike. `checkout` adds what git knows about a tree, `index` lists its schemas, `walk` lists
-//! directories without git, and `diff` compares two trees.
+//! directories without git, `diff` compares two trees, and `overlay` mixes them.
 
 mod walk;
 mod checkout;
 mod index;
 mod diff;
+mod overlay;
 
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
@@ -89,6 +90,7 @@ impl Workspace {
             storage: Storage::Git(snapshot.clone()),
             changed_on_disk: None,
             listed: Some(Arc::new(FileIndex::new(files, Vec::new()))),
+            overlays: Vec::new(),
         }))
     }
 
@@ -98,6 +100,7 @@ impl Workspace {
             storage,
             changed_on_disk: None,
             listed: None,
+            overlays: Vec::new(),
         }))
     }
 }
@@ -117,6 +120,8 @@ struct Tree {
     changed_on_disk: Option<Arc<ChangedFiles>>,
     /// If set, these files are used instead of listing the snapshot. See [`Workspace::part_of`].
     listed: Option<Arc<FileIndex>>,
+    /// The paths of this snapshot that are read from other trees. See [`FileTree::with_overlay`].
+    overlays: Vec<(PathBuf, TreePath)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -145,6 +150,10 @@ pub struct ContentKey {
 impl FileTree {
     /// Reads a regular file. Fails if it is too large, or if confinement forbids it.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
+        if let Some(file) = self.overlaid(path) {
+            return file.read(max_size);
+        }
+
         match &self.0.storage {
             Storage::Disk => self.file_system().read(path, max_size),
             Storage::Memory(files) => files.read(path, max_size),
@@ -181,6 +190,10 @@ impl FileTree {
 
     /// Returns a key under which the trees of a repository can share the work of loading a file.
     pub fn content_key(&self, path: &Path) -> Result<ContentKey> {
+        if let Some(file) = self.overlaid(path) {
+            return file.tree.content_key(&file.path);
+        }
+
         let blob = match self.snapshot() {
             Some(snapshot) if !self.is_read_from_disk(path) => snapshot.object_id(path)?,
             _ => None,
@@ -214,6 +227,10 @@ impl FileTree {
 impl FileTree {
     /// Resolves symlinks and `..`. Returns `None` if the path does not exist.
     pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        if let Some(file) = self.overlaid(path) {
+            return Ok(file.exists()?.then(|| without_dots(path)).flatten());
+        }
+
         match &self.0.storage {
             Storage::Disk => self.file_system().real_path(path),
             Storage::Memory(files) => {
@@ -239,6 +256,10 @@ impl FileTree {
     /// Like [`Self::exists`], for a path that the user named. Fails if it leads out of the tree,
     /// through a tracked symlink or into a submodule.
     pub fn contains(&self, path: &Path) -> Result<bool> {
+        if let Some(file) = self.overlaid(path) {
+            return file.exists();
+        }
+
         match &self.0.storage {
             Storage::Disk => self.repositories().reject_escaping_symlinks(path)?,
             Storage::Memory(_) => {}
@@ -248,6 +269,9 @@ impl FileTree {
     }
 
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
+        if let Some(file) = self.overlaid(path) {
+            return file.is_dir();
+        }
         match &self.0.storage {
             Storage::Disk => self.file_system().is_dir(path),
             Storage::Memory(files) => Ok(files.is_dir(path)),
@@ -354,6 +378,10 @@ impl FileTree {
     }
 
     pub fn origin(&self, path: &Path) -> Origin {
+        if let Some(file) = self.overlaid(path) {
+            return file.origin();
+        }
+
         match self.snapshot() {
             Some(snapshot) => snapshot.origin(path),
             None => Origin::from(path),
@@ -371,6 +399,10 @@ impl FileTree {
     /// Returns the origin to use for source locations. Staged files map to their editable working
     /// tree copy.
     pub fn editable(&self, path: &Path) -> Origin {
+        if let Some(file) = self.overlaid(path) {
+            return file.tree.editable(&file.path);
+        }
+
         match self.snapshot() {
             Some(snapshot) if snapshot.is_index() => snapshot.repository.origin_on_disk(path),
             _ => self.origin(path),

@@ -1,0 +1,308 @@
+//! Reads `buf.yaml` and `buf.work.yaml`.
+//!
+//! Each format version lists modules and resolves paths differently. This module normalizes them to
+//! [`BufModule`]s, whose paths are relative to the same directory as the path of the file.
+
+use std::collections::BTreeMap;
+use std::path::{Component, Path, PathBuf};
+
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use crate::model::{ErrorKind, InputError, Origin, Result};
+
+pub const MODULE_FILE: &str = "buf.yaml";
+pub const WORKSPACE_FILE: &str = "buf.work.yaml";
+
+/// The maximum size of each file.
+const MAX_KIB: usize = 64;
+
+/// The maximum number of YAML aliases, each of which can multiply the size of a document.
+const MAX_ALIASES: usize = 12;
+
+/// Keys that do not affect `buf breaking`.
+const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
+
+/// What a `buf.yaml` says, or a `buf.work.yaml` together with the files of its modules.
+#[derive(Debug, Default)]
+pub struct BufConfig {
+    /// The files that were read.
+    pub files: Vec<PathBuf>,
+    pub modules: Vec<BufModule>,
+    /// Describes the keys and paths that were left out.
+    pub notes: Vec<String>,
+}
+
+/// The `version` of a `buf.yaml`, which determines the rules in each category.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(try_from = "String")]
+pub enum BufVersion {
+    /// The oldest version, and buf's default.
+    #[default]
+    V1Beta1,
+    V1,
+    V2,
+}
+
+impl TryFrom<String> for BufVersion {
+    type Error = &'static str;
+
+    fn try_from(name: String) -> Result<Self, Self::Error> {
+        match name.as_str() {
+            "v1beta1" => Ok(Self::V1Beta1),
+            "v1" => Ok(Self::V1),
+            "v2" => Ok(Self::V2),
+            _ => Err("`version` must be v1beta1, v1 or v2"),
+        }
+    }
+}
+
+/// A directory that buf checks. All other paths in this struct are inside `path`.
+#[derive(Debug, Default)]
+pub struct BufModule {
+    /// Empty for the working directory.
+    pub path: PathBuf,
+    pub version: BufVersion,
+    /// If non-empty, restricts the module to these directories.
+    pub includes: Vec<PathBuf>,
+    pub excludes: Vec<PathBuf>,
+    pub breaking: BreakingSection,
+}
+
+/// The `breaking` section of `buf.yaml`. Names refer to rules or categories.
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
+#[serde(default, expecting = "keys such as `use`")]
+pub struct BreakingSection {
+    #[serde(rename = "use")]
+    pub used: Vec<String>,
+    pub except: Vec<String>,
+    pub ignore: Vec<PathBuf>,
+    pub ignore_only: BTreeMap<String, Vec<PathBuf>>,
+    pub ignore_unstable_packages: bool,
+    #[serde(flatten)]
+    others: OtherKeys,
+}
+
+/// A `buf.yaml` or `buf.work.yaml` of any version. Empty values are treated as missing.
+#[derive(Default, Deserialize)]
+#[serde(default, expecting = "keys such as `version`")]
+struct BufFile {
+    version: BufVersion,
+    /// The modules of a `buf.work.yaml`.
+    directories: Vec<PathBuf>,
+    /// The modules of a v2 `buf.yaml`.
+    modules: Vec<ModuleSection>,
+    /// The single module of a v1 or v1beta1 `buf.yaml`.
+    build: BuildSection,
+    breaking: BreakingSection,
+    #[serde(flatten)]
+    others: OtherKeys,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, expecting = "keys such as `path`")]
+struct ModuleSection {
+    path: PathBuf,
+    includes: Vec<PathBuf>,
+    excludes: Vec<PathBuf>,
+    breaking: BreakingSection,
+    #[serde(flatten)]
+    others: OtherKeys,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, expecting = "keys such as `excludes`")]
+struct BuildSection {
+    /// Import roots (v1beta1 only).
+    roots: Vec<PathBuf>,
+    excludes: Vec<PathBuf>,
+    #[serde(flatten)]
+    others: OtherKeys,
+}
+
+/// The keys that are not translated.
+type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
+
+impl BufConfig {
+    /// Parses the file at `path`. For a `buf.work.yaml`, `module_file_in` reads the `buf.yaml` of each directory, if
+    /// that has one.
+    pub fn parse(
+        path: &Path,
+        bytes: &[u8],
+        module_file_in: impl Fn(&Path) -> Result<Option<Vec<u8>>>,
+    ) -> Result<Self> {
+        let mut config = Self::default();
+        let file = config.read(path, bytes)?;
+        if file.directories.is_empty() {
+            config.add_modules(path, file)?;
+            return Ok(config);
+        }
+
+        for directory in &file.directories {
+            let directory = resolve(path, directory)?;
+            match module_file_in(&directory)? {
+                Some(bytes) => {
+                    let path = directory.join(MODULE_FILE);
+                    let file = config.read(&path, &bytes)?;
+                    config.add_modules(&path, file)?;
+                }
+                // A workspace module does not need its own `buf.yaml`.
+                None => config.modules.push(BufModule {
+                    path: directory,
+                    version: BufVersion::V1,
+                    ..BufModule::default()
+                }),
+            }
+        }
+        Ok(config)
+    }
+
+    /// Parses a configuration file, records its path, and notes any untranslated keys.
+    fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
+        if bytes.len() > MAX_KIB * 1024 || count_aliases(bytes) > MAX_ALIASES {
+            let message = format!("exceeds the limit of {MAX_KIB} KiB or {MAX_ALIASES} aliases");
+            return Err(invalid(path, message));
+        }
+        let file: BufFile =
+            yaml_serde::from_slice(bytes).map_err(|error| invalid(path, error.to_string()))?;
+
+        self.files.push(path.to_owned());
+        self.note_keys(&file.others);
+        self.note_keys(&file.build.others);
+        Ok(file)
+    }
+
+    /// Adds the modules of the `buf.yaml` at `path`.
+    fn add_modules(&mut self, path: &Path, mut file: BufFile) -> Result<()> {
+        // Only version 2 lists its modules, and even there the list is optional.
+        if file.modules.is_empty() {
+            file.modules = file.build.into_modules(&file.breaking);
+        }
+
+        for section in file.modules {
+            // A module's `breaking` section replaces the top-level section rather than extending
+            // it.
+            let mut breaking = section.breaking;
+            if breaking == BreakingSection::default() {
+                breaking = file.breaking.clone();
+            }
+            self.note_keys(&section.others);
+            self.note_keys(&breaking.others);
+
+            let directory = resolve(path, &section.path)?;
+            for paths in breaking.path_lists() {
+                *paths = self.paths_in(&directory, path, paths)?;
+            }
+            let module = BufModule {
+                version: file.version,
+                includes: self.paths_in(&directory, path, &section.includes)?,
+                excludes: self.paths_in(&directory, path, &section.excludes)?,
+                breaking,
+                path: directory,
+            };
+            self.modules.push(module);
+        }
+        Ok(())
+    }
+
+    /// Resolves `paths` relative to `file`, keeping only the paths that buf applies to `module`.
+    fn paths_in(&mut self, module: &Path, file: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>> {
+        let mut applied = Vec::new();
+        for path in paths {
+            let path = resolve(file, path)?;
+            if path.to_string_lossy().contains('*') {
+                let path = path.display();
+                self.notes
+                    .push(format!("skipped `{path}`: in buf, `*` matches nothing"));
+            } else if path.starts_with(module) {
+                applied.push(path);
+            }
+        }
+        Ok(applied)
+    }
+
+    /// Adds a note for each untranslated key that could affect `buf breaking`.
+    fn note_keys(&mut self, keys: &OtherKeys) {
+        for key in keys.keys() {
+            if !UNRELATED_KEYS.contains(&key.as_str()) {
+                self.notes.push(format!("`{key}` is not translated"));
+            }
+        }
+    }
+}
+
+impl BufModule {
+    /// Whether buf builds `file` as part of this module.
+    pub fn contains(&self, file: &Path) -> bool {
+        let is_in = |paths: &[PathBuf]| paths.iter().any(|path| file.starts_with(path));
+        is_in(self.directories()) && !is_in(&self.excludes)
+    }
+
+    /// Returns the directories that contain the module's files.
+    pub fn directories(&self) -> &[PathBuf] {
+        if self.includes.is_empty() {
+            std::slice::from_ref(&self.path)
+        } else {
+            &self.includes
+        }
+    }
+}
+
+impl BreakingSection {
+    /// Returns all path lists in `ignore` and `ignore_only`.
+    fn path_lists(&mut self) -> impl Iterator<Item = &mut Vec<PathBuf>> {
+        self.ignore_only.values_mut().chain([&mut self.ignore])
+    }
+}
+
+impl BuildSection {
+    /// Converts to v2 modules, one per root.
+    fn into_modules(mut self, breaking: &BreakingSection) -> Vec<ModuleSection> {
+        if self.roots.is_empty() {
+            self.roots.push(PathBuf::new());
+        }
+
+        let mut modules = Vec::new();
+        for root in self.roots {
+            // Unlike `excludes`, the paths in `breaking` are relative to the import root.
+            let mut breaking = breaking.clone();
+            for path in breaking.path_lists().flatten() {
+                *path = root.join(&*path);
+            }
+            modules.push(ModuleSection {
+                path: root,
+                excludes: self.excludes.clone(),
+                breaking,
+                ..ModuleSection::default()
+            });
+        }
+        modules
+    }
+}
+
+/// Converts a path relative to `file` to a path relative to the working directory.
+fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
+    let mut resolved = file.parent().map(Path::to_owned).unwrap_or_default();
+    for part in path.components() {
+        match part {
+            Component::CurDir => {}
+            Component::Normal(name) => resolved.push(name),
+            _ => {
+                let path = path.display();
+                let message = format!("`{path}` is outside this file's directory");
+                return Err(invalid(file, message));
+            }
+        }
+    }
+    Ok(resolved)
+}
+
+/// Estimates the number of YAML aliases, such as `*defaults`.
+fn count_aliases(text: &[u8]) -> usize {
+    let is_alias = |bytes: &&[u8]| matches!(bytes, [b' ' | b'[' | b',' | b'{', b'*', b'!'..=b'~']);
+    text.windows(3).filter(is_alias).count()
+}
+
+fn invalid(file: &Path, message: String) -> InputError {
+    InputError::new(ErrorKind::Config, &Origin::from(file), message)
+}

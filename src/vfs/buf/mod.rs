@@ -1,0 +1,60 @@
+//! The modules that buf's own files declare.
+//!
+//! A team that builds with buf has already said where its imports come from, so a check needs no guess, and no
+//! settings. `config` parses the files.
+
+mod config;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+pub use config::{BufConfig, BufModule, BufVersion, MODULE_FILE, WORKSPACE_FILE};
+
+use super::cache::{Cache, memoized};
+use super::max_size::MaxSize;
+use super::tree::TreePath;
+
+/// Finds the buf workspaces in one version of a directory tree. All paths are relative to its top.
+pub struct BufWorkspaces {
+    top: TreePath,
+    by_directory: Cache<PathBuf, Option<Arc<BufConfig>>>,
+}
+
+impl BufWorkspaces {
+    pub fn below(top: TreePath) -> Self {
+        Self {
+            top,
+            by_directory: Cache::default(),
+        }
+    }
+
+    /// Returns the workspace in which buf builds `file`, if a module contains it.
+    ///
+    /// As in buf, a `buf.work.yaml` or a `buf.yaml` of version 2 ends the search. An older `buf.yaml` is a single
+    /// module, and stands alone unless a workspace above it lists that module.
+    pub fn around(&self, file: &Path) -> Option<Arc<BufConfig>> {
+        let mut single_module = None;
+        for directory in file.ancestors().skip(1) {
+            let read = || self.read(directory).map(Arc::new);
+            let Some(config) = memoized(&self.by_directory, directory.to_owned(), read) else {
+                continue;
+            };
+            let Some(module) = config.modules.iter().find(|module| module.contains(file)) else {
+                continue;
+            };
+            if module.version == BufVersion::V2 || config.files[0].ends_with(WORKSPACE_FILE) {
+                return Some(config);
+            }
+            single_module.get_or_insert(config);
+        }
+        single_module
+    }
+
+    /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.
+    fn read(&self, directory: &Path) -> Option<BufConfig> {
+        let text = |file: &Path| self.top.join(file).read(MaxSize::default()).ok();
+        let files = [WORKSPACE_FILE, MODULE_FILE].map(|name| directory.join(name));
+        let (path, bytes) = files.iter().find_map(|file| Some((file, text(file)?)))?;
+        BufConfig::parse(path, &bytes, |module| Ok(text(&module.join(MODULE_FILE)))).ok()
+    }
+}
