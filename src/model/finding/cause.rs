@@ -11,8 +11,14 @@ pub enum Cause {
     MissingImport,
     /// A type or import is still in use, but what defined it is gone.
     LostDefinition,
-    /// The old version of a changed file has errors.
+    /// The old version of a changed file has errors, is blank, or cannot be read.
     InvalidBaseline,
+    /// In CI, the named baseline is the checked commit, and the build has no other.
+    NoBaseline,
+    /// A message changed that the guessed root of a topic does not reach.
+    GuessedRoot,
+    /// A file changed in a hidden directory, which a comparison of two directories skips.
+    HiddenDirectory,
     /// The clone lacks commits or files that the comparison needs.
     MissingHistory,
     /// A limit ended the comparisons.
