@@ -98,19 +98,17 @@ impl ProtobufEngine {
     }
 }
 
-/// Like [`first_users`], but only for the types that a file uses in a message that the root reaches.
+/// Like [`first_users`], but only among the fields of the messages that the root reaches.
 fn users_of_reached_types(schema: &Schema) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let pool = schema.pool();
-    let messages = pool.reachable_types([schema.root()]).into_iter();
-    let mut reached = HashSet::default();
-    for id in messages.filter_map(Target::message) {
-        let types = pool[id].fields.iter().map(|field| pool.used_type(field));
-        reached.extend(types.map(|used| (pool[id].file, pool.target_name(used))));
-    }
-
-    let mut users = first_users(pool);
-    users.retain(|unknown, user| reached.contains(&(pool.file(*user), Some(unknown.type_name))));
-    users
+    let reached: HashSet<_> = pool.reachable_types([schema.root()]).into_iter().collect();
+    first_users_among(pool, |user| {
+        let ElementId::Field(id, ..) = user else {
+            return false;
+        };
+        let owner = pool[id].parent.filter(|_| pool[id].map_entry).unwrap_or(id);
+        reached.contains(&Target::Message(owner))
+    })
 }
 
 /// Reports each of the `users` in `schema`, and asks for its missing imports. `place` is empty for the proposed
@@ -307,9 +305,16 @@ fn report(
 
 /// Returns the first field or method in each file that uses each unknown type.
 fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
+    first_users_among(pool, |_| true)
+}
+
+fn first_users_among(
+    pool: &Pool,
+    is_candidate: impl Fn(ElementId) -> bool,
+) -> BTreeMap<UnknownUse<'_>, ElementId> {
     let mut users = BTreeMap::new();
     let mut record = |used: MessageId, user: ElementId| {
-        if pool.is_unknown(used) {
+        if pool.is_unknown(used) && is_candidate(user) {
             let unknown = UnknownUse {
                 type_name: &pool[used].name,
                 file: &pool[pool.file(user)].name,
