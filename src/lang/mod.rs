@@ -62,6 +62,12 @@ impl Language {
         Self::all().find(|language| language.owns(path))
     }
 
+    /// Returns the language of a file that is known to be a schema. Only Avro can have
+    /// [other extensions](avro::JsonSchemas).
+    pub fn of_schema(path: impl AsRef<Path>) -> Self {
+        Self::of(path.as_ref()).unwrap_or(Self::Avro)
+    }
+
     /// Whether a file has one of the language's extensions.
     pub fn owns(self, path: impl AsRef<Path>) -> bool {
         let mut suffixes = self.suffixes().iter();
@@ -250,6 +256,7 @@ pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.
     pub move_candidates: Vec<PathBuf>,
+    pub json_schemas: avro::JsonSchemas,
     /// Files that are checked separately or not at all, relative to the directory. They can still be
     /// imported.
     pub omitted: BTreeSet<PathBuf>,
@@ -291,13 +298,16 @@ impl LoadSelection {
         Ok(Some(selections))
     }
 
-    /// Whether `language` must be loaded at `path` even if the listing contains none of its files.
-    pub fn includes(&self, language: Language, path: &Path) -> bool {
+    /// Whether `language` must be loaded at `place` even if the listing contains none of its files.
+    pub fn includes(&self, language: Language, place: &TreePath) -> bool {
         let has_affected = self
             .affected
             .as_ref()
-            .is_some_and(|affected| affected.directory == path);
-        self.move_candidates.iter().any(|file| language.owns(file))
+            .is_some_and(|affected| affected.directory == place.path);
+        self.move_candidates
+            .iter()
+            .any(|file| Language::of_schema(file) == language)
+            || (language == Language::Avro && self.json_schemas.below(place).next().is_some())
             || (language == Language::Protobuf && has_affected)
     }
 }

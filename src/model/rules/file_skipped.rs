@@ -61,10 +61,9 @@ pub fn has_no_subject(file: &Origin) -> FileViolation {
     FileViolation::file_level(&RULE, file.path(), description).in_file(file)
 }
 
-/// Reports a changed `.json` file that contains a schema. `contents` describes it, as in "an Avro
-/// schema".
-pub fn is_json(file: &Origin, contents: &str, help: &str) -> FileViolation {
-    let message = format!("`{file}` contains {contents}, but was not compared");
+pub fn is_json_schema(file: &Origin) -> FileViolation {
+    let message = format!("`{file}` contains a JSON Schema, but was not compared");
+    let help = "JSON Schema is not supported: review the change by hand";
     FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }
 

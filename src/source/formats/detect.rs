@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use crate::client::ALL_VERSIONS;
-use crate::lang::avro::starts_like_idl;
+use crate::lang::avro::{holds_avro, starts_like_idl};
 use crate::lang::protobuf::{is_descriptor_set, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
@@ -71,6 +71,7 @@ impl InputType {
         let is_named_proto = named == Some(Self::Proto);
         let start = first_characters(bytes);
         match start[..] {
+            [b'[' | b'{', _] if !is_named_proto && holds_avro(bytes) => return Ok(Self::Avro),
             [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
             [b'['] | [b'[', b']'] if !is_named_proto => return Ok(Self::Registry),
             [b'{', b'"'] => return detect_object(bytes, input),

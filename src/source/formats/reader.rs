@@ -151,7 +151,11 @@ impl Reader<'_> {
         language: Language,
     ) -> Vec<&'l DirectoryFile> {
         let mut files = Vec::from_iter(&listing.files);
-        files.retain(|file| language.owns(&file.name));
+        // A listing from git has nothing but schemas, and that of a found version can have `.json` files.
+        files.retain(|file| {
+            Language::of_schema(&file.name) == language
+                && (file.path_in_git.is_some() || language.owns(&file.name))
+        });
         if let Some(selection) = self.selection {
             files.retain(|file| !selection.omitted.contains(Path::new(&file.name)));
         }
@@ -182,7 +186,7 @@ impl Reader<'_> {
             };
             if self
                 .selection
-                .is_some_and(|selection| selection.includes(language, path))
+                .is_some_and(|selection| selection.includes(language, &self.tree.at(path)))
                 || !directory.files.is_empty()
             {
                 sets.push(language.load_directory(&self.context.loader, &directory)?);

@@ -14,7 +14,9 @@ use super::{found, json_files, links, unread_files};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
-use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
+use crate::model::{
+    Diagnostic, ErrorKind, InputError, OldNew, Origin, Profile, Result, Strategy, Version,
+};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -163,6 +165,7 @@ impl<'a> JobLoader<'a> {
             .unwrap_or_default();
         for side in [&mut selection.old, &mut selection.new] {
             side.scope = job.scope;
+            side.json_schemas.clone_from(&job.json_schemas);
             side.move_candidates.clone_from(&job.move_candidates);
         }
         if let Some(changes) = job.changes() {
@@ -332,6 +335,7 @@ impl<'a> JobLoader<'a> {
         // The cache key lacks the selection, the commit that `read` records, the exclusions and the query.
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
+            || !selection.json_schemas.is_empty()
             || !planned.inner_files.is_empty()
             || planned.commit.is_some()
             || planned.exclusions.is_some()
@@ -368,13 +372,12 @@ impl<'a> JobLoader<'a> {
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files
+            && self.options.profile == Some(Profile::Confluent)
         {
             history.notes.violations.extend(json_files::skipped(
                 self.context,
-                self.options.profile,
                 &directories,
                 planned.changes.as_ref(),
-                proposed,
             )?);
         }
         Ok(())

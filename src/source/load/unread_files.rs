@@ -38,7 +38,8 @@ pub(super) fn find(
             FileChange::Deleted => (old, &selection.old.omitted),
             FileChange::Added | FileChange::Edited => (new, &selection.new.omitted),
         };
-        let is_settled = !is_schema(file)
+        let is_settled = !(is_schema(file)
+            || job.json_schemas.contains(&diff.roots.new.join(file)))
             || has_read(version, name)
             || omitted.contains(name)
             || job

@@ -260,6 +260,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
         is_tree: false,
     };
     CommitPlanner {
+        roots: &[],
         context,
         source: &source,
         tracked: &tracked,

@@ -198,6 +198,7 @@ impl BaselinePlanner<'_> {
             source,
             tracked,
             is_checked_path: self.is_checked_path(tracked),
+            roots: self.options.roots,
             job: self.job,
         };
         planner.add(snapshots)

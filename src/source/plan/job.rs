@@ -7,6 +7,7 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
+use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::lang::protobuf::{FileSet, descriptor_set, is_descriptor_set};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Version};
@@ -45,6 +46,8 @@ pub struct Job {
     /// for an import, as `lib/money.proto` and a new `other/money.proto` do for `import "money.proto"`.
     /// Relative to the repository.
     pub move_candidates: Vec<PathBuf>,
+    /// The Avro schemas that only their contents identify.
+    pub json_schemas: JsonSchemas,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
     /// its remaining changes would go unchecked.
     pub former_paths: BTreeSet<PathBuf>,
@@ -139,7 +142,10 @@ impl ChangeScope {
     /// checked path is a file, it is an input whatever its extension.
     pub fn has_changes_besides(&self, files: &BTreeSet<PathBuf>) -> bool {
         let counts = |file: &Path| match file.strip_prefix(&self.checked) {
-            Ok(inside) => (is_input_name(file) || file == self.checked) && !files.contains(inside),
+            Ok(inside) => {
+                (is_input_name(file) || may_hold_avro(file) || file == self.checked)
+                    && !files.contains(inside)
+            }
             Err(_) => is_schema(file),
         };
         !self.diff.files.links.is_empty() || self.diff.files.all().any(|(file, _)| counts(file))
@@ -186,14 +192,22 @@ impl Job {
     /// Plans a version of the checked path.
     ///
     /// If there are move candidates, the path counts as a directory even if it has no schemas in this
-    /// version, because its types may be in one of the candidates.
+    /// version, because its types may be in one of the candidates. A directory with
+    /// [`Self::json_schemas`] has schemas, although its listing does not show them.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
         let version = PlannedVersion::named_by(source, place);
         // A `.proto` file stays a file. An Avro file would load as one schema, whose types cannot be
         // matched separately, so it is planned as a directory.
         let is_proto_file = matches!(version.source, VersionSource::File(_))
             && Language::Protobuf.owns(&place.path);
-        if self.move_candidates.is_empty() || is_proto_file {
+        let json = match &version.source {
+            VersionSource::Unavailable(error) if error.kind == ErrorKind::NoSchema => {
+                self.json_schemas.existing_below(place).next()
+            }
+            _ => self.json_schemas.below(place).next(),
+        };
+        let has_json = json.is_some() && place.is_dir() == Ok(true);
+        if (self.move_candidates.is_empty() && !has_json) || is_proto_file {
             return version;
         }
         PlannedVersion::new(place.origin(), VersionSource::Directory(place.clone()))

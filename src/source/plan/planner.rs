@@ -29,6 +29,7 @@ use super::job::{
 };
 use super::{inner_versions, named_versions, saved_copies, version_roots};
 use crate::history::HistoryKind;
+use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
@@ -371,11 +372,12 @@ impl Planner<'_> {
     ) -> Result<Job> {
         let (context, extent) = (self.context, self.options.extent);
         let mut job = Job::default();
-        if let Some(followed) = followed
-            && extent == Extent::Files
-        {
-            job.scope = SearchScope::Repository;
-            job.move_candidates = followed.move_candidates(context)?;
+        if let Some(followed) = followed {
+            job.json_schemas = followed.json_schemas(context)?;
+            if extent == Extent::Files {
+                job.scope = SearchScope::Repository;
+                job.move_candidates = followed.move_candidates(context, &job.json_schemas)?;
+            }
         }
         BaselinePlanner {
             context,
@@ -397,6 +399,9 @@ impl Planner<'_> {
         });
 
         if let (None, Some(directories)) = (followed, job.directories()) {
+            let json = TreeDiff::of_matching(directories.clone(), may_hold_avro)?;
+            let files = json.files.all().map(|(file, _)| file);
+            job.json_schemas = JsonSchemas::among(files, &json, context.inputs.max_size);
             job.notes.diagnostics.extend(note_on_hidden(directories)?);
         }
         // Without git, the changed files come from comparing the two directories. That diff would say

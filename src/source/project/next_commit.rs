@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use crate::lang::avro::may_hold_avro;
 use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
@@ -129,7 +130,7 @@ impl<'a> NextCommit<'a> {
             .zip(change.ids.as_ref())
             .map(|(kind, id)| kind.and(Some(id)));
         // Treat an unreadable file as a schema. The check reports the error if it needs the file.
-        is_input_name(change.path.as_ref())
+        (is_input_name(change.path.as_ref()) || may_hold_avro(change.path.as_ref()))
             && old.into_iter().chain(new).any(|id| {
                 self.repository
                     .content(id)

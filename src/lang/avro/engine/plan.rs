@@ -35,6 +35,7 @@ use crate::model::{
     Cause, Change, Description, ErrorKind, FileViolation, InputError, Location, OldNew, Origin,
     Profile, Property, Result, Rule, SourceFile, with_slashes,
 };
+use crate::wording;
 
 /// The differences between two sets of schemas, before any schema is compared.
 #[derive(Default)]
@@ -324,6 +325,10 @@ impl AvroPlanner<'_> {
         for used in &changes.redirected {
             self.add_redirected(used);
         }
+        let by_old = changes
+            .possible_renames
+            .chunk_by(|one, other| one.old.id == other.old.id);
+        self.plan.violations.extend(by_old.map(possible_rename));
         if changes.added.is_empty() && changes.removed.is_empty() {
             return;
         }
@@ -422,22 +427,29 @@ impl AvroPlanner<'_> {
         }));
     }
 
-    /// Parses both versions of a type and plans their comparison. Also reports the type if it uses a
-    /// definition that no longer resolves.
+    /// Parses both versions of a type and plans their comparison.
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
         if let Some(new) = self.parse(self.versions.new, types.new) {
             let old = self.parse(self.versions.old, types.old);
-            if old.as_ref().is_some_and(|old| {
-                loses_definition(OldNew {
-                    old: &old.schema,
-                    new: &new.schema,
-                })
-            }) {
-                self.plan.violations.push(lost_definition(types.new));
+            if let Some(old) = &old {
+                self.report_one_sided(OldNew { old, new: &new }, types.new);
             }
             let old = old.map(|old| old.unresolved_like(Some(&new)));
             let new = new.unresolved_like(old.as_ref());
             self.add_pair(old, new);
+        }
+    }
+
+    /// Reports the types of `user` that only one version resolves, and that are therefore compared by name.
+    fn report_one_sided(&mut self, schemas: OldNew<&TopLevelSchema>, user: &VersionedType<'_>) {
+        let OldNew { old, new } = schemas.map(|side| &*side.schema);
+        if defined_in(old, new).next().is_some() {
+            self.plan.violations.push(lost_definition(user));
+        }
+        // The baseline has already replaced what a found version lacks.
+        if !self.options.is_found(self.versions.old.index) {
+            let replaced = defined_in(new, old).map(|name| unread_definition(name, user));
+            self.plan.violations.extend(replaced);
         }
     }
 
@@ -634,20 +646,40 @@ impl AvroPlanner<'_> {
     }
 }
 
-/// Whether a type that the old schema defines is only an unresolved name in the new schema.
-fn loses_definition(schemas: OldNew<&AvroSchema>) -> bool {
-    let unresolved: HashSet<_> = schemas
-        .new
-        .types
-        .iter()
-        .filter(|new| new.is_unresolved())
-        .map(AvroType::full_name)
-        .collect();
-    schemas
-        .old
-        .types
-        .iter()
-        .any(|old| !old.is_unresolved() && unresolved.contains(&old.full_name()))
+/// Returns the types that `schema` defines, and that are only unresolved names in `other`.
+fn defined_in<'s>(schema: &'s AvroSchema, other: &'s AvroSchema) -> impl Iterator<Item = &'s str> {
+    let unresolved: HashSet<_> = other.unresolved_names().collect();
+    let defined = schema.types.iter().filter(|used| !used.is_unresolved());
+    defined
+        .filter_map(AvroType::full_name)
+        .filter(move |name| unresolved.contains(name))
+}
+
+/// Reports a type that replaces one that `user` took from a file which was not found, such as a library.
+fn unread_definition(name: &str, user: &VersionedType<'_>) -> FileViolation {
+    let message = format!("`{name}` was not compared, because its old definition was not found");
+    let help = "pass the directory of the old definition with `-I DIR`";
+    not_compared::change(Cause::MissingImport, name, message, help)
+        .in_file(user.origin)
+        .affecting([user.to_source_file()])
+}
+
+/// Reports a removed record that may have become any of several new ones. All `pairs` have that old record.
+fn possible_rename(pairs: &[VersionedTypePair<'_>]) -> FileViolation {
+    let OldNew { old, new } = pairs[0];
+    let name = old.element();
+    let successors = wording::list(pairs.iter().map(|pair| pair.new.element()));
+    let message = format!(
+        "`{name}` was removed and not compared, but its fields suggest a rename to: {successors}"
+    );
+    let help = format!(
+        "{}; otherwise, run `protoward accept {name} --reason TEXT`",
+        alias_if_renamed(&name)
+    );
+    not_compared::change(Cause::PossibleRename, &name, message, help)
+        .with_content([name, successors].into())
+        .in_file(new.origin)
+        .affecting([new.to_source_file()])
 }
 
 /// Reports a schema that uses a type that resolves only in the old version.

@@ -6,15 +6,15 @@
 
 use std::path::Path;
 use std::ptr;
-use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, LazyLock};
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::document::{AvroDocument, AvroImports, MissingImport};
 use super::index::{AvroIndex, ImportTarget};
-use super::indexer::index_children;
+use super::indexer::{index_children, index_json};
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
 use crate::lang::loader::Loader;
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
@@ -25,12 +25,16 @@ use crate::wording;
 /// chains take quadratic time.
 const MAX_IMPORTS: usize = 100_000;
 
+type LazyIndex = LazyLock<Arc<AvroIndex>, Box<dyn FnOnce() -> Arc<AvroIndex> + Send>>;
+
 /// Parses files together with their dependencies.
 #[derive(Debug)]
 pub struct AvroImporter {
     pub index: Arc<AvroIndex>,
     /// The `-I` directories, which are searched last.
     import_paths: Vec<Arc<AvroIndex>>,
+    /// The schemas in `.json` files that `index` lacks. Only read if no other file defines a type.
+    json: LazyIndex,
     max_size: MaxSize,
     import_count: AtomicUsize,
 }
@@ -43,7 +47,11 @@ impl AvroImporter {
                 import_paths.push(index_children(loader, &found.tree, &found.path)?);
             }
         }
+        // If the search fails, the type stays unresolved, which is reported where it matters.
+        let (own_loader, unsearched) = (loader.clone(), index.unsearched.clone());
+        let search = move || index_json(&own_loader, &unsearched?).ok();
         Ok(Self {
+            json: LazyLock::new(Box::new(|| search().unwrap_or_default())),
             index,
             import_paths,
             max_size: loader.options.max_size,
@@ -89,6 +97,7 @@ impl AvroImporter {
             importer,
             defined: names.defined.iter().collect(),
             missing: Vec::new(),
+            unqualified: names.unqualified.iter().collect(),
             seen: HashSet::from_iter([(Arc::as_ptr(&self.index), path)]),
             nested: HashSet::default(),
             imports: AvroImports::default(),
@@ -117,6 +126,11 @@ impl AvroImporter {
                     .imports
                     .invalid_types
                     .insert(name.clone(), Arc::clone(error));
+            } else if !needed.nested.contains(name) {
+                match self.json.nearest(name, path) {
+                    Some(file) => needed.add_with_imports(&self.json, file)?,
+                    None => needed.missing.extend(needed.unqualified.get(name)),
+                }
             }
         }
         needed.imports.index = Some(self.index.clone());
@@ -132,6 +146,8 @@ struct NeededAvroFiles<'a> {
     defined: HashSet<&'a String>,
     /// Types used by `.avsc` files that may not be in `defined` yet.
     missing: Vec<&'a String>,
+    /// See [`AvroNames::unqualified`].
+    unqualified: HashMap<&'a String, &'a String>,
     /// The files visited so far, identified by index and path.
     seen: HashSet<(*const AvroIndex, &'a Path)>,
     /// The types that the schema and its imports define at any depth.
@@ -159,6 +175,7 @@ impl<'a> NeededAvroFiles<'a> {
         self.nested.extend(outline.types.keys());
         if !outline.form.is_collection() {
             self.missing.extend(&outline.names.missing);
+            self.unqualified.extend(&outline.names.unqualified);
         }
 
         self.count_import()?;

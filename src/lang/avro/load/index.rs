@@ -19,6 +19,7 @@ use crate::model::{
     Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests, with_lf,
 };
 use crate::parallel;
+use crate::vfs::TrackedPath;
 use crate::wording::simple_name;
 
 /// Smaller batches of files are processed on one thread.
@@ -35,6 +36,8 @@ pub struct AvroIndex {
     pub files: IndexMap<PathBuf, IndexEntry, RandomState>,
     /// Set if unchanged files are missing from a sparse partial clone.
     pub unfetched: Option<Incomplete>,
+    /// The repository, if its `.json` files were not searched for schemas.
+    pub(super) unsearched: Option<TrackedPath>,
     /// For each file with imports, the file that each import resolves to.
     pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
     /// The files that define each type at their top level.

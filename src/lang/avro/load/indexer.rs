@@ -10,10 +10,11 @@ use foldhash::HashMap;
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
+use super::json::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::avro::compiler::AvroForm;
 use crate::lang::loader::Loader;
-use crate::lang::{is_importable, is_schema};
-use crate::model::{ErrorKind, Origin, Result, with_slashes};
+use crate::lang::{Language, is_importable, is_schema};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel;
 use crate::vfs::{
     Cache, ContentKey, FileTree, MatchCertainty, TrackedPath, TreeIndex, TreePath, cached,
@@ -24,22 +25,36 @@ use crate::vfs::{
 #[derive(Default)]
 pub struct AvroCache {
     /// Repository indexes. The origin distinguishes the names of one commit.
-    repositories: Cache<(TreePath, Origin), Arc<AvroIndex>>,
+    repositories: Cache<(TreePath, Origin, JsonSchemas), Arc<AvroIndex>>,
+    /// See [`index_json`].
+    json: Cache<(TreePath, Origin), Arc<AvroIndex>>,
     /// Non-recursive directory indexes.
     directories: Cache<TreePath, Arc<AvroIndex>>,
     texts: Cache<ContentKey, Arc<ScannedText>>,
 }
 
 /// Indexes the Avro files known to git in one tree of a repository.
-pub(super) fn index_repository(loader: &Loader, tracked: &TrackedPath) -> Result<Arc<AvroIndex>> {
+///
+/// Most `.json` files are no schemas, so they are only searched if the change has some that are: the `json` files.
+pub(super) fn index_repository(
+    loader: &Loader,
+    tracked: &TrackedPath,
+    json: &JsonSchemas,
+) -> Result<Arc<AvroIndex>> {
     let top = tracked.top();
     cached(
         &loader.caches.avro.repositories,
-        &(top.clone(), top.origin()),
+        &(top.clone(), top.origin(), json.clone()),
         || {
             let listed = tracked.index()?.files;
             let mut indexer = Indexer::new(loader, &top.tree, &top.path);
-            indexer.add_tracked(listed.files().iter().filter(|file| is_avro(file)).collect())?;
+            indexer.add_tracked(
+                listed
+                    .files()
+                    .iter()
+                    .filter(|file| Language::of_schema(file) == Language::Avro)
+                    .collect(),
+            )?;
             for symlink in listed
                 .symlinks()
                 .iter()
@@ -49,6 +64,25 @@ pub(super) fn index_repository(loader: &Loader, tracked: &TrackedPath) -> Result
                     indexer.add_symlink(symlink.path.as_ref(), target.as_ref())?;
                 }
             }
+            if json.is_empty() {
+                indexer.index.unsearched = Some(tracked.clone());
+            } else {
+                indexer.add_json(tracked, json)?;
+            }
+            indexer.finish()
+        },
+    )
+}
+
+/// Indexes only the schemas in the `.json` and `.avro` files of a repository.
+pub(super) fn index_json(loader: &Loader, tracked: &TrackedPath) -> Result<Arc<AvroIndex>> {
+    let top = tracked.top();
+    cached(
+        &loader.caches.avro.json,
+        &(top.clone(), top.origin()),
+        || {
+            let mut indexer = Indexer::new(loader, &top.tree, &top.path);
+            indexer.add_json(tracked, &JsonSchemas::default())?;
             indexer.finish()
         },
     )
@@ -65,7 +99,11 @@ pub(super) fn index_children(
     cached(&loader.caches.avro.directories, &key, || {
         let mut names = Vec::new();
         for child in tree.list(directory)? {
-            if !child.is_dir && is_avro(&child.name) && !tree.is_symlink(&child.path)? {
+            let is_json = || is_json_avro(&tree.at(&child.path), loader.options.max_size);
+            let is_plain = || Ok::<_, InputError>(!child.is_dir && !tree.is_symlink(&child.path)?);
+            if (is_avro(&child.name) && is_plain()?)
+                || (may_hold_avro(&child.path) && is_plain()? && is_json())
+            {
                 names.push(child.name);
             }
         }
@@ -92,14 +130,14 @@ pub(super) fn index_directory(
     loader: &Loader,
     tree: &FileTree,
     directory: &Path,
-    files: &[&String],
+    files: &[&Path],
 ) -> Result<Arc<AvroIndex>> {
     let mut indexer = Indexer {
         is_whole_directory: true,
         ..Indexer::new(loader, tree, directory)
     };
     for file in files {
-        indexer.add(file.as_ref(), None)?;
+        indexer.add(file, None)?;
     }
     indexer.finish()
 }
@@ -166,6 +204,29 @@ impl<'a> Indexer<'a> {
         }
         if unfetched > 0 {
             self.index.unfetched = tree.explain_unfetched(&self.top, unfetched)?;
+        }
+        Ok(())
+    }
+
+    /// Adds the `.json` and `.avro` files of a repository that are schemas, in this version or as `known`.
+    fn add_json(&mut self, tracked: &TrackedPath, known: &JsonSchemas) -> Result<()> {
+        let listing = tracked.all_files()?;
+        let files = listing
+            .paths()
+            .map(Path::new)
+            .filter(|file| may_hold_avro(file));
+        let files: Vec<_> = files.collect();
+        let top = tracked.top().for_reading(files.len())?;
+        for file in files {
+            let place = top.join(file);
+            let is_schema = if known.contains(&place) {
+                place.exists()?
+            } else {
+                is_json_avro(&place, self.loader.options.max_size)
+            };
+            if is_schema {
+                self.add(file, None)?;
+            }
         }
         Ok(())
     }

@@ -2,10 +2,11 @@
 //!
 //! `indexer` reads the files of a repository or directory into an `index`. `imports` finds a
 //! schema's dependencies in the index, and `idl` resolves import statements. `external` decides
-//! which names are allowed to stay unresolved.
+//! which names are allowed to stay unresolved. `json` recognizes schemas in files with other extensions.
 
 pub mod document;
 mod idl;
+mod json;
 mod index;
 mod indexer;
 mod imports;
@@ -21,6 +22,7 @@ use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
 use indexer::{index_children, index_directory, index_files, index_repository};
+pub use json::{JsonSchemas, holds_avro, may_hold_avro};
 pub use set::{AvroFiles, AvroSet};
 
 use super::compiler::{AvroForm, AvroNames, AvroOutline};
@@ -104,10 +106,17 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     } = *directory;
     let is_in_git = files.iter().all(|file| file.path_in_git.is_some());
 
+    let json = directory
+        .selection
+        .map(|selection| selection.json_schemas.clone());
+    let json = json.unwrap_or_default();
+
     let (index, checked) = match tree.track(path)? {
-        Some(located) if is_in_git => (index_repository(loader, &located)?, located.path),
+        Some(located) if is_in_git => (index_repository(loader, &located, &json)?, located.path),
         _ => {
-            let names: Vec<_> = files.iter().map(|file| &file.name).collect();
+            let place = tree.at(path);
+            let mut names: Vec<_> = files.iter().map(|file| Path::new(&file.name)).collect();
+            names.extend(json.existing_below(&place));
             (index_directory(loader, tree, path, &names)?, PathBuf::new())
         }
     };
@@ -152,7 +161,7 @@ fn imports_of_schema(
 
     let origin = tree.origin(path);
     if let Some(located) = tree.track(path)? {
-        let index = index_repository(loader, &located)?;
+        let index = index_repository(loader, &located, &JsonSchemas::default())?;
         if index.files.contains_key(&located.path)
             || located.all_files()?.below(&located.path).next().is_some()
         {

@@ -10,6 +10,7 @@ use super::index::{FileStates, RepositoryTypes};
 use super::trail::IsExcluded;
 use super::watch::Watch;
 use crate::lang::Language;
+use crate::lang::avro::JsonSchemas;
 use crate::model::{ErrorKind, OldNew, Result, ScannedFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
@@ -27,11 +28,15 @@ pub struct BranchFiles<'a> {
 }
 
 impl<'a> BranchFiles<'a> {
-    pub fn new(context: &'a LoadContext<'a>, changes: &'a ChangeScope) -> Result<Self> {
+    pub fn new(
+        context: &'a LoadContext<'a>,
+        changes: &'a ChangeScope,
+        json: &JsonSchemas,
+    ) -> Result<Self> {
         let OldNew { old, new } = &changes.diff.roots;
         let indexes = OldNew {
-            old: old.tree.index(&old.path)?.files,
-            new: new.tree.index(&new.path)?.files,
+            old: index_with(old, json)?,
+            new: index_with(new, json)?,
         };
 
         let path = with_slashes(&changes.checked);
@@ -48,7 +53,11 @@ impl<'a> BranchFiles<'a> {
             .chain(indexes.new.real_file(&path));
         let checked = checked.unique().map(str::to_owned).collect_vec();
         let languages = Language::all()
-            .filter(|language| checked.iter().any(|file| language.owns(file)))
+            .filter(|language| {
+                checked
+                    .iter()
+                    .any(|file| Language::of_schema(file) == *language)
+            })
             .collect();
         Ok(Self {
             context,
@@ -98,9 +107,11 @@ impl<'a> BranchFiles<'a> {
         let top = top.for_reading(paths.len())?;
         let mut files = FileStates::new();
         for path in paths {
-            let Some(language) = self.languages.iter().find(|language| language.owns(path)) else {
+            let language = Language::of_schema(path);
+            let is_known = self.indexes.old.contains(path) || self.indexes.new.contains(path);
+            if !self.languages.contains(&language) || !(language.owns(path) || is_known) {
                 continue;
-            };
+            }
             let is_regular = index.files().binary_search(path).is_ok();
             let text = is_regular.then(|| top.join(path).read(self.context.inputs.max_size));
             let scanned = match text.transpose() {
@@ -113,4 +124,20 @@ impl<'a> BranchFiles<'a> {
         }
         Ok(files)
     }
+}
+
+/// Lists the schemas of the repository at `top`, including the `json` files that it has.
+fn index_with(top: &TreePath, json: &JsonSchemas) -> Result<Arc<FileIndex>> {
+    let index = top.tree.index(&top.path)?.files;
+    if json.is_empty() {
+        return Ok(index);
+    }
+    let files = json
+        .existing_below(top)
+        .map(with_slashes)
+        .chain(index.files().iter().cloned());
+    Ok(Arc::new(FileIndex::new(
+        files.collect(),
+        index.symlinks().to_vec(),
+    )))
 }

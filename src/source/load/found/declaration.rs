@@ -1,6 +1,5 @@
 //! A type in one file of a repository.
 
-use std::path::Path;
 use std::sync::Arc;
 
 use crate::lang::{Language, TypeAddress};
@@ -43,8 +42,8 @@ impl Declaration {
         }
     }
 
-    pub fn language(&self) -> Option<Language> {
-        Language::of(Path::new(&*self.file))
+    pub fn language(&self) -> Language {
+        Language::of_schema(&*self.file)
     }
 
     pub fn id(&self) -> DeclarationId {

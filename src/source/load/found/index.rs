@@ -219,7 +219,7 @@ impl RepositoryTypes {
             let mut dependencies = imported.flatten().copied().collect_vec();
 
             // An Avro schema in JSON finds its types without imports.
-            if Language::Avro.owns(&**path) {
+            if Language::of_schema(&**path) == Language::Avro {
                 for user in Declaration::all_in(path, file) {
                     let used = self.used_by(&user).into_iter();
                     dependencies.extend(used.map(|used| &used.file));

@@ -30,7 +30,7 @@ mod watch;
 mod branch;
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use branch::BranchFiles;
@@ -137,7 +137,7 @@ impl Search<'_> {
             return self.walk_file(states.into_iter().skip(usize::from(baseline.is_some())));
         }
 
-        let branch = BranchFiles::new(self.context, changes)?;
+        let branch = BranchFiles::new(self.context, changes, &job.json_schemas)?;
         let is_excluded = |declaration: &_| branch.is_excluded(declaration);
         let Some(mut watch) = branch.watch(&is_excluded)? else {
             return Ok(None);
@@ -150,18 +150,25 @@ impl Search<'_> {
         if watch.is_empty() {
             return Ok(None);
         }
-        self.walk_types(watch, &branch.languages)
+        let json = job
+            .json_schemas
+            .below(&changes.diff.roots.new)
+            .filter_map(Path::to_str);
+        let suffixes = branch
+            .languages
+            .iter()
+            .flat_map(|language| language.suffixes());
+        self.walk_types(watch, &suffixes.copied().chain(json).collect_vec())
     }
 
     /// Loads each commit in which the watched types have a new state.
     fn walk_types(
         &mut self,
         mut watch: Watch<'_>,
-        languages: &[Language],
+        suffixes: &[&str],
     ) -> Result<Option<HistoryGap>> {
-        let suffixes = languages.iter().flat_map(|language| language.suffixes());
         let repository = &self.base.repository;
-        let log = repository.log_of_suffixes(self.base_id(), &suffixes.copied().collect_vec())?;
+        let log = repository.log_of_suffixes(self.base_id(), suffixes)?;
 
         let states = watch.states(self.extent);
         self.compared
@@ -249,10 +256,7 @@ impl Search<'_> {
         let origin = self.base.origin(path.as_ref());
         max_size.check(self.scanned_bytes / SCANS_PER_INPUT, &origin)?;
 
-        let language = Language::of(path.as_ref());
-        Ok(language.map_or_else(ScannedFile::invalid, |language| {
-            language.scan_file(path.as_ref(), &text)
-        }))
+        Ok(Language::of_schema(path).scan_file(path.as_ref(), &text))
     }
 
     /// Loads the files of the watched types. `needed` lists those files and their dependencies.
@@ -268,7 +272,9 @@ impl Search<'_> {
         let imported = needed.difference(&files).map(|file| PathBuf::from(&**file));
         let selection = LoadSelection {
             scope: SearchScope::Repository,
-            omitted: imported.filter(|file| !Language::Avro.owns(file)).collect(),
+            omitted: imported
+                .filter(|file| Language::Protobuf.owns(file))
+                .collect(),
             ..LoadSelection::default()
         };
         let listed = needed.iter().map(ToString::to_string).collect();

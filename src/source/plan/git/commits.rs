@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::moves::{PathMove, classify_move};
-use super::renames::old_paths;
+use super::renames::{former_home, old_paths};
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
 use crate::model::{Diagnostic, ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
@@ -26,6 +26,8 @@ pub struct CommitPlanner<'a> {
     pub tracked: &'a TrackedPath,
     /// Whether the commits are the history of the checked path itself.
     pub is_checked_path: bool,
+    /// The root types that the user specified.
+    pub roots: &'a [String],
     pub job: &'a mut Job,
 }
 
@@ -101,6 +103,20 @@ impl CommitPlanner<'_> {
     fn paths_across_renames(&mut self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let new = &*self.tracked.path;
         let mut paths = old_paths(self.tracked, snapshots)?;
+        if let (Some(latest), [_, ..]) = (snapshots.last(), self.roots)
+            && paths.last().is_some_and(|old| old == new)
+            && let diff = self.tracked.diff_since(latest)?
+            && let Some(path) =
+                former_home(self.context, &diff, new, self.roots, &self.job.json_schemas)?
+        {
+            paths = old_paths(
+                &TrackedPath {
+                    path,
+                    ..self.tracked.clone()
+                },
+                snapshots,
+            )?;
+        }
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
             if old == new || self.job.move_candidates.is_empty() {
                 continue;

@@ -5,7 +5,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
 use super::moves::{crossing_files, rival_imports};
+use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
@@ -72,13 +75,42 @@ impl FollowedPath {
         }))
     }
 
+    /// Finds the Avro schemas among the changed `.json` and `.avro` files. A directory without source files is
+    /// searched as a whole, since a project can keep all of its schemas in such files.
+    pub fn json_schemas(&self, context: &LoadContext<'_>) -> Result<JsonSchemas> {
+        let Some(ChangeScope { diff, checked }) = &self.changes else {
+            return Ok(JsonSchemas::default());
+        };
+        let listing = self.new.all_files()?;
+        let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
+        if self.new.place().is_dir()?
+            && !self
+                .new
+                .index()?
+                .files
+                .has_any_below(&with_slashes(checked))
+        {
+            files.extend(listing.below(checked).map(Path::new));
+        }
+        Ok(JsonSchemas::among(
+            files.into_iter(),
+            diff,
+            context.inputs.max_size,
+        ))
+    }
+
     /// Returns the changed files outside this path that its types may have moved to or from, and those that
     /// an import could confuse (see [`rival_imports`]).
-    pub fn move_candidates(&self, context: &LoadContext<'_>) -> Result<Vec<PathBuf>> {
+    pub fn move_candidates(
+        &self,
+        context: &LoadContext<'_>,
+        json: &JsonSchemas,
+    ) -> Result<Vec<PathBuf>> {
         // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.
         let path = &self.new.path;
-        let has_own_baseline = Language::Avro.owns(path) && !self.was_missing()?;
+        let is_avro = Language::Avro.owns(path) || json.contains(&self.new.place());
+        let has_own_baseline = is_avro && !self.was_missing()?;
         // No file is outside the repository root.
         if path.as_os_str().is_empty() {
             return Ok(Vec::new());
@@ -88,7 +120,7 @@ impl FollowedPath {
         for old in &self.snapshots {
             let diff = self.new.diff_since(old)?;
             if !has_own_baseline {
-                files.extend(crossing_files(context, &diff, path)?);
+                files.extend(crossing_files(context, &diff, path, json)?);
             }
             let mut rivals = rival_imports(&diff, path);
             if !rivals.is_empty() {

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
@@ -22,12 +23,16 @@ pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
     checked: &Path,
+    json: &JsonSchemas,
 ) -> Result<Vec<PathBuf>> {
     let mut crossing = Vec::new();
     for language in Language::all() {
         let changed = || {
             let files = diff.files.all().map(|(file, _)| file);
-            files.filter(|file| language.owns(file))
+            files.filter(|file| {
+                Language::of_schema(file) == language
+                    && (is_schema(file) || json.contains(&diff.roots.new.join(file)))
+            })
         };
         let outside = changed()
             .filter(|file| !file.starts_with(checked))

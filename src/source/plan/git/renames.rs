@@ -1,11 +1,16 @@
 //! Finds the earlier paths of a file or directory. A moved schema must not be mistaken for a new
 //! one, which always passes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use crate::model::Result;
-use crate::vfs::{RenamedFile, Snapshot, TrackedPath};
+use super::moves::TypeFlow;
+use crate::lang::avro::JsonSchemas;
+use crate::lang::{Language, is_schema};
+use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::source::context::LoadContext;
+use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
+use crate::wording::simple_name;
 
 /// Returns the location of `new` in each of `snapshots` (oldest first). Snapshots that predate
 /// it get the current path.
@@ -33,6 +38,53 @@ pub fn old_paths(new: &TrackedPath, snapshots: &[Snapshot]) -> Result<Vec<PathBu
         path.clone_from(&last_known);
     }
     Ok(paths)
+}
+
+/// Returns the path that declared the `roots` of `checked`, if one of them has moved there from another file.
+///
+/// Git sees no rename if `order.avsc` is rewritten as `shop.avdl`, or merged into it, and a check with a root reads
+/// no file but the checked ones. If the roots were in several places, the result is the directory around them.
+pub fn former_home(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    checked: &Path,
+    roots: &[String],
+    json: &JsonSchemas,
+) -> Result<Option<PathBuf>> {
+    let is_root = |name: &String| {
+        roots
+            .iter()
+            .any(|root| root == name || root == simple_name(name))
+    };
+    let (mut gained, mut lost) = (BTreeSet::new(), Vec::new());
+    for (file, _) in diff.files.all() {
+        if is_schema(file) || json.contains(&diff.roots.new.join(file)) {
+            let flow = TypeFlow::scan(context, diff, file, Language::of_schema(file))?;
+            lost.extend(
+                flow.lost
+                    .into_iter()
+                    .filter(is_root)
+                    .map(|name| (name, file)),
+            );
+            if file.starts_with(checked) {
+                gained.extend(flow.gained.into_iter().filter(is_root));
+            }
+        }
+    }
+    for (name, _) in lost.iter().filter(|(_, file)| file.starts_with(checked)) {
+        gained.remove(name);
+    }
+
+    lost.retain(|(name, file)| {
+        gained.contains(name) && !is_test_or_third_party(&with_slashes(file), "")
+    });
+    let mut homes = Vec::from_iter(lost.iter().map(|(_, file)| *file));
+    if !homes.is_empty() && gained.len() < roots.len() {
+        homes.push(checked);
+    }
+    let mut around = homes.first().into_iter().flat_map(|home| home.ancestors());
+    let common = around.find(|path| homes.iter().all(|home| home.starts_with(path)));
+    Ok(common.map(Path::to_owned))
 }
 
 /// Returns a file's old path or, for a directory, the directory most of its files came from.

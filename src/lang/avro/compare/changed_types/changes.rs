@@ -227,7 +227,11 @@ impl<'a> AvroChanges<'a> {
         }
 
         self.spend(index.defining(name).len())?;
-        Ok(index.nearest(name, user.file).and_then(in_file))
+        let unqualified = &index.outline(user.file).names.unqualified;
+        match (index.nearest(name, user.file), unqualified.get(name)) {
+            (None, Some(as_written)) => self.resolve(as_written, user),
+            (file, _) => Ok(file.and_then(in_file)),
+        }
     }
 
     /// Charges for `steps` and fails if the limit is exceeded.

@@ -5,6 +5,7 @@
 //!
 //! - `types` lists the types of each version.
 //! - `pairs` matches them, and asks `renames` about records that may have been renamed.
+//! - `topics` adds the pairs of files whose top-level type was replaced.
 //! - `found` replaces `pairs` for a version that was found in git, whose types have already been followed
 //!   from commit to commit.
 //! - `changes` selects the pairs whose outlines differ.
@@ -12,6 +13,7 @@
 
 mod types;
 mod renames;
+mod topics;
 mod pairs;
 mod found;
 mod changes;
@@ -45,6 +47,9 @@ pub struct TypeChanges<'a> {
     pub with_affected_defaults: Vec<VersionedTypePair<'a>>,
     /// The copies and renames that can be paired in more than one way.
     pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
+    /// The removed records that may have been renamed with their files, each with a possible successor. Sorted by
+    /// the old record.
+    pub possible_renames: Vec<VersionedTypePair<'a>>,
     pub redirected: Vec<RedirectedUse<'a>>,
     pub added: Vec<&'a VersionedType<'a>>,
     pub removed: Vec<&'a VersionedType<'a>>,
@@ -60,6 +65,7 @@ impl<'a> TypeChanges<'a> {
             mut pairs,
             mut left,
             ambiguities,
+            possible_renames,
             ..
         } = AvroPairing::new(types).ok_or_else(|| too_many_renames(origin))?;
         pairs.retain(|pair| pair.old.is_selected() || pair.new.is_selected());
@@ -70,6 +76,7 @@ impl<'a> TypeChanges<'a> {
 
         Ok(Self {
             ambiguities,
+            possible_renames,
             added: left.new,
             removed: left.old,
             ..changed_pairs(pairs, origin)?

@@ -9,8 +9,9 @@ use std::hash::Hash;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::renames;
+use super::topics::Paths;
 use super::types::VersionedType;
+use super::{renames, topics};
 use crate::lang::copies::{Ambiguity, Definition, FileRole, Pairing, RenameChoice};
 use crate::model::OldNew;
 
@@ -24,6 +25,8 @@ type ByName<'a> = HashMap<&'a str, Vec<&'a VersionedType<'a>>>;
 pub(super) struct AvroPairing<'a> {
     pub(super) pairs: Vec<VersionedTypePair<'a>>,
     pub(super) ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
+    /// See [`TypeChanges::possible_renames`](super::TypeChanges::possible_renames).
+    pub(super) possible_renames: Vec<VersionedTypePair<'a>>,
     /// The remaining unpaired types.
     pub(super) left: OldNew<Vec<&'a VersionedType<'a>>>,
     /// The IDs of the paired types.
@@ -43,6 +46,7 @@ impl<'a> AvroPairing<'a> {
         let mut pairing = Self {
             pairs: Vec::new(),
             ambiguities: Vec::new(),
+            possible_renames: Vec::new(),
             left: types.as_ref().map(Vec::from_iter),
             paired: HashSet::default(),
             uncertain: Vec::new(),
@@ -63,11 +67,31 @@ impl<'a> AvroPairing<'a> {
                 .collect()
         });
         pairing.pair_renamed();
-        pairing.choose(renames::find(types, &pairing.left)?);
+
+        let paths = types
+            .as_ref()
+            .map(|types| types.iter().map(|avro_type| avro_type.path).collect());
+        let renames = renames::find(types, &pairing.left, &paths)?;
+        pairing.choose(renames.likely);
+        pairing.uncertain.extend(renames.by_header);
         pairing.pair_in_renamed_namespaces();
         pairing.pair_leftovers(types);
-        pairing.add_uncertain();
+        pairing.add_replaced(topics::replaced(types, &paths));
+        pairing.add_uncertain(&paths);
         Some(pairing)
+    }
+
+    /// Adds the `replaced` pairs, even if their types have other counterparts too.
+    fn add_replaced(&mut self, replaced: Vec<VersionedTypePair<'a>>) {
+        let ids = |pair: &VersionedTypePair<'_>| pair.map(|side| side.id);
+        let known: HashSet<_> = self.pairs.iter().map(ids).collect();
+        for pair in replaced {
+            if !known.contains(&ids(&pair)) {
+                self.paired.extend([pair.old.id, pair.new.id]);
+                self.pairs.push(pair);
+            }
+        }
+        self.drop_paired();
     }
 
     /// Pairs types by full name, starting with types that did not move.
@@ -303,17 +327,23 @@ impl<'a> AvroPairing<'a> {
         self.uncertain.extend(choice.uncertain);
     }
 
-    /// Turns the uncertain renames into ambiguities, if both types are checked and still unpaired.
-    fn add_uncertain(&mut self) {
-        let is_open =
-            |side: &VersionedType<'_>| side.is_selected() && !self.paired.contains(&side.id);
-        let open = self
+    /// Keeps the uncertain renames whose types are both still unpaired. If a record would have been renamed with
+    /// its file, only the user can tell. The others become ambiguities, if both types are checked.
+    fn add_uncertain(&mut self, paths: &Paths<'_>) {
+        let is_open = |side: &VersionedType<'_>| !self.paired.contains(&side.id);
+        let (mut with_file, mut others): (Vec<_>, Vec<_>) = self
             .uncertain
             .drain(..)
-            .filter(|pair| is_open(pair.old) && is_open(pair.new));
-        self.ambiguities.extend(Ambiguity::of_renames(
-            open.unique_by(|pair| pair.map(|side| side.id)),
-        ));
+            .filter(|pair| is_open(pair.old) && is_open(pair.new))
+            .unique_by(|pair| pair.map(|side| side.id))
+            .partition(|pair| renames::is_with_file(*pair, paths));
+
+        with_file.retain(|pair| pair.old.is_selected() || pair.new.is_selected());
+        with_file.sort_by_key(|pair| pair.old.id);
+        self.possible_renames = with_file;
+        others.retain(|pair| pair.old.is_selected() && pair.new.is_selected());
+        self.ambiguities
+            .extend(Ambiguity::of_renames(others.into_iter()));
     }
 
     /// Pairs two types, unless either is already paired.

@@ -1,11 +1,13 @@
 //! Detects renamed records by their fields.
 //!
-//! A rename fails the check while a removal does not, so weak evidence is ignored.
+//! A rename fails the check while a removal does not, so weak evidence is ignored. Less is needed if the record's
+//! file was deleted and the other's is new, because that is evidence too.
 
 use std::cmp::Reverse;
 
 use foldhash::{HashMap, HashSet};
 
+use super::topics::Paths;
 use super::types::VersionedType;
 use crate::lang::avro::compiler::FieldKey;
 use crate::lang::copies::{
@@ -91,13 +93,70 @@ fn shared_fields(fields: OldNew<&[FieldKey]>) -> impl Iterator<Item = FieldKey> 
         .filter(move |field| fields.new.binary_search(field).is_ok())
 }
 
+/// Whether `pair` would give a record another simple name along with its file.
+pub(super) fn is_with_file(pair: OldNew<TypeRef<'_>>, paths: &Paths<'_>) -> bool {
+    !paths.new.contains(pair.old.path)
+        && !paths.old.contains(pair.new.path)
+        && pair.old.is_alone_in_file()
+        && pair.new.is_alone_in_file()
+        && pair.old.simple_name() != pair.new.simple_name()
+}
+
+/// Counts the fields that were renamed along with their record, as `memberId` is to `patronId` when
+/// `MemberJoined` becomes `PatronJoined`. The rest of the record's name must stay: `Tide` with its `tideId` is
+/// not the predecessor of `Vessel` with its `vesselId`.
+fn renamed_along(pair: OldNew<TypeRef<'_>>) -> usize {
+    let names = pair.map(|side| words(side.simple_name().unwrap_or_default()));
+    if !names.old.iter().any(|word| names.new.contains(word)) {
+        return 0;
+    }
+
+    let sides = pair.zip(names.as_ref()).zip(names.as_ref().swapped());
+    let rests = sides.map(|((record, own), other)| {
+        let mut rests = HashSet::default();
+        for field in record.field_names() {
+            let (changed, rest): (Vec<_>, Vec<_>) = words(field)
+                .into_iter()
+                .partition(|word| own.contains(word) && !other.contains(word));
+            if !changed.is_empty() {
+                rests.insert(rest);
+            }
+        }
+        rests
+    });
+    rests.old.intersection(&rests.new).count()
+}
+
+/// Splits a name such as `memberId` or `member_id` into lowercase words.
+fn words(name: &str) -> Vec<String> {
+    let spaced = name.chars().flat_map(|letter| {
+        let space = letter.is_uppercase().then_some('_');
+        space.into_iter().chain(letter.to_lowercase())
+    });
+    let spaced: String = spaced.collect();
+    spaced
+        .split('_')
+        .filter(|word| !word.is_empty())
+        .map(str::to_owned)
+        .collect()
+}
+
+/// The possible renames.
+#[derive(Default)]
+pub(super) struct Renames<'a> {
+    pub(super) likely: Vec<OldNew<TypeRef<'a>>>,
+    /// The records that would have been [renamed with their files](is_with_file), but only keep a header.
+    pub(super) by_header: Vec<OldNew<TypeRef<'a>>>,
+}
+
 /// Returns the possible renames among the `unpaired` types, or `None` if there are too many to compare.
 pub(super) fn find<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
     unpaired: &OldNew<Vec<TypeRef<'a>>>,
-) -> Option<Vec<OldNew<TypeRef<'a>>>> {
+    paths: &Paths<'_>,
+) -> Option<Renames<'a>> {
     if unpaired.old.is_empty() || unpaired.new.is_empty() {
-        return Some(Vec::new());
+        return Some(Renames::default());
     }
 
     let exclusive = exclusive_names(types);
@@ -116,14 +175,17 @@ pub(super) fn find<'a>(
     let mut search = RenameSearch {
         added: candidates.new.collect(),
         surviving: index_by_field(types.old.iter().filter(|old| !is_among(old, &removed))),
+        paths,
         steps: 0,
     };
 
-    let mut pairs = Vec::new();
+    let mut renames = Renames::default();
     for old in candidates.old {
-        pairs.extend(search.successors(old));
+        let successors = search.successors(old);
+        renames.likely.extend(successors.likely);
+        renames.by_header.extend(successors.by_header);
     }
-    (search.steps <= MAX_STEPS).then_some(pairs)
+    (search.steps <= MAX_STEPS).then_some(renames)
 }
 
 fn is_among(avro_type: &VersionedType<'_>, names: &HashSet<&str>) -> bool {
@@ -142,17 +204,18 @@ fn index_by_field<'a>(
     index
 }
 
-struct RenameSearch<'a> {
+struct RenameSearch<'a, 'p> {
     added: Vec<TypeRef<'a>>,
     /// The old records that still exist, possibly under a new name, indexed by each of their fields.
     surviving: HashMap<FieldKey, Vec<TypeRef<'a>>>,
+    paths: &'p Paths<'p>,
     steps: usize,
 }
 
-impl<'a> RenameSearch<'a> {
+impl<'a> RenameSearch<'a, '_> {
     /// Returns the added records that `old` may have been renamed to, best first.
-    fn successors(&mut self, old: TypeRef<'a>) -> Vec<OldNew<TypeRef<'a>>> {
-        let mut pairs = Vec::new();
+    fn successors(&mut self, old: TypeRef<'a>) -> Renames<'a> {
+        let mut found = Renames::default();
         for index in 0..self.added.len() {
             self.steps += 1 + old.fields().len();
             if self.steps > MAX_STEPS {
@@ -162,26 +225,43 @@ impl<'a> RenameSearch<'a> {
                 old,
                 new: self.added[index],
             };
-            if self.is_rename(pair) {
-                pairs.push(pair);
+            match self.likeness(pair) {
+                Some(Likeness::Weak) => found.by_header.push(pair),
+                Some(_) => found.likely.push(pair),
+                None => {}
             }
         }
-        pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair)));
-        pairs.truncate(MAX_CANDIDATES);
-        pairs
+        for pairs in [&mut found.likely, &mut found.by_header] {
+            pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair)));
+            pairs.truncate(MAX_CANDIDATES);
+        }
+        found
     }
 
-    fn is_rename(&mut self, pair: OldNew<TypeRef<'a>>) -> bool {
+    /// Returns `None` if `pair` is no rename.
+    fn likeness(&mut self, pair: OldNew<TypeRef<'a>>) -> Option<Likeness> {
         let fields = pair.map(VersionedType::fields);
         // A member that is replaced within its union is left to the comparison of that union.
         let is_within_union = pair.old.is_nested() && pair.old.path == pair.new.path;
-        if is_within_union || !keeps_most_fields(fields) {
-            return false;
+        let shared: Vec<_> = shared_fields(fields).collect();
+        if is_within_union || shared.is_empty() || pair.old.role() != pair.new.role() {
+            return None;
+        }
+        if keeps_most_fields(fields) && (shared == fields.old || !self.is_boilerplate(&shared)) {
+            return Some(Likeness::Convincing);
+        }
+        if !is_with_file(pair, self.paths) {
+            return None;
         }
 
-        let shared: Vec<_> = shared_fields(fields).collect();
-        pair.old.role() == pair.new.role()
-            && (shared == fields.old || !self.is_boilerplate(&shared))
+        let is_most = |kept: usize| 2 * kept > fields.old.len();
+        if !is_most(shared.len()) && !is_most(shared.len() + renamed_along(pair)) {
+            None
+        } else if self.is_boilerplate(&shared) {
+            Some(Likeness::Weak)
+        } else {
+            Some(Likeness::Convincing)
+        }
     }
 
     /// Whether a surviving record also has all of these fields.

@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
+use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::lang::avro::compiler::{FieldKey, namespace_of};
+use crate::lang::avro::load::document::AvroImports;
 use crate::lang::avro::load::{AvroFiles, AvroIndex, AvroSet, ScannedText, is_outside};
 use crate::lang::avro::{AvroDocument, AvroOutline, AvroShape};
 use crate::lang::copies::{Definition, FileRole};
@@ -36,6 +38,7 @@ pub struct VersionedType<'a> {
     /// Whether the file belongs to a new version in a history directory, such as `order/v3.avsc`. That
     /// history is checked separately, and reports the types that the version adds.
     pub(super) is_in_history: bool,
+    field_names: OnceLock<Vec<String>>,
 }
 
 /// Where in its file a type is defined.
@@ -119,8 +122,39 @@ impl<'a> VersionedType<'a> {
             .map_or(&[], |definition| &definition.shape.fields)
     }
 
+    /// Parses the file again, because an outline only has the hashes of these names.
+    pub(super) fn field_names(&self) -> &[String] {
+        let parse = || {
+            let AvroDefinition { index, file, .. } = self.definition?;
+            let document = AvroDocument::partial(index.open(file).ok()?, AvroImports::default());
+            let fields = document.schema().ok()?.find_type(self.name?)?.kind.fields();
+            Some(fields.iter().map(|field| field.name.to_string()).collect())
+        };
+        self.field_names.get_or_init(|| parse().unwrap_or_default())
+    }
+
     pub(super) fn simple_name(&self) -> Option<&'a str> {
         self.name.map(simple_name)
+    }
+
+    /// Whether this is the only top-level type of its file.
+    pub(super) fn is_alone_in_file(&self) -> bool {
+        let outline = self.definition.map(|at| at.index.outline(at.file));
+        self.name.is_some()
+            && !self.is_nested()
+            && outline.is_some_and(|outline| outline.names.defined.len() == 1)
+    }
+
+    /// Whether this type is the schema of its file, and not an entry in a list of types.
+    pub(super) fn is_whole_schema(&self) -> bool {
+        let outline = self.definition.map(|at| at.index.outline(at.file));
+        self.is_alone_in_file()
+            && outline.is_some_and(|outline| !outline.is_union && !outline.form.is_collection())
+    }
+
+    /// Whether the checked path is this type's file, and not a directory around it.
+    pub(super) fn is_checked_file(&self) -> bool {
+        self.checked_path == Some(Path::new(""))
     }
 
     /// Whether this type is in a collection but is not the collection's main schema.
@@ -419,6 +453,7 @@ fn type_of_single_schema(document: &AvroDocument) -> VersionedType<'_> {
         checked_path: Some(Path::new("")),
         is_excluded: false,
         is_in_history: false,
+        field_names: OnceLock::new(),
     }
 }
 
@@ -448,6 +483,7 @@ fn add_file<'a>(
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
         is_in_history: version_file.is_some(),
+        field_names: OnceLock::new(),
     };
 
     let is_list = outline.form.is_collection() || outline.is_union;

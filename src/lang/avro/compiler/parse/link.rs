@@ -16,6 +16,8 @@ pub(super) struct UnlinkedSchema {
     pub(super) schema: AvroSchema,
     /// The first definition of each full name.
     pub(super) definitions: HashMap<Arc<str>, TypeId>,
+    /// See [`AvroNames::unqualified`](super::names::AvroNames::unqualified).
+    pub(super) unqualified: HashMap<String, String>,
     /// The imports of the main file.
     pub(super) imports: Vec<AvroImport>,
     /// The header of the main file, if it is a collection.
@@ -35,6 +37,7 @@ impl UnlinkedSchema {
         let Self {
             mut schema,
             mut definitions,
+            unqualified,
             ..
         } = self;
 
@@ -44,7 +47,16 @@ impl UnlinkedSchema {
                 targets.push(id);
                 continue;
             };
-            if let Some(&definition) = definitions.get(&**name) {
+            // A build parses the other files first, so their types without a namespace are known by now.
+            let as_written = || {
+                unqualified
+                    .get(&**name)
+                    .filter(|_| linking == Linking::Partial)
+            };
+            let found = definitions
+                .get(&**name)
+                .or_else(|| definitions.get(&**as_written()?));
+            if let Some(&definition) = found {
                 targets.push(definition);
                 continue;
             }

@@ -1,5 +1,7 @@
 //! Finds the types that a file provides to other files and requires from them.
 
+use std::collections::HashMap;
+
 use itertools::Itertools;
 
 use super::form::AvroText;
@@ -14,6 +16,9 @@ pub struct AvroNames {
     pub defined: Vec<String>,
     /// The types that the file uses but does not define.
     pub missing: Vec<String>,
+    /// The references that are written without their namespace, by full name. In the namespace `shop`, `Money`
+    /// means `shop.Money` if that exists, and otherwise a `Money` without a namespace.
+    pub unqualified: HashMap<String, String>,
 }
 
 impl AvroNames {
@@ -25,7 +30,10 @@ impl AvroNames {
 
     pub(super) fn of(unlinked: &UnlinkedSchema) -> Self {
         let schema = &unlinked.schema;
-        let mut names = Self::default();
+        let mut names = Self {
+            unqualified: unlinked.unqualified.clone(),
+            ..Self::default()
+        };
 
         let top_level = match &schema.types[schema.root].kind {
             _ if unlinked.header.is_some() => {

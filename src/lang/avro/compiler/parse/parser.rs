@@ -66,6 +66,7 @@ pub(super) fn parse_unlinked(texts: &[AvroText<'_>]) -> Result<UnlinkedSchema, P
     Ok(UnlinkedSchema {
         schema: parser.schema,
         definitions: parser.definitions,
+        unqualified: parser.unqualified,
         imports,
         header,
     })
@@ -101,6 +102,8 @@ struct AvroParser {
     schema: AvroSchema,
     /// The complete types, by full name. A record is complete after its last field.
     definitions: HashMap<Arc<str>, TypeId>,
+    /// See [`UnlinkedSchema::unqualified`].
+    unqualified: HashMap<String, String>,
     /// The total length of all full names so far.
     name_bytes: usize,
 }
@@ -116,6 +119,7 @@ impl AvroParser {
                 hyphen_error: None,
             },
             definitions: HashMap::new(),
+            unqualified: HashMap::new(),
             name_bytes: 0,
         };
 
@@ -170,6 +174,10 @@ impl AvroParser {
         }
         if let Some(&id) = self.definitions.get(name) {
             return Ok(id);
+        }
+        if *full_name != *name {
+            self.unqualified
+                .insert(full_name.to_string(), name.to_owned());
         }
         Ok(self.add_plain_type(offset, AvroKind::Reference(full_name)))
     }

@@ -254,7 +254,13 @@ impl AvroDocument {
                 AvroForm::Protocol => "add it to the protocol's `types`",
                 AvroForm::Idl => "declare it, or import the file that declares it",
             };
-            input_error.help = Some(help.to_owned());
+            input_error.help = Some(match self.missing_imports.first() {
+                Some(MissingImport { path, .. }) => format!(
+                    "it may be in the import `{}`, which was not found: pass its directory with `-I DIR`",
+                    wording::cut(path)
+                ),
+                None => help.to_owned(),
+            });
         }
         input_error
     }
