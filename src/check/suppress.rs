@@ -16,9 +16,10 @@ use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
-    ElementKind, Level, Location, Origin, Rule, SourceFile, Status, SuppressionKey,
+    ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, Status, SuppressionKey,
 };
 use crate::source::Source;
+use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
 
@@ -115,8 +116,25 @@ impl<'a> Suppressor<'a> {
         }
         group.errors_and_warnings().all(|leveled| {
             let files = leveled.violation.node.affected_files();
-            !files.is_empty() && files.iter().all(SourceFile::is_test_or_third_party)
+            let is_exempt = |file: &SourceFile| {
+                file.is_test_or_third_party() && !self.is_enforced(leveled.result, file)
+            };
+            !files.is_empty() && files.iter().all(is_exempt)
         })
+    }
+
+    fn is_enforced(&self, result: &ComparisonResult, file: &SourceFile) -> bool {
+        let indices = OldNew {
+            old: result.existing.unwrap_or(result.proposed),
+            new: result.proposed,
+        };
+        let places = indices.map(|index| {
+            let LoadedVersion { version, tree, .. } = self.history.versions.get(index)?;
+            Some(tree.as_ref()?.at(version.origin.path()).join(&file.path))
+        });
+        places
+            .both()
+            .is_some_and(|places| is_enforced_by_buf(places, &file.namespace))
     }
 
     /// Determines whether a finding is suppressed: by accept files in `.protoward/`, by an allow

@@ -40,6 +40,8 @@ pub struct Dependency<'a> {
     /// define.
     pub path: Option<&'a str>,
     pub is_missing: bool,
+    /// Whether the file is Google's or only defines options. A build usually downloads it.
+    pub is_common_library: bool,
     /// Whether the importing file is in a test or vendor directory.
     pub is_from_tests: bool,
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use foldhash::HashSet;
+use foldhash::HashMap;
 use globset::{Glob, GlobBuilder, GlobSet};
 use itertools::Itertools;
 use regex_lite::Regex;
@@ -79,7 +79,16 @@ pub struct Exclusions {
     namespaces: Vec<String>,
     /// The files of saved releases that would stand in for changed sources, relative to the repository. The
     /// user did not exclude them, so reports do not count them.
-    saved_copies: HashSet<String>,
+    saved_copies: HashMap<String, SavedCopy>,
+}
+
+/// What a branch does to a file of a saved release or an export. Either way, no type lives on in that file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SavedCopy {
+    /// The file is excluded.
+    Unchanged,
+    /// The file is added or edited, so it is still checked. It may be a live file that only looks like a release.
+    Changed,
 }
 
 impl Exclusions {
@@ -104,7 +113,7 @@ impl Exclusions {
     }
 
     #[must_use]
-    pub fn with_saved_copies(&self, saved_copies: HashSet<String>) -> Self {
+    pub fn with_saved_copies(&self, saved_copies: HashMap<String, SavedCopy>) -> Self {
         Self {
             saved_copies,
             ..self.clone()
@@ -164,7 +173,14 @@ impl Exclusions {
 
     /// Whether the file at this path in the repository is a saved copy.
     pub fn is_saved_copy(&self, file: &Path) -> bool {
-        !self.saved_copies.is_empty() && self.saved_copies.contains(&with_slashes(file))
+        self.saved_copy(file).is_some()
+    }
+
+    pub fn saved_copy(&self, file: &Path) -> Option<SavedCopy> {
+        if self.saved_copies.is_empty() {
+            return None;
+        }
+        self.saved_copies.get(&with_slashes(file)).copied()
     }
 
     /// Whether any pattern is for paths.
@@ -195,10 +211,10 @@ impl Exclusions {
         self.has_paths() && (self.excludes_relative_path(name) || self.excludes_path(&from_top()))
     }
 
-    /// Whether `file` is a saved copy, or matches a pattern either as it is or relative to the `checked`
-    /// directory.
+    /// Whether `file` is an unchanged saved copy, or matches a pattern either as it is or relative to the
+    /// `checked` directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
-        self.is_saved_copy(file)
+        self.saved_copy(file) == Some(SavedCopy::Unchanged)
             || match file.strip_prefix(checked) {
                 Ok(name) => self.excludes_entry(&with_slashes(name), || file.to_owned()),
                 Err(_) => self.excludes_path(file),
@@ -216,7 +232,7 @@ impl Exclusions {
 }
 
 /// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
-fn is_unstable(package: &str) -> bool {
+pub fn is_unstable(package: &str) -> bool {
     static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
         LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
 

@@ -20,7 +20,7 @@ mod report;
 
 pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError, InvalidValue};
-pub use exclusions::{Exclusions, PathPatterns, UNSTABLE};
+pub use exclusions::{Exclusions, PathPatterns, SavedCopy, UNSTABLE, is_unstable};
 pub use finding::acceptance::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, ChangeClass, ElementKind,
     SuppressionKey,

@@ -5,7 +5,9 @@
 //! [`SubjectLayers`] resolves its settings.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::layer::Settings;
@@ -94,10 +96,12 @@ impl Selection {
             chosen.push(ChosenSubject::whole(&unnamed));
         }
 
+        let saved_releases = self.top_level.saved_releases();
         let mut subjects = Vec::new();
         for ChosenSubject { settings, parts } in chosen {
             let against = &self.command_line.against;
             let mut subject = self.build_subject(settings, arguments.revision, against)?;
+            subject.inputs.saved_releases = Arc::clone(&saved_releases);
             let invocation = &mut subject.inputs.invocation;
             invocation.covers_branch = Source::are_bare_revisions(&self.command_line.proposed);
             if let Some(parts) = parts {
@@ -115,6 +119,31 @@ impl Selection {
             subjects.push(subject);
         }
         Ok(subjects)
+    }
+
+    /// Returns the subject for the schemas that belong to no `[[subject]]`, without any paths yet. It has the
+    /// top-level settings, but it is no topic, and a configured baseline says nothing about its files.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the settings conflict.
+    pub fn outside_subjects(&self) -> Result<Subject, String> {
+        let mut against = self.command_line.against.clone();
+        against.retain(|source| source.bare_revision().is_some());
+        let layers = SubjectLayers {
+            command_line: &self.command_line,
+            subject: &Settings::default(),
+            top_level: &self.top_level,
+            template: &self.template,
+            against: &against,
+        };
+        let mut subject = layers.combine(None)?;
+        subject.roots.clear();
+        subject.broker = None;
+        subject.inputs.saved_releases = self.top_level.saved_releases();
+        subject.inputs.invocation.covers_branch = true;
+        subject.inputs.invocation.is_outside_subjects = true;
+        Ok(subject)
     }
 
     /// Returns the subject for auditing `history`. It uses the settings of the first `[[subject]]`
@@ -432,6 +461,25 @@ impl Settings {
         };
         self.subjects()
             .find(|subject| subject.subject_name().map(Path::new) == Some(path))
+    }
+
+    /// Returns the paths in `against` of this top level and its subjects, except for those of sources: `proto` in
+    /// `git:v1:proto`, or an `api/v1` that is both the baseline of `api/v2` and a subject of its own.
+    fn saved_releases(&self) -> Arc<[PathBuf]> {
+        let layers = || self.subjects().chain([self]);
+        let location = |source| absolute_path(&place_of(source)?);
+        let proposed = layers().flat_map(|layer| &layer.proposed);
+        let sources: HashSet<_> = proposed.filter_map(location).collect();
+        let above_sources: HashSet<_> = sources.iter().flat_map(|path| path.ancestors()).collect();
+
+        let baselines = layers().flat_map(|layer| &layer.against);
+        let releases = baselines.filter_map(|baseline| {
+            let path = location(baseline)?;
+            let is_in_sources = path.ancestors().any(|outer| sources.contains(outer));
+            let is_earlier_state = is_in_sources && baseline.revision().is_some();
+            (!is_earlier_state && !above_sources.contains(&*path)).then_some(path)
+        });
+        releases.collect()
     }
 
     /// Whether `proposed` contains `path` or one of its ancestors.

@@ -1,25 +1,32 @@
 //! Runs subjects in parallel.
 
+use anyhow::Error;
+
 use crate::check::{self, Progress, Subject};
 use crate::lang::Mode;
-use crate::model::{CheckReport, Diagnostic, Summary};
+use crate::model::rules::file_skipped;
+use crate::model::{CheckReport, Diagnostic, Origin, PathPatterns, Summary};
 use crate::output::Verbosity;
-use crate::parallel;
-use crate::settings::Settings;
-use crate::source::{BranchChanges, Plan};
+use crate::settings::{Selection, Settings};
+use crate::source::{BranchChanges, Plan, Source};
+use crate::vfs::path_from_directory;
+use crate::{parallel, wording};
 
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
-/// Plans and checks the `subjects` that `command_line` selects.
+/// Plans and checks the `subjects` of a `selection`, and the schemas that the `branch` changes outside them.
 pub(super) fn check_all(
-    command_line: &Settings,
+    selection: &Selection,
     subjects: &[Subject],
     branch: BranchChanges,
     verbosity: Verbosity,
     progress: &Progress,
-) -> CheckReport {
+) -> anyhow::Result<CheckReport> {
     let mut subjects = subjects.to_vec();
-    let plan = check::plan(&mut subjects, branch, Mode::Check);
+    let mut plan = check::plan(&mut subjects, branch, Mode::Check);
+    plan_outside_subjects(selection, &mut subjects, &mut plan)?;
+
+    let command_line = &selection.command_line;
     let mut report = run_all(
         &subjects,
         |index, subject| check::execute(&plan, index, subject),
@@ -34,7 +41,47 @@ pub(super) fn check_all(
             .lines
             .extend(plan.files().iter().map(ToString::to_string));
     }
-    report
+    Ok(report)
+}
+
+/// Adds a subject for the changed schemas that none of the `subjects` covers, if there are any.
+fn plan_outside_subjects(
+    selection: &Selection,
+    subjects: &mut Vec<Subject>,
+    plan: &mut Plan,
+) -> anyhow::Result<()> {
+    // `init` writes such an entry for the files that buf does not check. The first subject reports them.
+    let entries = subjects
+        .iter()
+        .take(1)
+        .flat_map(|subject| &subject.allow_entries);
+    let entries = entries.filter(|entry| entry.rule == Some(&file_skipped::RULE));
+    let mut allowed = Vec::new();
+    for entry in entries {
+        allowed.push((entry, PathPatterns::new(&entry.paths)?));
+    }
+    let is_allowed = |file: &Origin| {
+        let project = &selection.template.inputs.project_directory;
+        let path = path_from_directory(project, file).unwrap_or_default();
+        allowed.iter().any(|(entry, paths)| {
+            let mut elements = entry.elements.iter();
+            (entry.paths.is_empty() || paths.matching(&path).next().is_some())
+                && (entry.elements.is_empty() || elements.any(|name| wording::matches(name, &path)))
+        })
+    };
+
+    let outside = plan.outside(is_allowed)?;
+    plan.branch
+        .violations
+        .extend(outside.allowed.iter().map(file_skipped::is_allowed));
+    if !outside.checked.is_empty() {
+        let mut added = [selection.outside_subjects().map_err(Error::msg)?];
+        added[0].inputs.proposed = outside.checked.into_iter().map(Source::Path).collect();
+        plan.subjects
+            .extend(check::plan(&mut added, BranchChanges::default(), Mode::Check).subjects);
+        subjects.extend(added);
+    }
+    Ok(())
 }
 
 /// Points to the versions that `plan` does not compare, in the directories on the `command_line`.

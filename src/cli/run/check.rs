@@ -206,8 +206,7 @@ impl ProjectChecker<'_> {
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
         let verbosity = self.args.output.verbosity();
-        let command_line = &selection.command_line;
-        let mut report = check_all(command_line, &subjects, branch, verbosity, self.progress);
+        let mut report = check_all(selection, &subjects, branch, verbosity, self.progress)?;
 
         let unused = selection.note_on_unused_settings(&subjects);
         let shared = note_on_shared_baseline(&subjects, &report);

@@ -49,11 +49,10 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
             )?;
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             let verbosity = args.output.verbosity();
-            Ok(show_progress("comparing", verbosity, |progress| {
-                let command_line = &selection.command_line;
+            show_progress("comparing", verbosity, |progress| {
                 let branch = BranchChanges::default();
-                check_all(command_line, &subjects, branch, verbosity, progress)
-            }))
+                check_all(selection, &subjects, branch, verbosity, progress)
+            })
         },
     )
 }

@@ -13,7 +13,8 @@
 //!
 //! Production files go through all four steps first, and only their unpaired definitions are paired
 //! with *auxiliary* files: test, vendored and excluded ones. Otherwise, saving the old schema as a
-//! fixture could hide a break.
+//! fixture could hide a break. A definition that only survives in a *retired* file, which is excluded or part of
+//! a saved release, is removed.
 //!
 //! `pairing` runs the steps. Where it cannot tell which old copy became which new one, it returns an
 //! [`Ambiguity`], which `ambiguity` settles by comparing every possibility. `renames` chooses among the

@@ -24,6 +24,9 @@ pub trait Definition: Copy {
 
     fn role(self) -> FileRole;
 
+    /// Whether the file is excluded, or part of a saved release or an export. Such a file is also auxiliary.
+    fn is_retired(self) -> bool;
+
     /// Whether the file is among the checked ones. A pair is only reported if at least one side is.
     fn is_selected(self) -> bool;
 
@@ -43,7 +46,7 @@ pub trait Definition: Copy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum FileRole {
     Production,
-    /// A test, vendored or excluded file.
+    /// A test, vendored or [retired](Definition::is_retired) file.
     Auxiliary,
 }
 
@@ -138,7 +141,11 @@ impl<D: Definition> Pairing<D> {
         self.add_appeared(production.new, &others, &mut unpaired);
 
         // Deleting a test or vendored file is no removal if a checked file still declares the name.
-        if copies.new.iter().any(|new| new.is_selected()) {
+        if copies
+            .new
+            .iter()
+            .any(|new| new.is_selected() && !new.is_retired())
+        {
             unpaired
                 .old
                 .retain(|old| old.role() == FileRole::Production || !is_deleted(*old));
@@ -173,7 +180,15 @@ impl<D: Definition> Pairing<D> {
             // If `a/order.proto` was deleted, its users may have switched to `b/order.proto`. If the
             // file remains and only lost `Order`, that is also a removal.
             unpaired.old.retain(|old| !is_deleted(*old));
-        } else if !auxiliary.new.is_empty() {
+        } else if auxiliary.new.iter().all(|new| new.is_retired()) {
+            // The definitions stay removed. That may only warn, so a message that is moved to `drafts/` and
+            // broken there must still be compared.
+            gone.retain(|old| old.is_selected());
+            let mut edited = auxiliary.new.clone();
+            edited.retain(|new| gone.iter().all(|old| old.digest() != new.digest()));
+            self.add_ambiguity(AmbiguityKind::Replaced, &gone, &edited);
+            unpaired.new.retain(|new| !new.is_retired());
+        } else {
             self.add_successors(&gone, &auxiliary.new);
             // Clients lose a service that only survives in a test, vendored or archived file.
             gone.retain(|old| old.is_service() && old.is_selected());

@@ -52,12 +52,10 @@ pub fn has_errors(name: &str, error: &InputError) -> FileViolation {
     FileViolation::file_level(&RULE, name, description).located(error.location.clone())
 }
 
-/// Reports a changed file that no subject covers.
-pub fn has_no_subject(file: &Origin) -> FileViolation {
+/// Reports a changed file outside all subjects that is not checked, because an `[[allow]]` entry accepts this.
+pub fn is_allowed(file: &Origin) -> FileViolation {
     let message = format!("`{file}` changed, but belongs to no subject");
-    let description = Description::new(message, "add a `[[subject]]` for the file")
-        .or("add a catch-all `[[subject]]` without `proposed`")
-        .or("`exclude` the file");
+    let description = Description::new(message, "remove its `[[allow]]` entry to check the file");
     FileViolation::file_level(&RULE, file.path(), description).in_file(file)
 }
 

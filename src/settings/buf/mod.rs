@@ -21,7 +21,7 @@ pub use rules::BufRule;
 use workspace::BufWorkspace;
 
 use crate::lang::Language;
-use crate::model::{Result, with_slashes};
+use crate::model::Result;
 use crate::vfs::buf::BufModule;
 use crate::vfs::{disk, path_below};
 use crate::wording;
@@ -52,15 +52,6 @@ impl Translation {
         }
         workspace.drop_empty_directories()?;
 
-        let avro_files = workspace.schemas_in(Path::new("."), Language::Avro)?;
-        let unchecked = coverage::paths_outside(workspace.directories(), &avro_files);
-        if !unchecked.is_empty() {
-            let paths = wording::list(unchecked.iter().map(|path| with_slashes(path)));
-            workspace.notes.add(&format!(
-                "Avro files outside buf's modules are not checked: add a `[[subject]]` for {paths}"
-            ));
-        }
-
         let schemas = workspace.schemas_in(Path::new("."), Language::Protobuf)?;
         Ok(Some(Self::new(workspace, &schemas)))
     }
@@ -75,15 +66,14 @@ impl Translation {
 
     /// Translates a workspace. `schemas` are all `.proto` files below the working directory.
     fn new(mut workspace: BufWorkspace, schemas: &[PathBuf]) -> Self {
-        // The settings allow every change in the `outside` paths, but a change in an unlisted module must warn.
+        // The settings allow every change in the `outside` paths, but a change in an unlisted module is checked.
         let unlisted = workspace.unlisted_modules(schemas);
         let outside = coverage::paths_outside(workspace.directories().chain(&unlisted), schemas);
         if !unlisted.is_empty() {
             let paths = wording::list(unlisted.iter().map(|path| document::source_text(path)));
             workspace.notes.add(&format!(
-                "modules outside the workspace are not checked: {paths}; for each, add a `[[subject]]` with a `name` \
-                 and a `profile`, and set `proposed` to its directory; it inherits the top-level exceptions in \
-                 `[[allow]]` and `[rules]`, which can pass a break"
+                "modules outside the workspace get the top-level settings: {paths}; to change that, add a \
+                 `[[subject]]` with a `name` and a `profile` for each, and set `proposed` to its directory"
             ));
         }
 

@@ -1,6 +1,7 @@
 //! The inputs of a check, as specified by options and subject settings.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -35,6 +36,8 @@ pub struct Inputs {
     pub(crate) invocation: Invocation,
     /// Whether the settings have a `[[subject]]`, so that a check without a path only covers the subjects.
     pub(crate) has_subjects: bool,
+    /// The paths that the settings name as baselines, for any subject. No program is built from them.
+    pub(crate) saved_releases: Arc<[PathBuf]>,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions
@@ -64,11 +67,14 @@ pub struct Inputs {
 
 /// Facts about the command line that are lost once it is merged with the settings.
 #[derive(Clone, Copy, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Invocation {
     /// Whether it names no path or subject to check, so that the run covers the whole branch.
     pub covers_branch: bool,
     /// Whether `proposed` comes from a `[[subject]]`, and the command line does not name the same paths.
     pub is_proposed_by_settings: bool,
+    /// Whether `proposed` has the changed schemas that belong to no `[[subject]]`, so that nobody named it.
+    pub is_outside_subjects: bool,
     /// Whether its only argument is a saved history, which takes the place of the configured baseline.
     pub replaces_baseline: bool,
 }

@@ -11,13 +11,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::VersionName;
+use super::directories::layout::{DeclaredTypes, VersionName};
+use super::git::moves::TypeFlow;
 use super::job::{PlannedVersion, VersionSource};
 use super::named_versions::SchemaPaths;
-use crate::lang::is_schema;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::lang::{Language, is_schema};
+use crate::model::{ErrorKind, InputError, OldNew, Result};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileTree, TreePath};
+use crate::vfs::{FileTree, TreeDiff, TreePath};
 
 /// A version strictly below a directory, which may or may not list its files.
 struct VersionBelow {
@@ -73,7 +74,7 @@ fn group_by_ancestor(versions: &[PlannedVersion]) -> BTreeMap<PathBuf, Vec<Versi
 /// that excludes a whole version. With `history/`, naming `history/v2` thus also leaves out `history/v1`.
 ///
 /// Fails if an inner version is not excluded, or if no file remains. A version from another tree is no error:
-/// in `check . --against git:main:proto`, it is the earlier state of the sources.
+/// in `check . --against git:main:proto`, it is the earlier state of the sources, unless it [`hides_removal`].
 fn files_to_omit(
     context: &LoadContext<'_>,
     outer: &TreePath,
@@ -96,7 +97,7 @@ fn files_to_omit(
         if let Some(patterns) = covering_patterns(name, &inside, patterns_for) {
             whole_patterns.extend(patterns);
             omitted.extend(inside.into_iter().map(Path::to_owned));
-        } else if *tree == outer.tree {
+        } else if *tree == outer.tree || hides_removal(context, outer, tree, name)? {
             return Err(overlap_error(context, outer, name));
         }
     }
@@ -112,6 +113,44 @@ fn files_to_omit(
         return Err(InputError::new(ErrorKind::NoSchema, &origin, message));
     }
     Ok(omitted)
+}
+
+/// Whether the files around the version `name` have lost one of its types since the `earlier` commit. In
+/// `check . --against git:main:released`, a service that was deleted from `proto/` would seem to be unchanged.
+fn hides_removal(
+    context: &LoadContext<'_>,
+    outer: &TreePath,
+    earlier: &FileTree,
+    name: &Path,
+) -> Result<bool> {
+    let paths = OldNew {
+        old: earlier.at(""),
+        new: outer.clone(),
+    };
+    let (Some(diff), Some(tracked)) = (
+        TreeDiff::of_repository(&paths)?,
+        outer.tree.track(&outer.path)?,
+    ) else {
+        return Ok(false);
+    };
+    let inner = tracked.path.join(name);
+    let mut outside = TypeFlow::default();
+    for (file, _) in diff.files.below(&tracked.path) {
+        if let Some(language) = Language::of(file)
+            && !file.starts_with(&inner)
+            && !context.exclusions().excludes_file(file, &tracked.path)
+        {
+            let flow = TypeFlow::scan(context, &diff, file, language)?;
+            outside.gained.extend(flow.gained);
+            outside.lost.extend(flow.lost);
+        }
+    }
+    let gone = &outside.lost - &outside.gained;
+    if gone.is_empty() {
+        return Ok(false);
+    }
+    let declared = DeclaredTypes::scan(context, &diff.roots.old.join(&inner))?;
+    Ok(gone.iter().any(|name| declared.has_full_name(name)))
 }
 
 /// Returns the indices of the patterns that each exclude all `files` of a `version`, or `None` if a file is

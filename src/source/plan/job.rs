@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::HashMap;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::lang::protobuf::{FileSet, descriptor_set, is_descriptor_set};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
-use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Version};
+use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, SavedCopy, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
@@ -35,8 +35,8 @@ pub struct Job {
     /// versions in a history directory, so another job or a violation accounts for them.
     pub omitted: OldNew<BTreeSet<PathBuf>>,
     pub shared_types: SharedTypes,
-    /// The [saved copies](super::saved_copies) that this job excludes, relative to the repository.
-    pub saved_copies: HashSet<String>,
+    /// The [saved copies](super::saved_copies) that this job sets aside, relative to the repository.
+    pub saved_copies: HashMap<String, SavedCopy>,
     /// The files whose contents may differ, if the job compares two directories and git provides no diff,
     /// as in `check new --against old`.
     pub directory_diff: Option<TreeDiff>,

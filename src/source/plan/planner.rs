@@ -18,6 +18,8 @@ use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use super::audits::audit_jobs;
 use super::defaults::Operands;
 use super::directories::histories::{HistoryJobs, HistoryPlanner};
@@ -33,6 +35,7 @@ use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::lang::{SearchScope, is_schema};
 use crate::model::{
     Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
+    SavedCopy,
 };
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -278,6 +281,13 @@ impl Planner<'_> {
         {
             self.plan.base.clone_from(&job.provenance.base);
             self.plan.jobs.push(job);
+            // Like an ignored directory, a history in a submodule has its own earlier versions.
+            if !self.context.inputs.invocation.covers_branch {
+                let histories =
+                    HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+                self.plan.jobs.extend(histories.jobs);
+                self.plan.diagnostics.extend(histories.notes);
+            }
             return Ok(());
         }
 
@@ -459,16 +469,8 @@ impl Planner<'_> {
             self.skip(source, SkipReason::InputError);
         }
         // A root is found even in an excluded file. With saved copies, a deleted root would seem to exist.
-        if let Some(base) = &job.provenance.base
-            && job.directories().is_some()
-            && self.options.extent == Extent::Files
-        {
-            let tracked = self.context.track(source)?;
-            let scope = ChangeScope {
-                diff: tracked.diff_since(base)?,
-                checked: tracked.path,
-            };
-            job.saved_copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
+        if self.options.extent == Extent::Files {
+            job.saved_copies = self.saved_copies(source, &job)?;
         }
         // Outside CI, untracked sources are probably about to be added.
         if let (Some(followed), Some(proposed)) = (followed, job.proposed())
@@ -481,6 +483,27 @@ impl Planner<'_> {
             job.provenance.kind == HistoryKind::Found && self.options.is_transitive();
         self.plan.jobs.push(job);
         Ok(())
+    }
+
+    /// Finds the saved copies for a `job` that compares `source` with its past in git, or with that of a part of it.
+    fn saved_copies(&self, source: &Source, job: &Job) -> Result<HashMap<String, SavedCopy>> {
+        let Some(directories) = job.directories() else {
+            return Ok(HashMap::default());
+        };
+        let OldNew { old, new } = directories.as_ref().map(TreePath::location);
+        let is_part = old != new && old.starts_with(new);
+        if (job.provenance.base.is_some() || is_part)
+            && let Some(diff) = TreeDiff::of_repository(&directories)?
+        {
+            let checked = self.context.track(source)?.path;
+            let scope = ChangeScope { diff, checked };
+            let mut copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
+            // In `check . --against git:main:released`, excluding those files would empty the baseline.
+            copies
+                .retain(|file, _| !(is_part && Path::new(file).starts_with(&directories.old.path)));
+            return Ok(copies);
+        }
+        Ok(HashMap::default())
     }
 
     /// Fails, and drops all jobs, if the subject needs a registry's verdict (it has a live registry, or an
@@ -519,7 +542,8 @@ impl Planner<'_> {
         let jobs = &mut self.plan.jobs;
         let can_fail =
             self.plan.diagnostics.has_errors() || jobs.iter().any(|job| !job.is_always_new);
-        if can_fail || jobs.is_empty() || self.options.is_changelog {
+        let is_requested = !self.context.inputs.invocation.is_outside_subjects;
+        if can_fail || jobs.is_empty() || self.options.is_changelog || !is_requested {
             return Ok(());
         }
         jobs.clear();

@@ -2,10 +2,11 @@
 //!
 //! If a branch deletes `proto/oven.proto`, then `history/v1/oven.proto` still declares its service, and the
 //! deletion looks like the removal of a duplicate. But no program is built from a saved release, so the
-//! comparison with git treats such a *saved copy* as excluded.
+//! comparison with git lets no type live on in such a [`SavedCopy`].
 //!
 //! The name of a directory is not enough evidence, because a live service can be called `history`. The file
-//! must also be unchanged, and share a type with a live file that the branch deletes or edits.
+//! must also share a type with a live file that the branch deletes or edits. An export can have any name, and is
+//! recognized by what it mirrors, or because buf does not build it.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -18,18 +19,25 @@ use super::git::moves::{TypeFlow, read_for_scan};
 use super::job::ChangeScope;
 use crate::compiler::import_root;
 use crate::lang::Language;
-use crate::model::{Result, file_name, is_test_or_third_party, with_slashes};
+use crate::model::{OldNew, Result, SavedCopy, file_name, is_test_or_third_party, with_slashes};
 use crate::parallel;
 use crate::source::context::LoadContext;
-use crate::vfs::{TreeDiff, TreePath, path_below};
+use crate::vfs::buf::BufWorkspaces;
+use crate::vfs::{FileChange, TreeDiff, TreePath, path_below};
 
-/// Conventional names for directories of saved releases.
-const RELEASE_DIRECTORIES: [&str; 7] = [
+/// Conventional names for directories of saved releases and exports.
+const RELEASE_DIRECTORIES: [&str; 13] = [
     "archive",
+    "backup",
     "baseline",
+    "dist",
+    "export",
+    "exported",
     "history",
+    "release",
     "released",
     "releases",
+    "snapshot",
     "snapshots",
     "versions",
 ];
@@ -49,7 +57,7 @@ pub(super) fn find(
     context: &LoadContext<'_>,
     scope: &ChangeScope,
     move_candidates: &[PathBuf],
-) -> Result<HashSet<String>> {
+) -> Result<HashMap<String, SavedCopy>> {
     let TreeDiff { roots, files } = &scope.diff;
     let import_paths = context.inputs.proto_paths.iter();
     let imported = import_paths.filter_map(|path| path_below(&roots.new.location(), path));
@@ -62,7 +70,12 @@ pub(super) fn find(
     let changed = changed.map(|(file, _)| with_slashes(file)).unique();
     let regular = changed.filter(|file| index.files().binary_search(file).is_ok());
 
-    let mut copies = HashSet::default();
+    let in_repository = |path: &PathBuf| path_below(&roots.new.location(), path);
+    let releases = context.inputs.saved_releases.iter();
+    let releases: HashSet<_> = releases.filter_map(in_repository).collect();
+    let workspaces = roots.clone().map(BufWorkspaces::below);
+
+    let mut copies = HashMap::default();
     for (language, changed) in regular.into_group_map_by(|file| Language::of(file.as_ref())) {
         if let Some(language) = language {
             let search = CopySearch {
@@ -70,6 +83,9 @@ pub(super) fn find(
                 scope,
                 language,
                 changed,
+                move_candidates,
+                releases: &releases,
+                workspaces: &workspaces,
             };
             copies.extend(search.run()?);
         }
@@ -83,10 +99,14 @@ struct CopySearch<'a> {
     language: Language,
     /// The files that the branch deletes or edits. Some may only have a new timestamp.
     changed: Vec<String>,
+    move_candidates: &'a [PathBuf],
+    /// The paths that the settings name as baselines.
+    releases: &'a HashSet<PathBuf>,
+    workspaces: &'a OldNew<BufWorkspaces>,
 }
 
 impl CopySearch<'_> {
-    fn run(&self) -> Result<Vec<String>> {
+    fn run(&self) -> Result<Vec<(String, SavedCopy)>> {
         let diff = &self.scope.diff;
         let candidates = self.candidates()?;
         if candidates.is_empty() {
@@ -102,46 +122,142 @@ impl CopySearch<'_> {
             let path = Path::new(&file);
             let text = unless_unfetched(&top, read_for_scan(self.context, &top.join(path)))?;
             let names = self.language.scan_movable_names(path, &text);
-            let mut related = names
-                .iter()
-                .filter_map(|name| originals.get(name))
-                .flatten();
-            let is_copy = related.any(|original| original.is_saved_as(&file, evidence));
-            let is_saved = is_copy && !(diff.files.contains(path) && diff.differs(path));
-            Ok(is_saved.then_some(file))
+            let is_changed = diff.files.contains(path) && diff.differs(path);
+
+            let related = names.iter().filter_map(|name| originals.get(name));
+            for original in related.flatten() {
+                let is_saved = if is_changed {
+                    self.is_saved_anew(original, &file, evidence, &names)?
+                } else {
+                    original.is_saved_as(&file, evidence)
+                };
+                if is_saved || self.is_export(original, &file)? {
+                    let state = if is_changed {
+                        SavedCopy::Changed
+                    } else {
+                        SavedCopy::Unchanged
+                    };
+                    return Ok(Some((file, state)));
+                }
+            }
+            Ok(None)
         });
         copies.into_iter().flatten_ok().collect()
     }
 
-    /// Returns the files in histories and release directories. A symlink such as `latest` is judged by its
-    /// target.
+    /// Returns the files in histories and release directories, and those that may be exports. A symlink such as
+    /// `latest` is judged by its target.
     fn candidates(&self) -> Result<Vec<(String, ReleaseEvidence)>> {
         let ChangeScope { diff, checked } = self.scope;
         let top = &diff.roots.new;
         let index = top.tree.index(&top.path)?.files;
         let exclusions = self.context.exclusions();
+        let beside: HashSet<_> = self.move_candidates.iter().map(PathBuf::as_path).collect();
         let mut files = index.below("");
         files.retain(|file| {
             let path = Path::new(file.name);
             // Only Avro matches types with unchanged files outside the checked path.
-            let is_matched = self.language == Language::Avro || path.starts_with(checked);
+            let is_matched = self.language == Language::Avro
+                || path.starts_with(checked)
+                || beside.contains(path);
             is_matched && self.language.owns(path) && !exclusions.excludes_file(path, checked)
         });
 
         let mut searched = files.iter().map(|file| file.path).collect_vec();
-        if let Some(endings) = self.endings_of_copies()? {
-            searched.retain(|path| endings.iter().any(|ending| path.ends_with(ending)));
+        let mut exported_names = HashSet::default();
+        match self.endings_of_copies()? {
+            Some(endings) => searched.retain(|path| endings.iter().any(|end| path.ends_with(end))),
+            None => exported_names.extend(self.changed.iter().map(|file| file_name(file))),
         }
         let versions = self.versions_around(&top.for_reading(files.len())?, &searched)?;
 
         let mut candidates = Vec::new();
         for file in files {
             let evidence = ReleaseEvidence::of(file.path, &versions);
-            if evidence.is_in_history || evidence.counts.iter().any(|&count| count > 0) {
+            if evidence != ReleaseEvidence::default()
+                || exported_names.contains(file_name(file.name))
+            {
                 candidates.push((file.name.to_owned(), evidence));
             }
         }
         Ok(candidates)
+    }
+
+    /// Like [`Original::is_saved_as`], for an added or edited `file` that declares `names`. That takes more
+    /// evidence, because the branch may really move the type there.
+    fn is_saved_anew(
+        &self,
+        original: &Original<'_>,
+        file: &str,
+        mut copy: ReleaseEvidence,
+        names: &[String],
+    ) -> Result<bool> {
+        if !original.is_lost || !original.may_be_source_of(file, copy) {
+            return Ok(false);
+        }
+        let old = &self.scope.diff.roots.old;
+        if let Some(depth) = copy.depth_in_version
+            && !is_within(file.as_ref(), self.releases)
+        {
+            // A team can turn its sources into a new history, or add a type to its next `history/v3.proto`.
+            let history = Path::new(file).ancestors().nth(depth + 1);
+            let source = read_for_scan(self.context, &old.join(original.file))?;
+            let known = self
+                .language
+                .scan_movable_names(original.file.as_ref(), &source);
+            let is_copy = depth > 0 || names.iter().all(|name| known.contains(name));
+            return Ok(is_copy && old.join(history.unwrap_or(Path::new(""))).exists()?);
+        }
+
+        // `export/api.proto` is the natural place of an `ExportService`.
+        let names = names.join(" ").to_lowercase();
+        for (index, directory) in RELEASE_DIRECTORIES.iter().enumerate() {
+            if names.contains(directory) {
+                copy.counts[index] = original.evidence.counts[index];
+            }
+        }
+        Ok(original.is_saved_as(file, copy))
+    }
+
+    /// Whether `copy` is an export of the file that lost `original`, whatever its directory is called.
+    fn is_export(&self, original: &Original<'_>, copy: &str) -> Result<bool> {
+        if !original.is_lost || file_name(original.file) != file_name(copy) {
+            return Ok(false);
+        }
+        let TreeDiff { roots, files } = &self.scope.diff;
+        let (source, copy) = (Path::new(original.file), Path::new(copy));
+        if !files
+            .below(copy)
+            .any(|(_, change)| change == FileChange::Added)
+        {
+            let OldNew { old, new } = self.workspaces;
+            let is_built = old.around(copy).or_else(|| new.around(copy)).is_some();
+            return Ok(!is_built && old.around(source).is_some());
+        }
+        // That many files are a reorganization, in which searching each directory would take quadratic time.
+        if self.changed.len() > MANY_CHANGES {
+            return Ok(false);
+        }
+
+        // `out/oven.proto` may be the new place of `proto/oven.proto`. But it is not if the branch also adds all
+        // other files of `proto/` to `out/`, although some of them stay where they are.
+        let index = roots.old.tree.index(&roots.old.path)?.files;
+        for (from, to) in source.ancestors().zip(copy.ancestors()).skip(1) {
+            let mut sources = index.below(&with_slashes(from));
+            sources.retain(|file| self.language.owns(file.name));
+            let is_copied =
+                |name| files.contains(&to.join(name)) && !files.is_deleted(&to.join(name));
+            if !sources.iter().all(|file| is_copied(file.name)) {
+                break;
+            }
+            if sources
+                .iter()
+                .any(|file| !files.is_deleted(&from.join(file.name)))
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the paths under which the changed files are probably imported, or `None` if a file may have
@@ -169,12 +285,12 @@ impl CopySearch<'_> {
     ///
     /// A nested Avro type only counts if its file lost it. Otherwise, a header that all records contain would
     /// make them copies of each other.
-    fn originals(&self) -> Result<HashMap<String, HashSet<Original<'_>>>> {
+    fn originals(&self) -> Result<HashMap<String, Vec<Original<'_>>>> {
         let TreeDiff { roots, files } = &self.scope.diff;
         let changed = self.changed.iter().map(String::as_str).collect_vec();
         let versions = self.versions_around(&roots.old, &changed)?;
 
-        let mut originals: HashMap<_, HashSet<_>> = HashMap::default();
+        let mut originals: HashMap<_, Vec<_>> = HashMap::default();
         for file in changed {
             let path = Path::new(file);
             let evidence = ReleaseEvidence::of(file, &versions);
@@ -182,16 +298,20 @@ impl CopySearch<'_> {
             let new = read_for_scan(self.context, &roots.new.join(path))?;
             let fingerprint = |text| self.language.scan_fingerprint(path, text);
             let is_changed = files.is_deleted(path) || fingerprint(&old) != fingerprint(&new);
-            if evidence.is_in_history || !is_changed || !self.is_production(path, &old) {
+            if evidence.depth_in_version.is_some() || !is_changed || !self.is_production(path, &old)
+            {
                 continue;
             }
 
             let lost = self.lost_names(path)?;
             let top_level = self.language.scan_type_names(path, &old);
             for name in top_level.iter().chain(&lost) {
-                let kept_in = (!lost.contains(name)).then(|| file_name(file));
-                let original = Original { evidence, kept_in };
-                originals.entry(name.clone()).or_default().insert(original);
+                let original = Original {
+                    file,
+                    evidence,
+                    is_lost: lost.contains(name),
+                };
+                originals.entry(name.clone()).or_default().push(original);
             }
         }
         Ok(originals)
@@ -211,11 +331,11 @@ impl CopySearch<'_> {
         Ok(TypeFlow::scan(self.context, &self.scope.diff, file, self.language)?.lost)
     }
 
-    /// Returns the paths of all versions in the histories that contain one of `files`.
+    /// Returns the paths of all versions in the histories that contain one of `files`, and the configured baselines.
     fn versions_around(&self, top: &TreePath, files: &[&str]) -> Result<HashSet<PathBuf>> {
         let intent = |_: &Path| Some(Intent::Discovered);
         let histories = Series::around(self.context, top, files.iter().map(Path::new), intent);
-        let mut versions = HashSet::default();
+        let mut versions = self.releases.clone();
         for (directory, history) in unless_unfetched(top, histories)? {
             versions.extend(history.paths_from(&directory));
         }
@@ -234,9 +354,11 @@ fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> 
 }
 
 /// The evidence in a file's path that it is part of a release.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct ReleaseEvidence {
-    is_in_history: bool,
+    /// How far the file is below a version of a history, or a configured baseline: 1 for `history/v1/oven.proto`,
+    /// and 0 for `history/v1.proto`, whose name says nothing about its source.
+    depth_in_version: Option<usize>,
     /// How often the path has each of the [`RELEASE_DIRECTORIES`].
     counts: [usize; RELEASE_DIRECTORIES.len()],
 }
@@ -246,31 +368,36 @@ impl ReleaseEvidence {
         let parts = path.split('/').collect_vec();
         let count = |name| parts.iter().filter(|part| **part == name).count();
         Self {
-            is_in_history: !versions.is_empty() && is_within(path.as_ref(), versions),
+            depth_in_version: Path::new(path)
+                .ancestors()
+                .position(|outer| versions.contains(outer)),
             counts: RELEASE_DIRECTORIES.map(count),
         }
     }
 }
 
 /// The old definition of a type, in a file that the branch deletes or edits.
-#[derive(PartialEq, Eq, Hash)]
 struct Original<'a> {
+    file: &'a str,
     evidence: ReleaseEvidence,
-    /// The name of the file, if it still has the type.
-    kept_in: Option<&'a str>,
+    /// Whether the file no longer has the type.
+    is_lost: bool,
 }
 
 impl Original<'_> {
-    /// Whether this definition is live, and the one in `file` is part of a release.
+    /// Whether this definition is live, and the one in the unchanged `file` is part of a release.
     fn is_saved_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
         // Names in both paths cancel out, so `proto/history/a.proto` is live beside
         // `released/history/a.proto` and `history/v1/history/a.proto`.
         let mut counts = self.evidence.counts.iter().zip(&copy.counts);
         let is_live = counts.all(|(in_original, in_copy)| in_original <= in_copy);
-        let is_in_release_directory = copy.counts != self.evidence.counts;
+        let is_in_release = copy.depth_in_version.is_some() || copy.counts != self.evidence.counts;
 
-        // An edit to `cart/cart.proto` must not exclude `history/log.proto` because both have an `Empty`.
-        let is_plausible = self.kept_in.is_none_or(|name| name == file_name(file));
-        is_live && (copy.is_in_history || (is_in_release_directory && is_plausible))
+        // An edit to `cart/cart.proto` must not exclude `api/v2/oven.proto` because both have an `Empty`.
+        is_live && is_in_release && (self.is_lost || self.may_be_source_of(file, copy))
+    }
+
+    fn may_be_source_of(&self, file: &str, copy: ReleaseEvidence) -> bool {
+        copy.depth_in_version == Some(0) || file_name(self.file) == file_name(file)
     }
 }

@@ -3,7 +3,9 @@
 //! Statuses are derived from the finished jobs, not recorded while planning. If planning drops a
 //! file, the file therefore has no status, and the check is undecided.
 
-use std::cell::{LazyCell, OnceCell};
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -15,10 +17,12 @@ use super::planner::SubjectPlan;
 use crate::lang::{Language, is_schema};
 use crate::model::rules::file_skipped;
 use crate::model::{
-    Diagnostics, FileViolation, Ledger, Obligation, OldNew, Origin, SourceFile, with_slashes,
+    Diagnostics, FileViolation, Ledger, Obligation, OldNew, Origin, Result, SourceFile,
+    is_for_tests, is_test_or_third_party, with_slashes,
 };
 use crate::source::arguments::Inputs;
 use crate::source::formats::is_upload;
+use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, is_file_of_type, path_below,
     relative_to_here, shell_quote,
@@ -41,6 +45,16 @@ pub struct BranchChanges {
     /// Edits to the settings.
     pub violations: Vec<FileViolation>,
     pub diagnostics: Diagnostics,
+}
+
+/// The changed schemas that belong to no subject.
+#[derive(Default)]
+pub struct OutsideSubjects {
+    /// The outermost paths around them that hold nothing that a subject reads, or that must be left out. A
+    /// whole directory is checked, so that a type can move within it.
+    pub checked: BTreeSet<PathBuf>,
+    /// The files that the settings allow to skip.
+    pub allowed: Vec<Origin>,
 }
 
 /// What a plan does with a changed schema file.
@@ -70,28 +84,81 @@ impl Plan {
     /// becomes an obligation in `ledger`, which nothing will settle.
     pub fn violations(&self, ledger: &mut Ledger) -> Vec<FileViolation> {
         let claims = Claims::new(self);
-        let moved = LazyCell::new(|| self.harmless_moves(&claims));
         let unchecked = self.candidates(is_schema).filter(|file| {
-            claims.jobs_for(file).next().is_none()
-                && match claims.skip_reason(file) {
-                    Some(SkipReason::NotSelected) => false,
-                    Some(SkipReason::NoSubject) => !moved.contains(file.path),
-                    _ => true,
-                }
+            claims.jobs_for(file).next().is_none() && claims.skip_reason(file).is_none()
         });
-
-        let mut violations = self.branch.violations.clone();
         for PlannedFile { origin, status, .. } in claims.describe(unchecked) {
-            match status {
-                Some(FileStatus::Skipped(SkipReason::NoSubject)) => {
-                    violations.push(file_skipped::has_no_subject(&origin));
-                }
-                Some(_) => {}
-                None => ledger.require(Obligation::File(origin)),
+            if status.is_none() {
+                ledger.require(Obligation::File(origin));
             }
         }
+
+        let mut violations = self.branch.violations.clone();
         violations.extend(self.skipped_uploads(&claims));
         violations
+    }
+
+    /// Decides what to do with the changed schemas that belong to no subject, and are not excluded.
+    ///
+    /// Test and third-party files stay exempt, which they would not be in a check of their own directory. The
+    /// schemas that may use a third-party file are checked in its place.
+    pub fn outside(&self, is_allowed: impl Fn(&Origin) -> bool) -> Result<OutsideSubjects> {
+        let mut outside = OutsideSubjects::default();
+        let (Some(project), Some(diff)) = (&self.branch.project, &self.branch.diff) else {
+            return Ok(outside);
+        };
+        let claims = Claims::new(self);
+        let has_no_subject = |file: &ChangedSchema<'_>| {
+            matches!(
+                claims.status(file),
+                Some(FileStatus::Skipped(SkipReason::NoSubject))
+            )
+        };
+
+        let (mut checked, mut left_out, mut libraries) = (Vec::new(), Vec::new(), Vec::new());
+        for file in self.outside_subjects(is_schema) {
+            if !has_no_subject(&file) || !diff.differs(file.path) {
+                continue;
+            }
+            if is_allowed(&file.origin()) {
+                outside.allowed.push(file.origin());
+            } else if !file.is_exempt(project) {
+                checked.push(file.location);
+                continue;
+            } else if file.change != FileChange::Added && !is_for_tests(file.path) {
+                libraries.extend(file.path.file_stem().and_then(OsStr::to_str));
+            }
+            left_out.push(file.location);
+        }
+        if !libraries.is_empty() {
+            let TreePath { tree, path } = &diff.roots.new;
+            let root = tree.location(path);
+            for listed in tree.files_below(path)? {
+                let file =
+                    ChangedSchema::new(diff, &root, listed.name.as_ref(), FileChange::Edited);
+                let is_candidate =
+                    is_schema(file.path) && has_no_subject(&file) && !file.is_exempt(project);
+                if is_candidate && !is_allowed(&file.origin()) && file.mentions(&libraries) {
+                    checked.push(file.location);
+                }
+            }
+        }
+
+        let claimed = claims
+            .by_location
+            .keys()
+            .chain(&left_out)
+            .map(PathBuf::as_path);
+        let taken = claimed.chain(claims.skipped.keys().copied());
+        let above_taken: HashSet<_> = taken.flat_map(Path::ancestors).collect();
+        let is_free = |path: &&Path| path.starts_with(project) && !above_taken.contains(path);
+        for file in &checked {
+            let outermost = file.ancestors().take_while(is_free).last();
+            outside
+                .checked
+                .insert(relative_to_here(outermost.unwrap_or(file)));
+        }
+        Ok(outside)
     }
 
     /// Reports changed upload files (the JSON that `pulsar-admin schemas upload` takes) that no job
@@ -117,21 +184,6 @@ impl Plan {
         uploads
             .map(|(file, inputs)| file.report_as_upload(inputs))
             .collect()
-    }
-
-    /// Returns the old and new path of each schema that moved without a change. A schema that a job
-    /// checked at its old path does not count, because the move may have taken it out of its subject.
-    fn harmless_moves(&self, claims: &Claims<'_>) -> HashSet<&Path> {
-        let Some(diff) = &self.branch.diff else {
-            return HashSet::default();
-        };
-        let was_checked: HashSet<_> = ChangedSchema::list(diff, None, is_schema)
-            .filter(|file| {
-                file.change == FileChange::Deleted && claims.jobs_for(file).next().is_some()
-            })
-            .map(|file| file.path)
-            .collect();
-        diff.moved_files(|file| is_schema(file) && !was_checked.contains(file))
     }
 
     /// Lists the files that match `filter` and may have changed: first those of each subject since its own
@@ -169,7 +221,7 @@ struct ChangedSchema<'p> {
     /// The path in `diff` that a subject selects, unless the file is outside all of them.
     checked: Option<&'p Path>,
     location: PathBuf,
-    namespace: OnceCell<Option<String>>,
+    namespace: OnceCell<String>,
 }
 
 impl<'p> ChangedSchema<'p> {
@@ -184,13 +236,28 @@ impl<'p> ChangedSchema<'p> {
             .below(checked.unwrap_or(Path::new("")))
             .filter(move |(path, _)| filter(path) && !diff.files.is_mirrored(path));
         schemas.map(move |(path, change)| Self {
+            checked,
+            ..Self::new(diff, &root, path, change)
+        })
+    }
+
+    /// `root` is the location of the new side of `diff`.
+    fn new(diff: &'p TreeDiff, root: &Path, path: &'p Path, change: FileChange) -> Self {
+        Self {
             diff,
             path,
             change,
-            checked,
+            checked: None,
             location: root.join(path),
             namespace: OnceCell::new(),
-        })
+        }
+    }
+
+    /// Whether the file mentions one of `names`, as an import does for `money.proto`, and a type for `Money.avsc`.
+    fn mentions(&self, names: &[&str]) -> bool {
+        let text = self.diff.roots.new.join(self.path).read(MaxSize::default());
+        let text = String::from_utf8_lossy(text.as_deref().unwrap_or_default());
+        names.iter().any(|name| text.contains(name))
     }
 
     /// Whether this is a Pulsar upload file whose contents changed. An unreadable file does not count,
@@ -266,20 +333,31 @@ impl<'p> ChangedSchema<'p> {
             return true;
         }
 
+        exclusions.has_namespaces() && exclusions.excludes_namespace(self.namespace())
+    }
+
+    /// Whether the file is in a test or third-party directory of the `project`, which no buf module names.
+    fn is_exempt(&self, project: &Path) -> bool {
+        let name = with_slashes(self.location.strip_prefix(project).unwrap_or(self.path));
+        is_test_or_third_party(&name, "")
+            && is_test_or_third_party(&name, self.namespace())
+            && !is_enforced_by_buf(
+                self.diff.roots.as_ref().map(|root| root.join(self.path)),
+                self.namespace(),
+            )
+    }
+
+    /// Returns the namespace of an added file, or else the old one. Empty if the file cannot be read.
+    fn namespace(&self) -> &str {
         let root = match self.change {
             FileChange::Added => &self.diff.roots.new,
             FileChange::Edited | FileChange::Deleted => &self.diff.roots.old,
         };
         let scan = || {
-            let text = root.join(self.path).read(inputs.max_size).ok()?;
+            let text = root.join(self.path).read(MaxSize::default()).ok()?;
             Some(Language::of(self.path)?.scan_namespace(self.path, &text))
         };
-        exclusions.has_namespaces()
-            && self
-                .namespace
-                .get_or_init(scan)
-                .as_ref()
-                .is_some_and(|namespace| exclusions.excludes_namespace(namespace))
+        self.namespace.get_or_init(|| scan().unwrap_or_default())
     }
 }
 
@@ -408,7 +486,7 @@ impl<'p> Claims<'p> {
     fn lacks_comparison(&self, file: &ChangedSchema<'_>) -> bool {
         let is_selected = match self.skip_reason(file) {
             None | Some(SkipReason::InputError) => true,
-            // A schema file without a subject already gets a `FILE_SKIPPED` warning.
+            // A schema file that remains without a subject is allowed or exempt.
             Some(SkipReason::NoSubject) => !is_schema(file.path),
             Some(_) => false,
         };

@@ -12,7 +12,9 @@ pub use config::{BufConfig, BufModule, BufVersion, MODULE_FILE, WORKSPACE_FILE};
 
 use super::cache::{Cache, memoized};
 use super::max_size::MaxSize;
+use super::paths::absolute_path;
 use super::tree::TreePath;
+use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
 
 /// Finds the buf workspaces in one version of a directory tree. All paths are relative to its top.
 pub struct BufWorkspaces {
@@ -57,4 +59,36 @@ impl BufWorkspaces {
         let (path, bytes) = files.iter().find_map(|file| Some((file, text(file)?)))?;
         BufConfig::parse(path, &bytes, |module| Ok(text(&module.join(MODULE_FILE)))).ok()
     }
+}
+
+/// Whether `file` would be exempt as test or third-party code, but a module names its directory, and `buf breaking`
+/// does not ignore it. The old workspace decides if the new one lacks the file.
+///
+/// A `buf.yaml` that is itself in such a directory came with the fixture or the library, and does not count.
+pub fn is_enforced_by_buf(file: OldNew<TreePath>, package: &str) -> bool {
+    let is_exempt = |path: &Path| is_test_or_third_party(&with_slashes(path), package);
+    let judge = |TreePath { tree, path }: TreePath| {
+        let top = tree
+            .root_around(&path)
+            .or_else(|| absolute_path(Path::new(".")))?;
+        let path = tree.path_below(&top, &path)?;
+        let config = BufWorkspaces::below(tree.at(top)).around(&path)?;
+        let module = config
+            .modules
+            .iter()
+            .find(|module| module.contains(&path))?;
+
+        let breaking = &module.breaking;
+        let is_ignored = breaking
+            .ignore
+            .iter()
+            .any(|ignored| path.starts_with(ignored))
+            || (breaking.ignore_unstable_packages && is_unstable(package));
+        let mut names = module
+            .directories()
+            .iter()
+            .flat_map(|directory| path.strip_prefix(directory));
+        Some(!is_ignored && !is_exempt(&config.files[0]) && names.any(|name| !is_exempt(name)))
+    };
+    judge(file.new).or_else(|| judge(file.old)).unwrap_or(false)
 }

@@ -40,6 +40,7 @@ pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Depe
                 dependencies.push(Dependency {
                     path,
                     is_missing: target.is_none(),
+                    is_common_library: false,
                     is_from_tests,
                 });
             }

@@ -9,6 +9,7 @@ mod resolver;
 mod loader;
 mod affected;
 
+use std::cell::LazyCell;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -19,6 +20,8 @@ use resolver::NamedFile;
 pub use resolver::{ImportResolver, is_import_path};
 
 use super::load::files::{FileSet, SourceText};
+use crate::compiler::OPTION_FILES;
+use crate::compiler::schema::{Import, ImportKind};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::lang::schemas::{Dependency, SetContents};
@@ -146,13 +149,30 @@ impl SetContents for FileSet {
 
     fn dependencies(&self) -> Vec<Dependency<'_>> {
         let used_by_production = self.imported_by_production();
+        let mut unknown_types = self.pool().unknown_types();
+        let lacks_own_types = unknown_types.any(|name| !name.starts_with("google."));
         let mut dependencies = Vec::new();
         for file in &self.pool().files {
+            // The file of a custom option such as `(acme.secret)` may be any import that provides no type.
+            let has_only_options = LazyCell::new(|| {
+                !(file.has_unknown_types && lacks_own_types)
+                    && self
+                        .text(&file.name)
+                        .is_some_and(|text| has_custom_option(&text))
+            });
+            let is_common_library = |import: &Import| {
+                import.written.starts_with("google/")
+                    || OPTION_FILES
+                        .iter()
+                        .any(|known| *known.path == *import.written)
+                    || (import.is_missing && import.kind != ImportKind::Public && *has_only_options)
+            };
             let is_from_tests =
                 file.is_test_or_third_party() && !used_by_production.contains(&*file.name);
             dependencies.extend(file.imports.iter().map(|import| Dependency {
                 path: Some(&import.written),
                 is_missing: import.is_missing,
+                is_common_library: is_common_library(import),
                 is_from_tests,
             }));
         }
@@ -187,4 +207,10 @@ impl SetContents for FileSet {
         }
         Some(self.errors())
     }
+}
+
+fn has_custom_option(text: &[u8]) -> bool {
+    let mut before_parentheses = text.split(|&byte| byte == b'(').map(<[u8]>::trim_ascii_end);
+    before_parentheses
+        .any(|text| text.ends_with(b"option") || matches!(text.last(), Some(b'[' | b',')))
 }

@@ -20,10 +20,6 @@ pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufViolation> {
     if !edit.has(&Property::Name) || old[id].methods.is_empty() {
         return None;
     }
-    // No client depends on a service that is deleted together with its test or third-party file.
-    if edit.node.positions().new.is_none() && old[old[id].file].is_test_or_third_party() {
-        return None;
-    }
 
     let changes = edit.changes_among(&[Property::Name, Property::File]);
     Some(reading.violation(&RULE, edit.node, changes, Some(Impact::Refused), describe))

@@ -93,7 +93,7 @@ impl Link {
         let may_resolve = |import: &Dependency<'_>| {
             let path = import.path.map(Path::new);
             path.is_none_or(|path| names.contains(path))
-                || (import.is_missing && self.schemas.is_incomplete)
+                || (import.is_missing && !import.is_common_library && self.schemas.is_incomplete)
         };
         let imports = schemas.contents().flat_map(SetContents::dependencies);
         imports.filter(may_resolve).collect()
@@ -168,8 +168,10 @@ fn submodule_schemas(changed: &ChangedPath, new: &TrackedPath) -> Result<HeldSch
     if !changed.was_submodule() {
         schemas.is_incomplete = listings[0].submodules().next().is_some();
     } else if new.repository.commit_id(&changed.ids.old)?.is_none() {
-        // A shallow clone only has the new commit.
-        schemas.is_incomplete = true;
+        // A shallow clone only has the new commit. Without schemas, that is a theme or the like.
+        let new = &listings[0];
+        schemas.is_incomplete =
+            new.submodules().next().is_some() || new.paths().any(|file| is_schema(file.as_ref()));
     } else {
         let old = new.repository.snapshot(&changed.ids.old)?;
         let diff = new.diff_since(&old)?;

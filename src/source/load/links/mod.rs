@@ -18,7 +18,7 @@ use link::{Link, LinkChange};
 use state::{RepositoryState, SymlinkPath};
 
 use crate::history::LoadedVersion;
-use crate::lang::{Language, Schemas, is_schema};
+use crate::lang::{Language, Schemas, SetContents, is_schema};
 use crate::model::rules::{file_skipped, not_compared};
 use crate::model::{Cause, FileViolation, OldNew, Result, SourceFile, operand, with_slashes};
 use crate::source::context::LoadContext;
@@ -152,11 +152,12 @@ impl<'a> ChangedLinks<'a> {
         if paths.is_empty() && !imports.is_empty() {
             paths.push(link.path.clone());
         }
-        let violation = if imports.is_empty() && self.probably_has_no_schemas(link, symlinks) {
-            skipped(link)
-        } else {
-            undecided(link)
-        };
+        let violation =
+            if imports.is_empty() && self.probably_has_no_schemas(link, symlinks, schemas) {
+                skipped(link)
+            } else {
+                undecided(link)
+            };
         let affected = paths
             .iter()
             .map(|path| affected_directory(path, self.checked));
@@ -180,12 +181,20 @@ impl<'a> ChangedLinks<'a> {
     ///
     /// Most submodules hold a theme, a library or test data, and CI often does not check them out. Such an
     /// update only warns. Otherwise, every update of `docs/theme` would leave the check undecided.
-    fn probably_has_no_schemas(&self, link: &Link, symlinks: &[SymlinkPath]) -> bool {
+    fn probably_has_no_schemas(
+        &self,
+        link: &Link,
+        symlinks: &[SymlinkPath],
+        schemas: &Schemas,
+    ) -> bool {
         let repository = &self.new.tracked.repository;
         let import_paths = self.context.inputs.proto_paths.iter();
         let mut import_paths = import_paths.filter_map(|path| repository.path_from_top(path));
+        // An unresolved `google/api/http.proto` explains `-I googleapis`.
+        let mut imports = schemas.contents().flat_map(SetContents::dependencies);
+        let lacks_library = imports.any(|import| import.is_missing && import.is_common_library);
         let is_pointed_at = self.checked.starts_with(&link.path)
-            || import_paths.any(|path| path.starts_with(&link.path))
+            || (!lacks_library && import_paths.any(|path| path.starts_with(&link.path)))
             || symlinks
                 .iter()
                 .any(|symlink| symlink.target.starts_with(&link.path));

@@ -412,6 +412,9 @@ fn may_name_history(
     directory: &TreePath,
 ) -> Result<bool> {
     let TreePath { tree, path } = directory;
+    if context.inputs.invocation.is_outside_subjects {
+        return Ok(false);
+    }
     if tree.root_around(path) != Some(tree.absolute(path)) {
         return Ok(true);
     }

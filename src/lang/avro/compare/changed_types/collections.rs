@@ -134,11 +134,18 @@ impl<'a> Definition for Collection<'a> {
     }
 
     fn role(self) -> FileRole {
-        if self.is_checked && !self.file.to_source_file().is_test_or_third_party() {
+        if self.is_checked
+            && !self.is_retired()
+            && !self.file.to_source_file().is_test_or_third_party()
+        {
             FileRole::Production
         } else {
             FileRole::Auxiliary
         }
+    }
+
+    fn is_retired(self) -> bool {
+        self.file.is_retired()
     }
 
     fn is_selected(self) -> bool {

@@ -35,6 +35,7 @@ pub struct VersionedType<'a> {
     /// See [`PairedFile::checked_path`].
     checked_path: Option<&'a Path>,
     pub is_excluded: bool,
+    is_saved_copy: bool,
     /// Whether the file belongs to a new version in a history directory, such as `order/v3.avsc`. That
     /// history is checked separately, and reports the types that the version adds.
     pub(super) is_in_history: bool,
@@ -175,11 +176,15 @@ impl<'a> Definition for &'a VersionedType<'a> {
     }
 
     fn role(self) -> FileRole {
-        if self.is_excluded || self.to_source_file().is_test_or_third_party() {
+        if self.is_retired() || self.to_source_file().is_test_or_third_party() {
             FileRole::Auxiliary
         } else {
             FileRole::Production
         }
+    }
+
+    fn is_retired(self) -> bool {
+        self.is_excluded || self.is_saved_copy
     }
 
     fn is_selected(self) -> bool {
@@ -242,6 +247,7 @@ pub struct PairedFile<'a> {
     pub checked_path: Option<&'a Path>,
     is_named_by_user: bool,
     has_excluded_path: bool,
+    is_saved_copy: bool,
     shared_types: &'a SharedTypes,
 }
 
@@ -256,6 +262,10 @@ impl<'a> PairedFile<'a> {
             && !self.has_excluded_path
             && !(exclusions.has_namespaces()
                 && exclusions.excludes_namespace(self.outline().namespace()))
+    }
+
+    pub(super) fn is_retired(&self) -> bool {
+        self.has_excluded_path || self.is_saved_copy
     }
 
     pub fn to_source_file(self) -> SourceFile {
@@ -302,6 +312,7 @@ pub fn paired_files(set: &AvroFiles) -> Vec<PairedFile<'_>> {
             text: &entry.text,
             checked_path,
             is_named_by_user,
+            is_saved_copy: set.exclusions.is_saved_copy(file),
             shared_types: &set.shared_types,
             has_excluded_path: !is_named_by_user
                 && set.exclusions.excludes_file(file, &set.checked),
@@ -452,6 +463,7 @@ fn type_of_single_schema(document: &AvroDocument) -> VersionedType<'_> {
         has_copies: false,
         checked_path: Some(Path::new("")),
         is_excluded: false,
+        is_saved_copy: false,
         is_in_history: false,
         field_names: OnceLock::new(),
     }
@@ -482,6 +494,7 @@ fn add_file<'a>(
         has_copies: false,
         checked_path: file.checked_path,
         is_excluded: file.has_excluded_path,
+        is_saved_copy: file.is_saved_copy,
         is_in_history: version_file.is_some(),
         field_names: OnceLock::new(),
     };

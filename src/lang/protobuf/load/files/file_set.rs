@@ -23,7 +23,7 @@ use crate::compiler::schema::{
 };
 use crate::lang::loader::SharedTypes;
 use crate::model::{
-    ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SourceFile,
+    ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SavedCopy, SourceFile,
     is_test_or_third_party, with_lf,
 };
 use crate::vfs::{Cache, without_dots};
@@ -58,6 +58,7 @@ pub struct FileSet {
     broken: Vec<BrokenFile>,
     /// All excluded files, including imports.
     excluded: HashSet<FileId>,
+    retired: HashSet<FileId>,
     /// The number of files that the user's patterns removed from `own_files`.
     excluded_own_count: usize,
     /// Whether the input is a directory or descriptor set, in which file names are import paths. A
@@ -149,9 +150,14 @@ impl FileSet {
         self.is_own[file.index()]
     }
 
-    /// Whether a file is excluded, or in a directory for tests or third-party code.
+    /// Whether a file is retired, or in a directory for tests or third-party code.
     pub fn is_auxiliary(&self, file: FileId) -> bool {
-        self.is_auxiliary[file.index()]
+        self.is_auxiliary[file.index()] || self.is_retired(file)
+    }
+
+    /// Whether a file is excluded, or a saved copy.
+    pub fn is_retired(&self, file: FileId) -> bool {
+        self.retired.contains(&file)
     }
 
     /// Returns the input's own files, sorted by name.
@@ -391,23 +397,25 @@ impl FileSet {
     #[must_use]
     pub fn excluding(mut self, exclusions: &Exclusions) -> Self {
         let prefix = &self.prefix;
-        let is_saved_copy = |name: &str| exclusions.is_saved_copy(&Path::new(prefix).join(name));
-        let has_excluded_path = |name: &str| {
-            let from_top = || without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
-            exclusions.excludes_entry(name, from_top)
-        };
+        let from_top =
+            |name: &str| without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
+        let saved_copy = |name: &str| exclusions.saved_copy(&from_top(name));
+        let is_unchanged_copy = |name: &str| saved_copy(name) == Some(SavedCopy::Unchanged);
+        let has_excluded_path = |name: &str| exclusions.excludes_entry(name, || from_top(name));
         self.broken
-            .retain(|file| !has_excluded_path(&file.name) && !is_saved_copy(&file.name));
+            .retain(|file| !has_excluded_path(&file.name) && !is_unchanged_copy(&file.name));
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
             let matches_pattern =
                 has_excluded_path(&file.name) || exclusions.excludes_namespace(&file.package);
-            if !matches_pattern && !is_saved_copy(&file.name) {
+            if matches_pattern || saved_copy(&file.name).is_some() {
+                self.retired.insert(id);
+            }
+            if !matches_pattern && !is_unchanged_copy(&file.name) {
                 continue;
             }
             self.excluded.insert(id);
-            self.is_auxiliary[id.index()] = true;
             if self.is_own[id.index()] {
                 self.is_own[id.index()] = false;
                 self.excluded_own_count += usize::from(matches_pattern);

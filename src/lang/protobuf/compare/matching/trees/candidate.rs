@@ -144,6 +144,10 @@ impl<'p> Definition for Candidate<'p> {
         }
     }
 
+    fn is_retired(self) -> bool {
+        self.files.is_retired(self.file_id)
+    }
+
     fn is_selected(self) -> bool {
         self.is_own
     }

@@ -201,7 +201,7 @@ fn rate_fields<'p>(
     let mut messages = Candidate::messages(files);
     messages.retain(|message| packages.contains(message.package()));
     // A saved or excluded copy of the old message would make all of its fields look common.
-    messages.retain(|message| !files.is_excluded(message.file_id) || names.contains(message.name));
+    messages.retain(|message| !files.is_retired(message.file_id) || names.contains(message.name));
 
     let mut rarities = HashMap::default();
     let mut first_owners = HashMap::default();
