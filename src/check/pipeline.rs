@@ -456,7 +456,8 @@ fn subject_result(
         || comparisons
             .iter()
             .any(|comparison| comparison.verdict == Verdict::Undecided);
-    let verdict = if registry_strategy.is_transitive() && is_partial {
+    let skips_change = findings.iter().any(|finding| finding.cause.is_some());
+    let verdict = if skips_change || (registry_strategy.is_transitive() && is_partial) {
         verdict.max(RegistryVerdict::Unknown)
     } else {
         verdict

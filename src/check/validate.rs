@@ -15,7 +15,7 @@ use crate::model::rules::{
 };
 use crate::model::{
     Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, IncompleteCause, InputError, Level,
-    MissingData, MissingInput, Origin, Rule, Version, operand,
+    MissingData, MissingInput, OldNew, Origin, Rule, Version, operand,
 };
 use crate::registry::CheckRequest;
 use crate::source::Source;
@@ -116,25 +116,54 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
         }
         _ => {}
     }
-    diagnostics.extend(note_on_guessed_root(context));
+    let mut compared = request.compared();
+    if let Some((root, remedy)) = guessed_root_and_remedy(context)
+        && compared.all(|index| beyond_guessed_root(context, index, request.proposed).is_none())
+    {
+        diagnostics.note(format!(
+            "the topic's message was guessed to be `{root}`; to confirm or correct that, {remedy}"
+        ));
+    }
     diagnostics
 }
 
-/// Asks for a topic's root if it was only guessed, because the breaks in the real one would go unnoticed.
-fn note_on_guessed_root(context: &CheckContext<'_>) -> Option<Diagnostic> {
+/// Returns a topic's root if it was only guessed, and the way to name the real one.
+fn guessed_root_and_remedy(context: &CheckContext<'_>) -> Option<(String, String)> {
     let is_topic = context.versions().topic().is_some();
     if !is_topic || context.root.is_some() || context.subject.is_changelog {
         return None;
     }
-    let root = guessed_root(context.history)?;
     let remedy = match &context.subject.name {
         // The option replaces the root of every subject, which would hide the breaks of the other topics.
         Some(name) => format!("set `root` in the subject `{name}`"),
         None => "add `--root MESSAGE`".to_owned(),
     };
-    Some(Diagnostic::note(format!(
-        "the topic's message was guessed to be `{root}`; to confirm or correct that, {remedy}"
-    )))
+    Some((guessed_root(context.history)?, remedy))
+}
+
+/// Reports a changed type that a guessed root does not reach, because the topic's real root may.
+fn beyond_guessed_root(
+    context: &CheckContext<'_>,
+    existing: usize,
+    proposed: usize,
+) -> Option<FileViolation> {
+    let (root, remedy) = guessed_root_and_remedy(context)?;
+    let indices = OldNew::from([existing, proposed]);
+    let changed = context
+        .resolved
+        .changed_beyond_root(context.history, indices)?;
+    let message = format!(
+        "`{changed}` changed, but was not compared: the topic's message was guessed to be `{root}`, \
+         which does not use it"
+    );
+    let help =
+        format!("{remedy}, with the message that the topic holds, such as `{changed}` or `{root}`");
+    Some(not_compared::change(
+        Cause::GuessedRoot,
+        root,
+        message,
+        help,
+    ))
 }
 
 /// Whether `--against` is a single commit, rather than a range, a pattern of tags or a history directory,
@@ -210,6 +239,15 @@ pub fn uncompared(
         && !context.subject.is_changelog;
 
     let mut results = load_time_results(context, request);
+    for existing in request.compared() {
+        let blank = blank_files(context, existing, proposed);
+        let violations = blank
+            .into_iter()
+            .chain(beyond_guessed_root(context, existing, proposed));
+        let to_result =
+            |violation| ComparisonResult::file_level(Some(existing), proposed, violation);
+        results.extend(violations.map(to_result));
+    }
     for engine in context.versions().engines().all() {
         let validation = engine.validate(request.compared(), proposed);
         results.extend(validation.results);
@@ -226,8 +264,8 @@ pub fn uncompared(
         } in validation.invalid_files
         {
             if version != proposed {
-                // Failing on an invalid baseline would prevent the fix from being merged.
-                let skipped = if version + 1 == proposed {
+                // An error could not be accepted, and would prevent the fix from being merged.
+                let skipped = if version + 1 == proposed && !is_test_only {
                     file_skipped::baseline_had_errors(&name, &errors)
                 } else {
                     file_skipped::had_errors(&name, &errors[0])
@@ -249,6 +287,24 @@ pub fn uncompared(
     results
 }
 
+/// Reports the blank files of a saved version, which is what a failed download leaves. All of their types would
+/// pass as new. In a commit of the checked path, such a file really was empty.
+fn blank_files(context: &CheckContext<'_>, existing: usize, proposed: usize) -> Vec<FileViolation> {
+    let [old, new] = [existing, proposed].map(|index| &context.history.versions[index]);
+    if old.commit.is_some() {
+        return Vec::new();
+    }
+    let report = |file: &Origin| {
+        let message = format!("`{file}` is blank, so nothing was compared with it");
+        let help = "restore its contents, or accept this if it was always empty";
+        not_compared::change(Cause::InvalidBaseline, file.path(), message, help).in_file(file)
+    };
+    old.blank_files_unlike(new)
+        .into_iter()
+        .map(report)
+        .collect()
+}
+
 /// Appends `more` to `results`, except for the violations of elements that are already undecided.
 pub fn extend_once(results: &mut Vec<ComparisonResult>, mut more: Vec<ComparisonResult>) {
     let mut undecided = HashSet::default();
@@ -265,13 +321,26 @@ pub fn extend_once(results: &mut Vec<ComparisonResult>, mut more: Vec<Comparison
     results.append(&mut more);
 }
 
-/// Reports a change that a transitive strategy could not compare, because the clone lacks its history.
+/// Reports a change that a transitive strategy could not compare, because the clone lacks its history, or a limit
+/// cuts it off.
 pub fn missing_history(
     context: &CheckContext<'_>,
     results: &[ComparisonResult],
 ) -> Option<ComparisonResult> {
-    let Some(HistoryGap::NotFetched(missing)) = &context.history.provenance.gap else {
-        return None;
+    let (cause, problem, help) = match context.history.provenance.gap.as_ref()? {
+        HistoryGap::NotFetched(missing) => (
+            Cause::MissingHistory,
+            "this shallow or partial clone lacks them".to_owned(),
+            missing.help(),
+        ),
+        HistoryGap::TooLong { oldest } => (
+            Cause::Limit,
+            format!("the history is too long, so those before {oldest} were not compared"),
+            "compare with releases instead of commits: `--against 'git:v*'`, or `against = \"git:v*\"` \
+             in protoward.toml"
+                .to_owned(),
+        ),
+        HistoryGap::Tolerated => return None,
     };
     let is_changed = |result: &ComparisonResult| {
         // Only the comparison with the latest version reports harmless changes.
@@ -288,15 +357,8 @@ pub fn missing_history(
         return None;
     }
 
-    let message = format!(
-        "{strategy} needs all earlier versions, but this shallow or partial clone lacks them"
-    );
-    let violation = not_compared::change(
-        Cause::MissingHistory,
-        strategy.to_string(),
-        message,
-        missing.help(),
-    );
+    let message = format!("{strategy} needs all earlier versions, but {problem}");
+    let violation = not_compared::change(cause, strategy.to_string(), message, help);
     Some(ComparisonResult::of_version(context.last(), violation))
 }
 

@@ -4,6 +4,7 @@
 //! version, even across renames.
 
 use std::borrow::Cow;
+use std::slice;
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -52,6 +53,20 @@ impl ResolvedHistory {
     pub fn root_in(&self, index: usize) -> Option<String> {
         self.versions.topic()?.stored(index, None)?.root_name()
     }
+
+    /// Returns the full name of a Protobuf type that differs between two versions of a topic, and that the
+    /// comparison of their roots does not reach.
+    pub fn changed_beyond_root(&self, history: &History, indices: OldNew<usize>) -> Option<String> {
+        let files = indices
+            .map(|index| history.versions[index].files_or_reconstructed())
+            .both()?;
+        let roots = indices.map(|index| self.root_in(index)).both()?;
+        let changed = protobuf::changed_beyond_root(
+            files.as_ref().map(AsRef::as_ref),
+            roots.as_ref().map(String::as_str),
+        );
+        changed.map(str::to_owned)
+    }
 }
 
 impl RootOptions<'_> {
@@ -90,10 +105,12 @@ impl RootOptions<'_> {
         usable.provenance.why_new = Some(NewSchema::NotInGit);
         // The root may have been in a file that could not be read.
         if let Some(error) = repaired_avro_error(before, oldest) {
-            let is_baseline = count + 1 == inputs.len();
-            let earlier = (!is_baseline).then(|| Arc::clone(&before.version));
-            let skipped = file_skipped::had_errors(error.input.path(), &error);
-            usable.notes.violations.push(skipped.against(earlier));
+            let file = error.input.path();
+            usable.notes.violations.push(if count + 1 == inputs.len() {
+                file_skipped::baseline_had_errors(file, slice::from_ref(&error))
+            } else {
+                file_skipped::had_errors(file, &error).against(Some(Arc::clone(&before.version)))
+            });
             usable.provenance.why_new = Some(NewSchema::Skipped);
         }
         usable

@@ -111,12 +111,13 @@ pub enum HistoryKind {
 /// Why a history lacks some of its earlier versions.
 #[derive(Clone, Debug)]
 pub enum HistoryGap {
-    /// Some versions were skipped because they fail to load.
-    InvalidVersions,
+    /// A note is enough: the missing commits fail to load, or predate the changed types.
+    Tolerated,
     /// The clone is shallow or partial, and lacks the older commits or their files.
     NotFetched(Incomplete),
-    /// A transitive strategy needs older commits, but reading them would exceed a limit.
-    TooLong,
+    /// A transitive strategy needs older commits, but reading them would exceed a limit. `oldest` names the
+    /// last one that was reached.
+    TooLong { oldest: Arc<str> },
 }
 
 impl HistoryGap {

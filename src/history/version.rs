@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
-use crate::compiler::schema::Target;
+use crate::compiler::schema::{FileId, Target};
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
 use crate::lang::protobuf::FileSet;
 use crate::lang::{FoundTypes, SchemaSet, Schemas, SetContents};
@@ -142,6 +142,25 @@ impl LoadedVersion {
     pub fn is_valid(&self) -> bool {
         let files = self.protobuf_files();
         self.content.is_ok() && files.is_none_or(|files| files.broken().is_empty())
+    }
+
+    /// Returns the Protobuf sources that have nothing but whitespace, unless they are the same in `other`.
+    pub fn blank_files_unlike(&self, other: &Self) -> Vec<&Origin> {
+        let Some(files) = self.protobuf_files() else {
+            return Vec::new();
+        };
+        let is_left_blank = |&&id: &&FileId| {
+            let file = &files.pool()[id];
+            // Texts are read on demand, so first rule out the files with messages.
+            files.pool().messages_of(id).next().is_none()
+                && !file.is_test_or_third_party()
+                && files.text(&file.name).is_some_and(|text| is_blank(&text))
+                && !other
+                    .protobuf_files()
+                    .is_some_and(|other| files.has_same_text(other, &file.name))
+        };
+        let blank = files.own_files().iter().filter(is_left_blank);
+        blank.filter_map(|&id| files.origin(id)).collect()
     }
 
     /// Returns the first load error if it matches `kind`.
@@ -365,6 +384,12 @@ fn protobuf_for_root<'s>(
     let message = format!("`{name}` is both a Protobuf message and an Avro type");
     Err(InputError::new(ErrorKind::Usage, origin, message)
         .help("pass the file that declares the root"))
+}
+
+/// PowerShell writes a byte order mark even if there is no text.
+fn is_blank(text: &[u8]) -> bool {
+    let text = text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(text);
+    text.trim_ascii().is_empty()
 }
 
 pub fn no_sources(directory: &Origin) -> InputError {

@@ -21,6 +21,7 @@ pub mod readability;
 mod engine;
 
 pub use compare::diff::{Diff, Earlier, Edit, NodePair, Occasion, oneof_membership, type_texts};
+pub use compare::equality::changed_beyond_root;
 pub use compare::impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use compare::matching::{Coverage, Matching, former_root};
 pub use engine::missing_types::imports_of_unknown_types;

@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(
     "a changed file was skipped because of errors, or is not in any subject"
 );
 
-/// Reports a file, or a whole version, that was skipped because its old contents are invalid.
+/// Reports a test file, or a file of a version before the latest, that was skipped because of its old errors.
 pub fn had_errors(name: &str, error: &InputError) -> FileViolation {
     let message = format!(
         "`{name}` was not compared because its old version has errors: {}",
@@ -19,13 +19,14 @@ pub fn had_errors(name: &str, error: &InputError) -> FileViolation {
     FileViolation::file_level(&RULE, name, description).located(error.location.clone())
 }
 
-/// Like [`had_errors`], for the latest existing version. Skipping is only safe if that was never valid.
+/// Like [`had_errors`], for the latest existing version, without which the change is not compared at all.
 ///
-/// If today's `-I` directory no longer has `lib.Money`, the baseline's `lib.Money total` does not link,
-/// although it was deployed. A branch that changes `total` must not pass because of that.
+/// That version need not have been invalid. If today's `-I` directory no longer has `lib.Money`, the baseline's
+/// `lib.Money total` does not link, although it was deployed.
 pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
-    let Some(error) = errors.iter().find(|error| error.may_be_from_dependency) else {
-        return had_errors(name, &errors[0]);
+    let (error, problem) = match errors.iter().find(|error| error.may_be_from_dependency) {
+        Some(error) => (error, "may need older dependencies"),
+        None => (&errors[0], "has errors"),
     };
     // `accept` takes a file by its path, and not by its name in an import.
     let name = error
@@ -33,7 +34,7 @@ pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
         .as_ref()
         .map_or(name, |location| location.file.path());
     let message = format!(
-        "`{name}` was not compared because its old version may need older dependencies: {}",
+        "`{name}` was not compared because its old version {problem}: {}",
         error.message
     );
     let help = "review its changes by hand, and accept this";

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::{found, json_files, links, unread_files};
+use super::{found, json_files, last_valid, links, unread_files};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
 use crate::model::rules::file_skipped;
@@ -65,6 +65,15 @@ impl<'a> JobLoader<'a> {
     }
 
     fn load_versions(&self, job: &Job) -> History {
+        let history = self.load_as_planned(job);
+        // After an error, the broken files stay in the baseline, and leave the check undecided.
+        match last_valid::replan(self.context, job, &history) {
+            Ok(Some(job)) => self.load_as_planned(&job),
+            Ok(None) | Err(_) => history,
+        }
+    }
+
+    fn load_as_planned(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);

@@ -11,6 +11,7 @@
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
 
+mod last_valid;
 mod links;
 mod json_files;
 mod found;

@@ -59,7 +59,7 @@ pub(super) fn audit_jobs(
         options,
         job: &mut job,
     }
-    .add(&Against::Named(series.as_ref().unwrap_or(sources)))?;
+    .add(&Against::Named(series.as_deref().unwrap_or(sources).into()))?;
     let added = of_added_versions(context, &job, options)?;
     Ok([job].into_iter().chain(added).collect())
 }

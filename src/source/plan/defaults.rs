@@ -127,11 +127,11 @@ impl Operands {
         if self.ends_at_proposed
             && let Some(index) = self.against.iter().position(|version| version == source)
         {
-            return Ok(vec![Against::Named(&self.against[..index])]);
+            return Ok(vec![Against::Named(self.against[..index].into())]);
         }
         // In-memory files have no git history, so they are new unless existing versions are given.
         if !self.against.is_empty() || matches!(source, Source::Memory { .. }) {
-            return Ok(vec![Against::Named(&self.against)]);
+            return Ok(vec![Against::Named(self.against[..].into())]);
         }
         Ok(default_bases(context, source)?
             .into_iter()
@@ -140,7 +140,7 @@ impl Operands {
     }
 }
 
-fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseCommit>> {
+pub(super) fn default_bases(context: &LoadContext<'_>, source: &Source) -> Result<Vec<BaseCommit>> {
     let checked = match source.commit() {
         Some(name) if context.inputs.environment.end_of_range() == Some(name) => {
             CheckedRevision::PreCommitRangeEnd(name)

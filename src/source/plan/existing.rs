@@ -1,22 +1,24 @@
 //! Expands a baseline to versions: files, history directories, commits and registries.
 
 use std::cell::LazyCell;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
+use super::defaults::default_bases;
 use super::directories::baseline_directory::BaselineDirectory;
+use super::git::checked_commit::BaselinePath;
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
 use crate::history::{HistoryGap, HistoryKind, NewSchema};
-use crate::lang::is_schema;
-use crate::model::{Diagnostic, GitBaseline, Result};
+use crate::model::rules::not_compared;
+use crate::model::{Cause, Diagnostic, ErrorKind, FileViolation, GitBaseline, Result};
 use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, NamedCommits, Revision,
-    Snapshot, TrackedPath, TreePath, is_commit_id, name_or_head, shell_quote,
+    BaseCommit, CheckedPath, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot,
+    TrackedPath, TreePath, name_or_head, shell_quote,
 };
 
 /// Adds the existing versions to a job.
@@ -28,11 +30,11 @@ pub(super) struct BaselinePlanner<'a> {
     pub(super) job: &'a mut Job,
 }
 
-impl BaselinePlanner<'_> {
+impl<'a> BaselinePlanner<'a> {
     pub(super) fn add(mut self, against: &Against<'_>) -> Result<()> {
         let sources = match against {
             Against::Base(base) => return self.add_base(base),
-            Against::Named(sources) => *sources,
+            Against::Named(sources) => &sources[..],
         };
         self.job.provenance.kind = HistoryKind::Explicit;
         // `sources` is also empty if a glob starts at the proposed version, which must remain an error.
@@ -60,8 +62,6 @@ impl BaselinePlanner<'_> {
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
         self.job.provenance.compared_with = Some(base.description.clone());
-        let note = base.note.clone().map(Diagnostic::note);
-        self.job.notes.diagnostics.extend(note);
         // This source only appears in suggested commands. The commit itself is `base.snapshot`.
         let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
         let source = Source::Git {
@@ -127,9 +127,6 @@ impl BaselinePlanner<'_> {
             self.job.provenance.kind = HistoryKind::Commits;
         }
         let tracked = self.find_in_git(path)?;
-        let checked_revision = self
-            .proposed
-            .map(|source| source.commit().unwrap_or("HEAD"));
         // In the audit of a range, a commit that only changes an imported file is a version, too.
         let imports = match revision {
             Revision::Range(_, end) if self.proposed.is_none() => {
@@ -148,19 +145,17 @@ impl BaselinePlanner<'_> {
             snapshots,
             note,
             incomplete,
-        } = NamedCommits::find(
-            &tracked.repository,
+        } = self.at(&tracked).commits(
             revision,
             CheckedPath {
                 imports: &imports,
                 first_parent_only: self.proposed.is_none(),
                 ..context.checked(&tracked.path)
             },
-            checked_revision,
         )?;
         let diagnostics = &mut self.job.notes.diagnostics;
         diagnostics.extend(note.map(Diagnostic::note));
-        if let (Revision::Tags { .. }, Some(missing)) = (revision, &incomplete) {
+        if let Some(missing) = &incomplete {
             self.job.provenance.gap = HistoryGap::of_shallow_clone(missing);
         }
         diagnostics.extend(incomplete);
@@ -175,6 +170,12 @@ impl BaselinePlanner<'_> {
             self.explain_baseline(source, revision, path, &tracked, latest)?;
         }
         self.add_commits(source, &tracked, &snapshots)?;
+        if let (Some(_), Some(path), Some(latest)) = (self.proposed, path, snapshots.last())
+            && latest.contains(&tracked.path) == Ok(false)
+        {
+            let violation = outdated_path(source, path, latest);
+            self.job.notes.violations.push(violation);
+        }
 
         // A single commit is not what a registry holds, with two exceptions: files that the user named and
         // `--staged` reads from the index, and a saved response that is stored in git.
@@ -197,20 +198,22 @@ impl BaselinePlanner<'_> {
             context: self.context,
             source,
             tracked,
-            is_checked_path: self.is_checked_path(tracked),
+            is_checked_path: self.at(tracked).is_checked_path(),
             roots: self.options.roots,
             job: self.job,
         };
         planner.add(snapshots)
     }
 
-    /// Whether the commits of `tracked` are the history of the checked schema. One outside git has none.
-    fn is_checked_path(&self, tracked: &TrackedPath) -> bool {
-        let is_same_path = |proposed: TrackedPath| {
-            Arc::ptr_eq(&proposed.repository, &tracked.repository) && proposed.path == tracked.path
-        };
-        self.proposed
-            .is_none_or(|proposed| self.context.track(proposed).is_ok_and(is_same_path))
+    fn at<'t>(&self, tracked: &'t TrackedPath) -> BaselinePath<'t>
+    where
+        'a: 't,
+    {
+        BaselinePath {
+            context: self.context,
+            proposed: self.proposed,
+            tracked,
+        }
     }
 
     /// Resolves the `PATH` in `git:REF:PATH`. Defaults to the proposed schema's path, then to the
@@ -239,14 +242,18 @@ impl BaselinePlanner<'_> {
         let (Some(proposed), Some(id)) = (self.proposed, &latest.commit) else {
             return Ok(());
         };
-        let note = self.note_on_checked_commit(proposed, revision, tracked, latest);
+        if matches!(revision, Revision::Tags { .. }) && self.at(tracked).is_proposed_in(latest)? {
+            self.job.notes.diagnostics.note(format!(
+                "`{}` is the checked commit, so it is compared with itself: specify an earlier \
+                 commit or release",
+                latest.name
+            ));
+        }
         if path.is_some() {
-            // Here, only the notes need the checkout and its history, so a failure must not stop the check.
-            self.job.notes.diagnostics.extend(note.ok().flatten());
+            // Here, only the hint needs the checkout and its history, so a failure must not stop the check.
             _ = self.hint_if_behind(proposed, source, path, latest);
             return Ok(());
         }
-        self.job.notes.diagnostics.extend(note?);
 
         if matches!(revision, Revision::MergeBase(_, other) if other.is_empty())
             && self.context.inputs.against.len() == 1
@@ -304,104 +311,78 @@ impl BaselinePlanner<'_> {
         Ok(())
     }
 
-    /// Returns a note if the `baseline` path is read from the checked commit, and so cannot differ from the
-    /// `proposed` schema. Another path of that commit, such as a saved release, is a real baseline.
-    fn note_on_checked_commit(
-        &self,
-        proposed: &Source,
-        revision: &Revision,
-        baseline: &TrackedPath,
-        latest: &Snapshot,
-    ) -> Result<Option<Diagnostic>> {
-        if !self.may_name_checked_commit_by_accident(revision) {
-            return Ok(None);
-        }
-        let is_same_path = self.is_checked_path(baseline);
-        let checked = if is_same_path {
-            &self.context.track(proposed)?
-        } else if self.may_be_built_from(proposed, baseline)? {
-            baseline
-        } else {
-            return Ok(None);
+    /// Returns the build's default baselines if CI names the [checked commit](super::git::checked_commit) as
+    /// the latest one. Adds to the `violations` if the build has none.
+    pub(super) fn defaults_if_checked_commit(
+        mut self,
+        violations: &mut Vec<FileViolation>,
+    ) -> Result<Vec<Against<'static>>> {
+        let (Some(proposed), Some(named)) = (self.proposed, self.context.inputs.against.last())
+        else {
+            return Ok(Vec::new());
+        };
+        // Planning the job hits any error again, and attaches it to the version.
+        let Ok(Some(tracked)) = self.find_if_checked_commit(named) else {
+            return Ok(Vec::new());
         };
 
-        // The latest version of a range is its last change to a schema, which can precede its end.
-        let end = match revision {
-            Revision::Range(_, end) => &latest.repository.snapshot(name_or_head(end))?,
-            _ => latest,
-        };
-        let may_be_build_output = |change| !is_same_path && change == FileChange::Added;
-        if !is_unchanged_since(checked, end, may_be_build_output)? {
-            return Ok(None);
-        }
-
-        let name = &end.name;
-        let note = if is_same_path {
-            format!(
-                "`{name}` is the checked commit, so it is compared with itself: specify an earlier \
-                 commit or release, or omit `--against` in CI"
-            )
+        let baseline = self.at(&tracked);
+        let bases = if baseline.is_checked_path() {
+            default_bases(self.context, proposed)
         } else {
-            let sources = baseline.place().origin();
-            format!(
-                "`{name}` is the checked commit, so if the input was built from `{sources}`, it is \
-                 compared with itself: specify an earlier commit or release"
-            )
+            tracked.bases(CheckedRevision::WorkTree)
         };
-        Ok(Some(Diagnostic::note(note)))
+        match bases {
+            Ok(bases) => {
+                let bases = bases.into_iter();
+                Ok(bases
+                    .filter_map(|base| baseline.against(base, named))
+                    .collect())
+            }
+            Err(error) if error.kind == ErrorKind::NoRevision => {
+                violations.push(baseline.no_baseline(named, error)?);
+                Ok(Vec::new())
+            }
+            Err(error) => Err(error),
+        }
     }
 
-    /// Whether CI compares an input that git does not track with source files, as opposed to a saved
-    /// descriptor set. Outside CI, an untracked file may be a draft.
-    fn may_be_built_from(&self, proposed: &Source, baseline: &TrackedPath) -> Result<bool> {
-        let has_sources = is_schema(&baseline.path) || baseline.place().is_dir()?;
-        if !has_sources || !self.context.inputs.environment.is_ci() {
-            return Ok(false);
+    /// Locates the `named` baseline, if CI compares the proposed schemas with themselves by using it.
+    fn find_if_checked_commit(&mut self, named: &Source) -> Result<Option<TrackedPath>> {
+        let Source::Git { revision, path, .. } = named else {
+            return Ok(None);
+        };
+        if !self.context.inputs.environment.is_ci() || self.options.is_changelog {
+            return Ok(None);
         }
-        let Some(path) = proposed.path() else {
-            return Ok(*proposed == Source::Stdin);
+        let revision = match revision {
+            Revision::Tags { .. } | Revision::Index => return Ok(None),
+            // A transitive strategy compares all of a range, and any other only its end.
+            Revision::Range(start, end) if self.options.is_transitive() => {
+                &Revision::MergeBase(start.clone(), end.clone())
+            }
+            Revision::Range(_, end) => &Revision::Commit(name_or_head(end).to_owned()),
+            Revision::Commit(_) | Revision::MergeBase(..) => revision,
         };
-        let Some(input) = self.context.workspace().disk().track(path)? else {
-            return Ok(true);
-        };
-        // An output directory can have tracked files, such as `.gitignore` or `package.json`.
-        let is_input =
-            |file: &Path| file == input.path || (file.starts_with(&input.path) && is_schema(file));
-        Ok(!input.all_files()?.tracked().map(Path::new).any(is_input))
-    }
 
-    /// Whether `revision` could be the checked commit without the user noticing.
-    ///
-    /// This can happen with a pattern such as `v*`, or with `main` or `v1.0..main` when CI builds that branch.
-    /// `HEAD` and commit IDs are assumed to be deliberate.
-    fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
-        match revision {
-            Revision::Range(..) if self.options.is_transitive() || self.options.is_changelog => {
-                false
-            }
-            Revision::Commit(name) | Revision::MergeBase(name, _) | Revision::Range(_, name) => {
-                let is_explicit = name_or_head(name) == "HEAD" || is_commit_id(name);
-                self.context.inputs.environment.is_ci() && !is_explicit
-            }
-            Revision::Tags { .. } => true,
-            Revision::Index => false,
-        }
+        let tracked = self.find_in_git(path.as_ref())?;
+        let baseline = self.at(&tracked);
+        let commits = baseline.commits(revision, self.context.checked(&tracked.path))?;
+        let [commit] = &commits.snapshots[..] else {
+            return Ok(None);
+        };
+        let is_itself = baseline.is_proposed_in(commit)?
+            && !(named.may_list_versions()
+                && self.add_if_history(named, &tracked.in_snapshot(commit).place())?);
+        Ok(is_itself.then_some(tracked))
     }
 }
 
-/// Whether `checked` is at the commit `snapshot`, and no schema has an uncommitted change, apart from those
-/// that `is_ignored`.
-fn is_unchanged_since(
-    checked: &TrackedPath,
-    snapshot: &Snapshot,
-    is_ignored: impl Fn(FileChange) -> bool,
-) -> Result<bool> {
-    if checked.commit_id()?.as_deref() != snapshot.commit.as_deref() {
-        return Ok(false);
-    }
-    let diff = checked.diff_since(snapshot)?;
-    // The checked path can be a tracked descriptor set that the job has rebuilt.
-    let is_input = |file: &Path| is_schema(file) || file == checked.path;
-    let mut files = diff.files.all();
-    Ok(!files.any(|(file, change)| is_input(file) && !is_ignored(change) && diff.differs(file)))
+/// Reports that only the earlier commits of `source` have its `path`. Once the schemas have moved, every later
+/// build would compare with the last release before the move.
+fn outdated_path(source: &Source, path: &GitPath, latest: &Snapshot) -> FileViolation {
+    let name = &latest.name;
+    let message = format!("the latest baseline, {name}, has no `{path}` to compare with");
+    let help = format!("replace `{path}` in `{source}` with the path that the schemas have there");
+    not_compared::change(Cause::InvalidBaseline, source.to_string(), message, help)
 }

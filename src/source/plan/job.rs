@@ -1,5 +1,6 @@
 //! The versions of one comparison, before any of them is read.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -62,7 +63,7 @@ pub struct Job {
 pub enum Against<'a> {
     /// The arguments of `--against` that precede the source, oldest first. Empty if there is nothing to
     /// compare with.
-    Named(&'a [Source]),
+    Named(Cow<'a, [Source]>),
     /// The default baseline.
     Base(BaseCommit),
 }

@@ -27,6 +27,7 @@ mod directories;
 mod defaults;
 mod existing;
 mod audits;
+mod hidden_directories;
 mod inner_versions;
 mod version_roots;
 mod saved_copies;

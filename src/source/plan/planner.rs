@@ -13,7 +13,6 @@
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
-use std::collections::BTreeSet;
 use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -29,13 +28,12 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
-use super::{inner_versions, named_versions, saved_copies, version_roots};
+use super::{hidden_directories, inner_versions, named_versions, saved_copies, version_roots};
 use crate::history::HistoryKind;
+use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
-use crate::lang::{SearchScope, is_schema};
 use crate::model::{
-    Diagnostic, Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result,
-    SavedCopy,
+    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result, SavedCopy,
 };
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -43,7 +41,6 @@ use crate::source::project::place_of;
 use crate::vfs::{
     Revision, Snapshot, TreeDiff, TreePath, absolute_path, repository_top, shell_quote,
 };
-use crate::wording;
 
 /// The jobs of one subject.
 #[derive(Debug, Default)]
@@ -176,10 +173,22 @@ impl Planner<'_> {
             return Ok(());
         }
 
-        let baselines = match operands.baselines(self.context, source) {
+        let mut baselines = match operands.baselines(self.context, source) {
             Ok(baselines) => baselines,
             Err(error) => return self.add_without_baseline(source, error),
         };
+        let trial = BaselinePlanner {
+            context: self.context,
+            proposed: Some(source),
+            options: self.options,
+            job: &mut Job::default(),
+        };
+        let defaults = trial.defaults_if_checked_commit(&mut self.plan.violations)?;
+        // A path cannot differ from itself, whereas an input need not be built from the baseline's sources.
+        if let ([Against::Base(_), ..], [_]) = (&defaults[..], &self.context.inputs.against[..]) {
+            baselines.clear();
+        }
+        baselines.extend(defaults);
         for against in &baselines {
             self.add_jobs(source, against)?;
         }
@@ -412,7 +421,7 @@ impl Planner<'_> {
             let json = TreeDiff::of_matching(directories.clone(), may_hold_avro)?;
             let files = json.files.all().map(|(file, _)| file);
             job.json_schemas = JsonSchemas::among(files, &json, context.inputs.max_size);
-            job.notes.diagnostics.extend(note_on_hidden(directories)?);
+            hidden_directories::report(context, &directories, &mut job.notes)?;
         }
         // Without git, the changed files come from comparing the two directories. That diff would say
         // nothing about a third version, and a root selects its own files.
@@ -597,18 +606,4 @@ fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputEr
 fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
     job.versions.len() == 1
         && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())
-}
-
-/// Names the hidden directories with schemas that a comparison of `directories` skips.
-fn note_on_hidden(directories: OldNew<TreePath>) -> Result<Option<Diagnostic>> {
-    let mut names = BTreeSet::new();
-    for directory in [directories.old, directories.new] {
-        let skipped = directory.skipped_directories(is_schema)?;
-        names.extend(skipped.iter().map(|hidden| hidden.origin().to_string()));
-    }
-    let note = format!(
-        "skipped the schemas in hidden directories: {}",
-        wording::list(&names)
-    );
-    Ok((!names.is_empty()).then_some(Diagnostic::note(note)))
 }

@@ -25,7 +25,9 @@ use super::ci::CiBuild;
 use super::release::Release;
 use super::reused_clone::{OutdatedTarget, may_be_left_over, outdated_tags, reject_if_outdated};
 use super::tags::{CheckedTag, NAME_FORMAT};
-use crate::model::{GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result};
+use crate::model::{
+    ErrorKind, GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result,
+};
 use crate::vfs::git::{
     FetchDepth, Repository, Snapshot, fetch_branch_command, is_commit_id, shell_quote, short_id,
 };
@@ -38,8 +40,6 @@ pub struct BaseCommit {
     pub description: GitBaseline,
     /// Whether a release is being checked, so that the commits since the base are already merged.
     pub is_for_release: bool,
-    /// Names a release that the user may have expected as the base.
-    pub note: Option<String>,
 }
 
 /// Tells whether the checked files differ from a commit.
@@ -51,7 +51,6 @@ impl BaseCommit {
             snapshot: Some(snapshot),
             description,
             is_for_release: false,
-            note: None,
         }
     }
 
@@ -60,7 +59,6 @@ impl BaseCommit {
             snapshot: None,
             description: GitBaseline::nothing(reason),
             is_for_release: false,
-            note: None,
         }
     }
 
@@ -89,14 +87,11 @@ impl BaseCommit {
         // its changes.
         let build = CiBuild::new(&repository.environment);
         if build.is_target_instead_of_pull_request(&head) {
-            let message = "this is the target branch, not the pull request";
-            let help =
-                "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
-            return Err(repository.revision_error(message).help(help));
+            return Err(target_checkout_error(repository));
         }
 
         if let Some(tag) = CheckedTag::find(repository, checked.name())? {
-            return Ok(vec![base_of_tag(repository, &tag.name, &head)?]);
+            return bases_of_tag(repository, &tag.name, &head);
         }
 
         let branch = CheckedBranch {
@@ -177,17 +172,28 @@ impl OtherBranches {
     }
 }
 
+fn target_checkout_error(repository: &Repository) -> InputError {
+    let message = "this is the target branch, not the pull request";
+    let help = "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
+    InputError {
+        // Unlike after a missing revision, no other baseline would help.
+        kind: ErrorKind::NothingToCompare,
+        ..repository.revision_error(message).help(help)
+    }
+}
+
 /// Finds the base of `tag`, which points to `head`.
 ///
 /// A tag is usually a release, so its base is the previous release. That release can be on a
-/// different branch, so it is chosen by version number.
-fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<BaseCommit> {
+/// different branch, so it is chosen by version number. If `0.2.0` comes between `v0.1.0` and `v0.3.0`, it may
+/// be the previous release or belong to another product, so both are bases.
+fn bases_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Vec<BaseCommit>> {
     // A root commit isn't always the first commit: some projects publish each release as an orphan
     // commit. Detect this by looking for unrelated tags.
     if repository.is_root_commit(head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
-            return Ok(BaseCommit::nothing("this is the first commit"));
+            return Ok(vec![BaseCommit::nothing("this is the first commit")]);
         }
     }
 
@@ -209,31 +215,26 @@ fn base_of_tag(repository: &Arc<Repository>, tag: &str, head: &str) -> Result<Ba
     if let Some(previous) = previous_release(repository, &release, head)?
         && !may_be_left_over(repository, &previous, head)?
     {
-        let snapshot = repository.snapshot_named(&previous, &format!("refs/tags/{previous}"))?;
         // A tag that contains `head` is an alias of this release, or a later one.
         let earlier_tags = repository.output(&["tag", NAME_FORMAT, "--no-contains", head])?;
         let skipped = release.skipped_since(&previous, earlier_tags.lines());
-        return Ok(BaseCommit {
-            snapshot: Some(snapshot),
-            description: GitBaseline::release(previous, "the previous release"),
-            is_for_release: true,
-            note: skipped.map(note_on_skipped_release),
-        });
+        let base = |tag: &str| {
+            Ok(BaseCommit {
+                snapshot: Some(repository.snapshot_named(tag, &format!("refs/tags/{tag}"))?),
+                description: GitBaseline::release(tag.to_owned(), "the previous release"),
+                is_for_release: true,
+            })
+        };
+        return [&*previous].into_iter().chain(skipped).map(base).collect();
     }
 
     let message = format!("cannot find the release before `{tag}`");
     let help = format!(
-        "{}, or pass `--against git:TAG`; for the first release, use `--against git:HEAD`",
-        repository.missing_tag_help(FetchDepth::OneCommit, None)?
+        "{}, or pass `--against git:TAG`; for the first release, use `--against {}`",
+        repository.missing_tag_help(FetchDepth::OneCommit, None)?,
+        shell_quote(&format!("git:{tag}..{}*", release.prefix))
     );
     Err(repository.revision_error(message).help(help))
-}
-
-fn note_on_skipped_release(tag: &str) -> String {
-    let argument = shell_quote(&format!("git:{tag}"));
-    format!(
-        "skipped the release `{tag}`, whose tag has another prefix: to compare with it, use `--against {argument}`"
-    )
 }
 
 /// Returns the tag of the release before `release`, if the clone has it.
@@ -573,6 +574,9 @@ impl CheckedBranch<'_> {
         // Outside CI, only the uncommitted changes are new.
         if !self.repository.environment.is_ci() {
             return self.base_at(&self.head, &tip.name, "the last commit");
+        }
+        if self.build.checks_out_target {
+            return Err(target_checkout_error(self.repository));
         }
         if let Some(pushed) = self.build.pushed_branch.as_deref()
             && Some(pushed) != target_branch

@@ -43,8 +43,9 @@ pub(super) struct CiBuild {
     pub(super) merge_commit: Option<String>,
     /// Whether the clone may have branches and tags that an earlier build left behind.
     pub(super) may_keep_old_refs: bool,
-    /// The target branch's tip, if CI checks it out by default, as GitHub does for
-    /// `pull_request_target`.
+    /// Whether CI checks out the target branch by default, as GitHub does for `pull_request_target`.
+    pub(super) checks_out_target: bool,
+    /// The tip of that branch, if CI reports it.
     checked_out_target_commit: Option<String>,
 }
 
@@ -59,6 +60,7 @@ impl CiBuild {
             merge_base: context.merge_base().map(str::to_owned),
             merge_commit: context.merge_commit().map(str::to_owned),
             may_keep_old_refs: context.may_keep_old_refs(),
+            checks_out_target: context.is_github_event("pull_request_target"),
             checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
     }

@@ -123,8 +123,7 @@ impl NamedCommits {
                     path,
                 )?,
                 note: None,
-                incomplete: repository
-                    .incomplete_if_shallow(MissingData::Commits(revision.to_string()))?,
+                incomplete: incomplete_range(repository, name_or_head(from), name_or_head(to))?,
             },
             Revision::Tags { first, pattern } => {
                 match tags::releases(repository, first.as_deref(), pattern, checked_commit)? {
@@ -224,6 +223,23 @@ fn with_rename_fetch_help(repository: &Repository, path: &str, error: InputError
 /// Defaults an omitted endpoint, as in `main...`, to `HEAD`.
 pub fn name_or_head(name: &str) -> &str {
     if name.is_empty() { "HEAD" } else { name }
+}
+
+/// Returns a diagnostic if a shallow clone cuts off a part of `from..to`, such as a merged branch. Git shows the
+/// commit at the cut without parents.
+fn incomplete_range(repository: &Repository, from: &str, to: &str) -> Result<Option<Incomplete>> {
+    let range = format!("{from}..{to}");
+    let args = [
+        "rev-list",
+        "--max-parents=0",
+        "--end-of-options",
+        &range,
+        "--",
+    ];
+    if !repository.is_shallow()? || repository.output(&args)?.is_empty() {
+        return Ok(None);
+    }
+    repository.incomplete_if_shallow(MissingData::Commits(range))
 }
 
 /// Returns a diagnostic if the clone is shallow or reused, and so may lack some tags.

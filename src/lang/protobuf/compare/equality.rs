@@ -63,6 +63,56 @@ impl Schema {
     }
 }
 
+/// Returns the name of an old type that the new version edits or deletes, and that the message with the name in
+/// `roots` does not reach. Options do not count.
+pub fn changed_beyond_root<'f>(files: OldNew<&'f FileSet>, roots: OldNew<&str>) -> Option<&'f str> {
+    let pools = files.map(|files| &**files.pool());
+    let reached = pools.zip(roots).map(|(pool, root)| {
+        let starts = pool.message_ids().filter(|&id| *pool[id].name == *root);
+        HashSet::from_iter(pool.reachable_types(starts))
+    });
+    let new_types = pools
+        .new
+        .types()
+        .map(|new| (pools.new.target_name(new), new));
+    let new_types: HashMap<_, _> = new_types.collect();
+
+    let changed = pools.old.types().find(|&old| {
+        let Some(file) = ElementId::from_target(old).map(|id| pools.old.file(id)) else {
+            return false;
+        };
+        let is_foreign = pools.old[file].is_well_known()
+            || pools.old[file].is_test_or_third_party()
+            || files.old.is_excluded(file);
+        match new_types.get(&pools.old.target_name(old)) {
+            _ if is_foreign => false,
+            Some(&new) => !reached.new.contains(&new) && !is_same_type(pools, OldNew { old, new }),
+            None => !reached.old.contains(&old) && files.old.is_own(file),
+        }
+    });
+    pools.old.target_name(changed?)
+}
+
+/// Whether two types have the same members, wherever they are in their files.
+fn is_same_type(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
+    match (types.old, types.new) {
+        (Target::Enum(old), Target::Enum(new)) => is_same_enum(&pools.old[old], &pools.new[new]),
+        (Target::Message(old), Target::Message(new)) => is_same_list(
+            &pools.old[old].fields,
+            &pools.new[new].fields,
+            |old, new| {
+                let entries =
+                    OldNew { old, new }.map(|field| field.map_entry().map(Target::Message));
+                may_be_same_field(pools, OldNew { old, new })
+                    && entries
+                        .both()
+                        .is_none_or(|entries| is_same_type(pools, entries))
+            },
+        ),
+        _ => false,
+    }
+}
+
 /// The number of used types that a digest covers.
 const MAX_DIGESTED_TYPES: usize = 32;
 

@@ -73,7 +73,10 @@ pub(super) fn validate(
                         .filter(|&name| was_production || test_only.contains(&**name)),
                 );
             } else if !new.is_broken(&file.name) {
-                validation.invalid_files.push(invalid_file(index, file));
+                validation.invalid_files.push(InvalidFile {
+                    is_test_only: was_test_only.contains(&*file.name),
+                    ..invalid_file(index, file)
+                });
             }
         }
     }

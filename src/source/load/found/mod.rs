@@ -42,7 +42,9 @@ use watch::Watch;
 
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
-use crate::model::{ErrorKind, MissingData, Origin, Result, ScannedFile, Version, with_slashes};
+use crate::model::{
+    ErrorKind, InputError, MissingData, Origin, Result, ScannedFile, Version, with_slashes,
+};
 use crate::source::arguments::Extent;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -84,6 +86,7 @@ pub fn find(
         compared: HashSet::default(),
         failed: HashSet::default(),
         oldest: Arc::clone(&base.name),
+        predates_types: false,
         loaded_count: 0,
         loaded_bytes: 0,
         scanned_bytes: 0,
@@ -108,6 +111,8 @@ struct Search<'a> {
     failed: HashSet<u64>,
     /// The name of the oldest commit that the walk has reached.
     oldest: Arc<str>,
+    /// Whether the walk was cut off in a commit that has none of the followed types.
+    predates_types: bool,
     loaded_count: usize,
     loaded_bytes: u64,
     scanned_bytes: u64,
@@ -174,10 +179,10 @@ impl Search<'_> {
         self.compared
             .extend(states.iter().map(|state| state.digest));
         for (later, commit) in log.iter().tuple_windows() {
-            if self.is_at_limit() {
-                return Ok(Some(HistoryGap::TooLong));
-            }
-            watch.undo(self.files_before(later)?);
+            let files = self.files_before(later);
+            // The walk has seen the types appear, and only goes on in case they were deleted before that.
+            self.predates_types = files.is_err() && watch.states(self.extent).is_empty();
+            watch.undo(files?);
             let snapshot = commit.snapshot(repository);
             let mut changed_files = later.files.iter();
             if changed_files.any(|file| watch.is_hidden_in(&file.path)) {
@@ -289,9 +294,6 @@ impl Search<'_> {
         states: impl Iterator<Item = (Snapshot, String)>,
     ) -> Result<Option<HistoryGap>> {
         for (snapshot, path) in states {
-            if self.is_at_limit() {
-                return Ok(Some(HistoryGap::TooLong));
-            }
             let place = self.context.workspace().snapshot(&snapshot).at(path);
             let selection = LoadSelection::default();
             let version = self.load(&place, &snapshot, &selection, FoundTypes::WholeFile)?;
@@ -305,7 +307,7 @@ impl Search<'_> {
         Ok(None)
     }
 
-    /// Loads one version. Only git errors and the size limit are failures. Any other error is returned
+    /// Loads one version. Only git errors and the limits are failures. Any other error is returned
     /// inside the version.
     fn load(
         &mut self,
@@ -314,6 +316,14 @@ impl Search<'_> {
         selection: &LoadSelection,
         types: FoundTypes,
     ) -> Result<LoadedVersion> {
+        if self.is_at_limit() {
+            let message = "the history is too long";
+            return Err(InputError::new(
+                ErrorKind::TooLarge,
+                &place.origin(),
+                message,
+            ));
+        }
         let version = Arc::new(Version::new(place.origin(), None));
         let reader = Reader::new(self.context, place.tree.clone(), Some(selection), None);
         let read = match types {
@@ -367,7 +377,17 @@ impl Search<'_> {
         let repository = &self.base.repository;
         let mut gap = match outcome {
             Ok(gap) => gap,
-            Err(error) if error.kind == ErrorKind::TooLarge => Some(HistoryGap::TooLong),
+            Err(error) if error.kind == ErrorKind::TooLarge && self.predates_types => {
+                diagnostics.note(format!(
+                    "the history is too long, so the commits before {} were not searched for deleted \
+                     types of the same names",
+                    self.oldest
+                ));
+                Some(HistoryGap::Tolerated)
+            }
+            Err(error) if error.kind == ErrorKind::TooLarge => Some(HistoryGap::TooLong {
+                oldest: self.oldest,
+            }),
             Err(error) => {
                 let file = error.input.path_in_git();
                 let partial = repository.incomplete_if_partial(MissingData::EarlierVersions, file);
@@ -379,18 +399,12 @@ impl Search<'_> {
             }
         };
 
-        if matches!(gap, Some(HistoryGap::TooLong)) {
-            diagnostics.note(format!(
-                "the history is too long, so the versions before {} were not compared",
-                self.oldest
-            ));
-        }
         if !self.skipped.is_empty() {
             let names = wording::list(self.skipped.iter().dedup());
             diagnostics.note(format!(
                 "skipped earlier versions that do not load: {names}"
             ));
-            gap.get_or_insert(HistoryGap::InvalidVersions);
+            gap.get_or_insert(HistoryGap::Tolerated);
         }
         history.provenance.gap = gap;
         history.versions = self.found.into_iter().rev().collect();

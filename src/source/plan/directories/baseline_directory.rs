@@ -6,7 +6,9 @@ use std::slice;
 use foldhash::HashSet;
 use itertools::{Itertools, iproduct};
 
-use super::entries::{note_on_other_files, notes_on_unnumbered, other_entries, plan_entry};
+use super::entries::{
+    note_on_other_files, notes_on_unnumbered, other_entries, plan_entry, unread_versions,
+};
 use super::layout::{
     DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name,
     is_hidden_or_document, is_within, naming_error,
@@ -93,6 +95,9 @@ impl BaselineDirectory<'_> {
         self.ensure_no_sources_beside(&series, history, &history.entries[end.saturating_sub(1)])?;
         job.versions
             .extend(history.entries[..end].iter().map(plan_entry));
+        job.notes
+            .violations
+            .extend(unread_versions(context, history, end));
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
         if !proposes_source_file && !self.contains_proposed() {

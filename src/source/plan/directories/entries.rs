@@ -6,14 +6,19 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, is_hidden_or_document};
+use super::layout::{
+    DeclaredTypes, Intent, Series, VersionEntry, is_hidden_or_document, is_packed,
+};
 use crate::lang::is_schema;
-use crate::model::{Diagnostic, Result, is_test_or_third_party, with_slashes};
+use crate::model::rules::not_compared;
+use crate::model::{
+    Cause, Diagnostic, FileViolation, Result, Version, is_test_or_third_party, with_slashes,
+};
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::PlannedVersion;
 use crate::source::plan::named_versions::{context_within, is_wholly_excluded};
-use crate::vfs::{Child, TreePath};
+use crate::vfs::{Child, TreePath, walk_files};
 use crate::wording;
 
 /// Plans an entry as a version. If its version is not a single number, it is identified by its label, such
@@ -25,6 +30,54 @@ pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
         Arc::make_mut(&mut planned.version).entry = Some(entry.label.clone());
     }
     planned
+}
+
+/// Reports the entries that are named like versions of `history`, but cannot be read, such as `v2.binpb.gz`. An
+/// older version would be taken for the latest. `end` is the index of the proposed entry, or the number of entries.
+pub fn unread_versions(
+    context: &LoadContext<'_>,
+    history: &Series,
+    end: usize,
+) -> Vec<FileViolation> {
+    let TreePath { tree, path } = &history.directory;
+    let orders = history.entries.iter().map(|entry| entry.name.order());
+    let orders = orders.collect_vec();
+
+    let mut violations = Vec::new();
+    // The directory was listed before, to find `history`.
+    for child in tree.list(path).unwrap_or_default() {
+        let Some(entry) = VersionEntry::if_packed(&history.directory, child) else {
+            continue;
+        };
+        let Err(index) = orders.binary_search(&entry.name.order()) else {
+            continue;
+        };
+        // A readable entry belongs to another series.
+        let has_types = |types: DeclaredTypes| !types.names.is_empty();
+        if index > end
+            || entry.name.prefix != history.latest().name.prefix
+            || entry.is_excluded(context.exclusions())
+            || (entry.is_dir && !may_be_failed_export(&entry.place))
+            || DeclaredTypes::scan(context, &entry.place).is_ok_and(has_types)
+        {
+            continue;
+        }
+
+        let origin = entry.place.origin();
+        let message = format!("`{origin}` is named like a saved version, but cannot be read");
+        let help = "replace it with sources or a plain descriptor set, or `exclude` it if it is no version";
+        let violation = not_compared::change(Cause::InvalidBaseline, origin.path(), message, help);
+        // Only a transitive strategy needs a version before the latest.
+        let older = (index < end).then(|| Arc::new(Version::new(origin.clone(), None)));
+        violations.push(violation.in_file(&origin).against(older));
+    }
+    violations
+}
+
+/// Whether a `directory` without schemas is empty or has a packed file, unlike one with release notes.
+fn may_be_failed_export(TreePath { tree, path }: &TreePath) -> bool {
+    tree.list(path).is_ok_and(|children| children.is_empty())
+        || walk_files(tree, path, is_packed).is_ok_and(|files| !files.is_empty())
 }
 
 /// Whether an entry is excluded, by its path or by all of its packages, or is in a test or vendor directory

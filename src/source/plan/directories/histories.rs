@@ -7,7 +7,9 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::entries::{covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry};
+use super::entries::{
+    covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry, unread_versions,
+};
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName, declare_same_name};
 use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
@@ -334,6 +336,7 @@ impl<'a> HistoryPlanner<'a> {
             });
         }
         job.versions.reverse();
+        job.notes.violations = unread_versions(self.context, history, index);
         job
     }
 

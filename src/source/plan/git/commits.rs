@@ -41,6 +41,8 @@ impl CommitPlanner<'_> {
         };
         let paths = if self.follows_renames() {
             self.paths_across_renames(snapshots)?
+        } else if self.may_have_outdated_path() && latest.contains(&self.tracked.path) == Ok(true) {
+            old_paths(self.tracked, snapshots)?
         } else {
             vec![self.tracked.path.clone(); snapshots.len()]
         };
@@ -139,8 +141,8 @@ impl CommitPlanner<'_> {
         self.source.bare_revision().is_some()
     }
 
-    /// Whether the schema may have lived elsewhere in early commits. Explicit paths don't follow
-    /// renames, so they can be wrong for old releases.
+    /// Whether the schema may have lived elsewhere in early commits. An explicit path is that of the
+    /// latest release, and git does not recognize every move before it.
     fn may_have_outdated_path(&self) -> bool {
         matches!(
             self.source,

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
+use super::checked_commit::BaselinePath;
 use super::moves::{crossing_files, rival_imports};
 use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
@@ -14,7 +15,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::vfs::{NamedCommits, Snapshot, TrackedPath, shell_quote};
+use crate::vfs::{Snapshot, TrackedPath, shell_quote};
 use crate::wording::NAME_A_BASELINE;
 
 /// A proposed path and its baseline commits.
@@ -45,17 +46,14 @@ impl FollowedPath {
         match against {
             Against::Base(base) => snapshots.extend(base.snapshot.clone()),
             Against::Named(named) => {
-                let checked_revision = source.commit().or(Some("HEAD"));
+                let baseline = BaselinePath {
+                    context,
+                    proposed: Some(source),
+                    tracked: &new,
+                };
                 for revision in named.iter().filter_map(Source::bare_revision) {
-                    snapshots.extend(
-                        NamedCommits::find(
-                            &new.repository,
-                            revision,
-                            context.checked(&new.path),
-                            checked_revision,
-                        )?
-                        .snapshots,
-                    );
+                    let commits = baseline.commits(revision, context.checked(&new.path))?;
+                    snapshots.extend(commits.snapshots);
                 }
             }
         }

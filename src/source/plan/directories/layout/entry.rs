@@ -27,6 +27,30 @@ pub struct VersionEntry {
 }
 
 impl VersionEntry {
+    fn new(directory: &TreePath, child: Child, name: VersionName) -> Self {
+        Self {
+            place: directory.tree.at(child.path),
+            label: child.name,
+            name,
+            is_dir: child.is_dir,
+            other_forms: Vec::new(),
+            types: DeclaredTypes::default(),
+        }
+    }
+
+    /// Returns a numbered `child` that is a [packed](is_packed) file, or a directory.
+    pub fn if_packed(directory: &TreePath, child: Child) -> Option<Self> {
+        let name = match child.is_dir {
+            _ if is_hidden_or_document(&child) => return None,
+            true => VersionName::of_path(&child.path)?,
+            false if is_packed(&child.path) => {
+                VersionName::of_path(&child.path.with_extension(""))?
+            }
+            false => return None,
+        };
+        Some(Self::new(directory, child, name))
+    }
+
     /// Lists the entries of a directory, oldest first.
     pub fn list(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec<Self>> {
         let mut entries = Vec::new();
@@ -37,14 +61,7 @@ impl VersionEntry {
                 && !is_hidden_or_document(&child)
                 && let Some(name) = VersionName::of_path(&child.path)
             {
-                entries.push(Self {
-                    place: directory.tree.at(child.path),
-                    label: child.name,
-                    name,
-                    is_dir: child.is_dir,
-                    other_forms: Vec::new(),
-                    types: DeclaredTypes::default(),
-                });
+                entries.push(Self::new(directory, child, name));
             }
         }
         entries.sort_by_cached_key(|entry| entry.name.order());
@@ -204,4 +221,13 @@ pub fn is_hidden_or_document(child: &Child) -> bool {
         .iter()
         .any(|ending| lower.ends_with(ending));
     lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
+}
+
+/// Whether a file is named like a descriptor set or an archive. `.bin` and `.json` are as likely to be sample data.
+pub fn is_packed(file: &Path) -> bool {
+    const EXTENSIONS: [&str; 10] = [
+        "binpb", "pb", "desc", "protoset", "txtpb", "gz", "zst", "tgz", "tar", "zip",
+    ];
+    file.extension()
+        .is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known))
 }

@@ -15,7 +15,7 @@ mod argument_order;
 
 pub use argument_order::{are_versions_of_one_schema, in_version_order, series_names};
 pub use declared_types::{DeclaredTypes, TypeName};
-pub use entry::{VersionEntry, is_hidden_or_document};
+pub use entry::{VersionEntry, is_hidden_or_document, is_packed};
 pub use series::{
     Intent, NAMING_HELP, Series, declare_same_name, holds_histories, is_within, naming_error,
 };

@@ -1,0 +1,146 @@
+//! Handles a named baseline that turns out to be the checked commit.
+//!
+//! One CI job usually serves pull requests and pushes. On a push to `main`, its `--against origin/main` is the
+//! commit that it builds, so a break would be on both sides. Outside CI, a clean checkout simply has no changes.
+
+use std::borrow::Cow;
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::lang::is_schema;
+use crate::model::rules::not_compared;
+use crate::model::{
+    Cause, FileViolation, InputError, Result, is_test_or_third_party, with_slashes,
+};
+use crate::source::arguments::Source;
+use crate::source::context::LoadContext;
+use crate::source::plan::job::Against;
+use crate::vfs::{
+    BaseCommit, CheckedPath, FileChange, NamedCommits, Revision, Snapshot, TrackedPath, shell_quote,
+};
+
+/// The path at which the commits of a named baseline are read.
+pub struct BaselinePath<'a> {
+    pub context: &'a LoadContext<'a>,
+    /// `None` in an audit.
+    pub proposed: Option<&'a Source>,
+    pub tracked: &'a TrackedPath,
+}
+
+impl BaselinePath<'_> {
+    /// Resolves `revision`. In CI, a pattern of tags ends before the checked commit, even if the build is not
+    /// that of a tag.
+    pub fn commits(&self, revision: &Revision, path: CheckedPath<'_>) -> Result<NamedCommits> {
+        let find = |checked| NamedCommits::find(&self.tracked.repository, revision, path, checked);
+        let commits = find(
+            self.proposed
+                .map(|source| source.commit().unwrap_or("HEAD")),
+        )?;
+        if let (Revision::Tags { .. }, Some(latest)) = (revision, commits.snapshots.last())
+            && self.context.inputs.environment.is_ci()
+            && self.is_proposed_in(latest)?
+        {
+            return NamedCommits::find(
+                &self.tracked.repository,
+                revision,
+                path,
+                Some(&latest.name),
+            );
+        }
+        Ok(commits)
+    }
+
+    /// Whether the commits of this path are the history of the checked schema. One outside git has none.
+    pub fn is_checked_path(&self) -> bool {
+        let is_same_path = |proposed: TrackedPath| {
+            Arc::ptr_eq(&proposed.repository, &self.tracked.repository)
+                && proposed.path == self.tracked.path
+        };
+        self.proposed
+            .is_none_or(|proposed| self.context.track(proposed).is_ok_and(is_same_path))
+    }
+
+    /// Whether `commit` is the checked one, and has the proposed schemas or their sources at this path. Another
+    /// path of that commit, such as a saved release, is a real baseline. So is the commit itself after a job
+    /// has regenerated a schema.
+    pub fn is_proposed_in(&self, commit: &Snapshot) -> Result<bool> {
+        let is_built = !self.is_checked_path();
+        let checked = match self.proposed {
+            Some(proposed) if !is_built => &self.context.track(proposed)?,
+            Some(proposed) if self.may_be_source_of(proposed)? => self.tracked,
+            _ => return Ok(false),
+        };
+        if checked.commit_id()?.as_deref() != commit.commit.as_deref() {
+            return Ok(false);
+        }
+
+        let is_checked = |file: &Path| {
+            let inside = with_slashes(file.strip_prefix(&checked.path).unwrap_or(file));
+            // The checked path can be a tracked descriptor set that the job has rebuilt.
+            (is_schema(file) || file == checked.path)
+                && !is_test_or_third_party(&inside, "")
+                && !self.context.exclusions().excludes_file(file, &checked.path)
+        };
+        let diff = checked.diff_since(commit)?;
+        let mut files = diff.differing_below(&checked.path);
+        // The build may write its output among the sources.
+        Ok(!files
+            .any(|(file, change)| is_checked(file) && !(is_built && change == FileChange::Added)))
+    }
+
+    /// Whether CI compares an input that git does not track with source files, as opposed to a saved
+    /// descriptor set. Outside CI, an untracked file may be a draft.
+    fn may_be_source_of(&self, proposed: &Source) -> Result<bool> {
+        let has_sources = is_schema(&self.tracked.path) || self.tracked.place().is_dir()?;
+        if !has_sources || !self.context.inputs.environment.is_ci() {
+            return Ok(false);
+        }
+        let Some(path) = proposed.path() else {
+            return Ok(*proposed == Source::Stdin);
+        };
+        let Some(input) = self.context.workspace().disk().track(path)? else {
+            return Ok(true);
+        };
+        // An output directory can have tracked files, such as `.gitignore` or `package.json`.
+        let is_input =
+            |file: &Path| file == input.path || (file.starts_with(&input.path) && is_schema(file));
+        Ok(!input.all_files()?.tracked().map(Path::new).any(is_input))
+    }
+
+    /// Returns the comparison with a default `base`, at the path that the `named` baseline has.
+    pub fn against(&self, base: BaseCommit, named: &Source) -> Option<Against<'static>> {
+        if self.is_checked_path() {
+            return Some(Against::Base(base));
+        }
+        let earlier = with_revision(named, base.description.commit.as_ref()?);
+        Some(Against::Named(Cow::Owned(vec![earlier])))
+    }
+
+    /// Reports that the `named` baseline is the checked commit. `error` says why the build has no other.
+    pub fn no_baseline(&self, named: &Source, error: InputError) -> Result<FileViolation> {
+        let message = format!(
+            "nothing was compared, because `{named}` is the checked commit, and there is no default \
+             baseline: {}",
+            error.message
+        );
+        let parent = shell_quote(&with_revision(named, "HEAD~1").to_string());
+        let help = format!(
+            "in this build, pass an earlier commit or release: `--against {parent}`, if each push is one commit"
+        );
+        let mut violation =
+            not_compared::change(Cause::NoBaseline, named.to_string(), message, help);
+        // The error then says what to fetch.
+        if self.tracked.repository.is_shallow()? {
+            violation.node.description.help.extend(error.help);
+        }
+        Ok(violation)
+    }
+}
+
+fn with_revision(named: &Source, commit: &str) -> Source {
+    let mut source = named.clone();
+    if let Source::Git { revision, .. } = &mut source {
+        *revision = Revision::Commit(commit.to_owned());
+    }
+    source
+}
