@@ -333,6 +333,13 @@ impl AvroPlanner<'_> {
             return;
         }
 
+        // A broken file has no names to pair, so an added type may be its repair. Parsing reports its errors.
+        if !changes.added.is_empty() {
+            for unnamed in changes.removed.iter().filter(|old| old.name.is_none()) {
+                self.parse(self.versions.old, unnamed);
+            }
+        }
+
         let renamed = self.renamed_within_users(exclusive);
         self.report_added(&changes.added, &exclusive.new, &renamed);
         if !self.proposes_one_schema() {
