@@ -7,7 +7,7 @@
 
 mod renames;
 pub mod moves;
-pub mod followed;
 pub mod checked_commit;
+pub mod followed;
 pub mod commits;
 pub mod submodule;
