@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::encoding;
 use crate::client;
 use crate::history::{Content, History, LoadedVersion};
+use crate::lang::avro::is_json_avro;
 use crate::lang::protobuf::{ImportResolver, descriptor_set};
 use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
@@ -151,10 +152,15 @@ impl Reader<'_> {
         language: Language,
     ) -> Vec<&'l DirectoryFile> {
         let mut files = Vec::from_iter(&listing.files);
-        // A listing from git has nothing but schemas, and that of a found version can have `.json` files.
+        let is_avro = |name| {
+            is_json_avro(
+                &self.tree.at(listing.path.join(name)),
+                self.context.inputs.max_size,
+            )
+        };
         files.retain(|file| {
             Language::of_schema(&file.name) == language
-                && (file.path_in_git.is_some() || language.owns(&file.name))
+                && (language.owns(&file.name) || is_avro(&file.name))
         });
         if let Some(selection) = self.selection {
             files.retain(|file| !selection.omitted.contains(Path::new(&file.name)));

@@ -8,14 +8,14 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
-use crate::lang::avro::{JsonSchemas, may_hold_avro};
+use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::protobuf::{FileSet, descriptor_set, is_descriptor_set};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, SavedCopy, Version};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{BaseCommit, Snapshot, TreeDiff, TreePath, disk};
+use crate::vfs::{BaseCommit, MaxSize, Snapshot, TreeDiff, TreePath, disk};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -341,6 +341,13 @@ impl VersionSource {
             }
             [] => Err(no_sources(&place.origin())),
             [only] => Ok(Self::File(tree.at(path.join(&only.name)))),
+            files
+                if files
+                    .iter()
+                    .all(|file| is_json_avro(&place.join(&file.name), MaxSize::default())) =>
+            {
+                Ok(Self::Directory(place.clone()))
+            }
             files => {
                 let names = wording::list(files.iter().map(|file| &file.name));
                 let message = format!("specify one of its schemas: {names}");

@@ -664,7 +664,8 @@ fn defined_in<'s>(schema: &'s AvroSchema, other: &'s AvroSchema) -> impl Iterato
 
 /// Reports a type that replaces one that `user` took from a file which was not found, such as a library.
 fn unread_definition(name: &str, user: &VersionedType<'_>) -> FileViolation {
-    let message = format!("`{name}` was not compared, because its old definition was not found");
+    let message =
+        format!("`{name}` was not compared, because its old definition is missing or has errors");
     let help = "pass the directory of the old definition with `-I DIR`";
     not_compared::change(Cause::MissingImport, name, message, help)
         .in_file(user.origin)

@@ -67,8 +67,8 @@ pub fn may_hold_avro(path: &Path) -> bool {
 }
 
 /// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files.
-pub(super) fn is_json_avro(file: &TreePath, max_size: MaxSize) -> bool {
-    file.read(max_size).is_ok_and(|text| holds_avro(&text))
+pub fn is_json_avro(file: &TreePath, max_size: MaxSize) -> bool {
+    may_hold_avro(&file.path) && file.read(max_size).is_ok_and(|text| holds_avro(&text))
 }
 
 /// Whether `bytes` are a schema or a protocol in JSON that declares a named type. Without one, many other files

@@ -22,7 +22,7 @@ use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
 use indexer::{index_children, index_directory, index_files, index_repository};
-pub use json::{JsonSchemas, holds_avro, may_hold_avro};
+pub use json::{JsonSchemas, holds_avro, is_json_avro, may_hold_avro};
 pub use set::{AvroFiles, AvroSet};
 
 use super::compiler::{AvroForm, AvroNames, AvroOutline};
@@ -104,12 +104,14 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         scope,
         ..
     } = *directory;
-    let is_in_git = files.iter().all(|file| file.path_in_git.is_some());
-
     let json = directory
         .selection
         .map(|selection| selection.json_schemas.clone());
     let json = json.unwrap_or_default();
+    // Git's listing has no `.json` files, so a directory with nothing else is listed like an ignored one.
+    let is_in_git = files
+        .iter()
+        .all(|file| file.path_in_git.is_some() || json.contains(&tree.at(path).join(&file.name)));
 
     let (index, checked) = match tree.track(path)? {
         Some(located) if is_in_git => (index_repository(loader, &located, &json)?, located.path),

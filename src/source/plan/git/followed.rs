@@ -15,7 +15,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::vfs::{Snapshot, TrackedPath, shell_quote};
+use crate::vfs::{Snapshot, TrackedPath, TreePath, shell_quote};
 use crate::wording::NAME_A_BASELINE;
 
 /// A proposed path and its baseline commits.
@@ -81,12 +81,15 @@ impl FollowedPath {
         };
         let listing = self.new.all_files()?;
         let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
-        if self.new.place().is_dir()?
-            && !self
-                .new
-                .index()?
+        let has_sources = |top: &TreePath| -> Result<bool> {
+            Ok(top
+                .tree
+                .index(&top.path)?
                 .files
-                .has_any_below(&with_slashes(checked))
+                .has_any_below(&with_slashes(checked)))
+        };
+        if self.new.place().is_dir()?
+            && !(has_sources(&diff.roots.new)? && has_sources(&diff.roots.old)?)
         {
             files.extend(listing.below(checked).map(Path::new));
         }

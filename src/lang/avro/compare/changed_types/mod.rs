@@ -12,8 +12,8 @@
 //! - `collections` pairs IDL files and protocols, and `protocol` compares their parts that are not types.
 
 mod types;
-mod renames;
 mod topics;
+mod renames;
 mod pairs;
 mod found;
 mod changes;

@@ -9,7 +9,6 @@ use std::path::Path;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::pairs::VersionedTypePair;
 use super::types::{AvroDefinition, VersionedType};
 use crate::lang::copies::Definition;
 use crate::model::OldNew;
@@ -21,7 +20,7 @@ pub(super) type Paths<'a> = OldNew<HashSet<&'a Path>>;
 pub(super) fn replaced<'a>(
     types: &'a OldNew<Vec<VersionedType<'a>>>,
     paths: &Paths<'_>,
-) -> Vec<VersionedTypePair<'a>> {
+) -> Vec<OldNew<&'a VersionedType<'a>>> {
     let schemas = types.as_ref().map(|types| {
         let schemas = types.iter().filter(|schema| schema.is_whole_schema());
         schemas.collect_vec()
