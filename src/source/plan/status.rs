@@ -14,6 +14,7 @@ use itertools::Itertools;
 
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
+use crate::lang::avro::{is_json_avro, may_hold_avro};
 use crate::lang::{Language, is_schema};
 use crate::model::rules::file_skipped;
 use crate::model::{
@@ -116,8 +117,8 @@ impl Plan {
         };
 
         let (mut checked, mut left_out, mut libraries) = (Vec::new(), Vec::new(), Vec::new());
-        for file in self.outside_subjects(is_schema) {
-            if !has_no_subject(&file) || !diff.differs(file.path) {
+        for file in self.outside_subjects(|file| is_schema(file) || may_hold_avro(file)) {
+            if !has_no_subject(&file) || !file.is_schema() || !diff.differs(file.path) {
                 continue;
             }
             if is_allowed(&file.origin()) {
@@ -253,6 +254,13 @@ impl<'p> ChangedSchema<'p> {
         }
     }
 
+    /// Whether the file is a schema by its name, or Avro in JSON in either version.
+    fn is_schema(&self) -> bool {
+        let sides = [&self.diff.roots.new, &self.diff.roots.old];
+        let is_avro = |root: &TreePath| is_json_avro(&root.join(self.path), MaxSize::default());
+        is_schema(self.path) || sides.into_iter().any(is_avro)
+    }
+
     /// Whether the file mentions one of `names`, as an import does for `money.proto`, and a type for `Money.avsc`.
     fn mentions(&self, names: &[&str]) -> bool {
         let text = self.diff.roots.new.join(self.path).read(MaxSize::default());
@@ -355,7 +363,7 @@ impl<'p> ChangedSchema<'p> {
         };
         let scan = || {
             let text = root.join(self.path).read(MaxSize::default()).ok()?;
-            Some(Language::of(self.path)?.scan_namespace(self.path, &text))
+            Some(Language::of_schema(self.path).scan_namespace(self.path, &text))
         };
         self.namespace.get_or_init(|| scan().unwrap_or_default())
     }
