@@ -21,11 +21,13 @@ use crate::vfs::{
     is_in_git_directory, without_dots,
 };
 
+type RepositoryKey = (TreePath, Origin, JsonSchemas);
+
 /// Caches indexes and file contents.
 #[derive(Default)]
 pub struct AvroCache {
     /// Repository indexes. The origin distinguishes the names of one commit.
-    repositories: Cache<(TreePath, Origin, JsonSchemas), Arc<AvroIndex>>,
+    repositories: Cache<RepositoryKey, Arc<AvroIndex>>,
     /// See [`index_json`].
     json: Cache<(TreePath, Origin), Arc<AvroIndex>>,
     /// Non-recursive directory indexes.

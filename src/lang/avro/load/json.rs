@@ -94,7 +94,7 @@ pub fn holds_avro(bytes: &[u8]) -> bool {
     }
 }
 
-/// Whether a member of what parses as a union is a column of a table. BigQuery lists them as
+/// Whether a member of what parses as a union is a column of a table. A data warehouse lists them as
 /// `[{"name": "id", "type": "string"}, {"name": "trip", "type": "record", "mode": "NULLABLE", "fields": […]}]`.
 fn is_column(JsonNode { value, .. }: &JsonNode) -> bool {
     let has = |key: &&str| value.get(key.trim_matches('"')).is_some();

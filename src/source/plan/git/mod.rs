@@ -5,8 +5,8 @@
 //! that its types moved to or from. `submodule` handles a path inside a submodule, whose files are not in
 //! the commits of the enclosing repository. `checked_commit` handles a baseline that is no earlier commit.
 
-mod renames;
 pub mod moves;
+mod renames;
 pub mod checked_commit;
 pub mod followed;
 pub mod commits;

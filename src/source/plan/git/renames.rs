@@ -78,7 +78,7 @@ pub fn former_home(
     lost.retain(|(name, file)| {
         gained.contains(name) && !is_test_or_third_party(&with_slashes(file), "")
     });
-    let mut homes = Vec::from_iter(lost.iter().map(|(_, file)| *file));
+    let mut homes: Vec<_> = lost.iter().map(|(_, file)| *file).collect();
     if !homes.is_empty() && gained.len() < roots.len() {
         homes.push(checked);
     }

@@ -112,12 +112,12 @@ fn renamed_along(pair: OldNew<TypeRef<'_>>) -> usize {
     }
 
     let sides = pair.zip(names.as_ref()).zip(names.as_ref().swapped());
-    let rests = sides.map(|((record, own), other)| {
+    let rests = sides.map(|((record, name), other)| {
         let mut rests = HashSet::default();
         for field in record.field_names() {
             let (changed, rest): (Vec<_>, Vec<_>) = words(field)
                 .into_iter()
-                .partition(|word| own.contains(word) && !other.contains(word));
+                .partition(|word| name.contains(word) && !other.contains(word));
             if !changed.is_empty() {
                 rests.insert(rest);
             }

@@ -138,19 +138,26 @@ impl<'a> VersionedType<'a> {
         self.name.map(simple_name)
     }
 
+    fn outline(&self) -> Option<&'a AvroOutline> {
+        let AvroDefinition { index, file, .. } = self.definition?;
+        Some(index.outline(file))
+    }
+
     /// Whether this is the only top-level type of its file.
     pub(super) fn is_alone_in_file(&self) -> bool {
-        let outline = self.definition.map(|at| at.index.outline(at.file));
         self.name.is_some()
             && !self.is_nested()
-            && outline.is_some_and(|outline| outline.names.defined.len() == 1)
+            && self
+                .outline()
+                .is_some_and(|outline| outline.names.defined.len() == 1)
     }
 
     /// Whether this type is the schema of its file, and not an entry in a list of types.
     pub(super) fn is_whole_schema(&self) -> bool {
-        let outline = self.definition.map(|at| at.index.outline(at.file));
         self.is_alone_in_file()
-            && outline.is_some_and(|outline| !outline.is_union && !outline.form.is_collection())
+            && self
+                .outline()
+                .is_some_and(|outline| !outline.is_union && !outline.form.is_collection())
     }
 
     /// Whether the checked path is this type's file, and not a directory around it.
