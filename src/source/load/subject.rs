@@ -10,10 +10,13 @@ use super::loaded::Loaded;
 use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
-use crate::model::{Diagnostics, ErrorKind, InputError, Ledger, Origin, Result};
+use crate::model::{
+    Diagnostics, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
+};
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::plan::Plan;
+use crate::source::plan::{Job, Plan};
+use crate::vfs::buf::is_enforced_by_buf;
 
 /// Loads the subject at `index`.
 pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> Loaded {
@@ -34,6 +37,8 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     let job_loader = JobLoader::new(&context, options);
     for job in &subject.jobs {
         let mut history = job_loader.load(job);
+        let errors = errors_in_buf_modules(job, &history);
+        history.notes.diagnostics.extend(errors);
         loaded.log.append(&mut history.notes.log);
         loaded
             .files
@@ -62,6 +67,24 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         loaded.diagnostics.push(error);
     }
     loaded
+}
+
+/// Returns the errors of changed files that would only be skipped as third-party code, although buf checks them.
+fn errors_in_buf_modules(job: &Job, history: &History) -> Vec<InputError> {
+    let files = history
+        .versions
+        .last()
+        .and_then(LoadedVersion::protobuf_files);
+    let (Some(files), Some(roots), Some(changes)) = (files, job.directories(), job.changes())
+    else {
+        return Vec::new();
+    };
+    let broken = files.broken().iter().filter(|file| {
+        is_test_or_third_party(&file.name, "")
+            && changes.diff.differs(&changes.checked.join(&*file.name))
+            && is_enforced_by_buf(roots.as_ref().map(|root| root.join(&*file.name)), "")
+    });
+    broken.flat_map(|file| file.errors.clone()).collect()
 }
 
 /// Collects the violations and diagnostics that belong to none of a subject's jobs. Those about the whole

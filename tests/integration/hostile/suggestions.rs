@@ -211,16 +211,18 @@ fn no_source_in_the_settings_becomes_an_option() {
 fn no_element_becomes_an_option() {
     for name in NAMES {
         let shell = Shell::new();
-        let file = format!("{name}.proto");
+        // The warning about a skipped upload has the file as its element.
+        let file = format!("{name}.json");
+        let upload = |kind| format!(r#"{{"type": "{kind}", "schema": "", "properties": {{}}}}"#);
         shell.0.commit(&[
             (
                 "protoward.toml",
                 "[[subject]]\nname = 's'\nproposed = 'new'",
             ),
-            (&file, "message B {}"),
+            (&file, &upload("STRING")),
         ]);
         shell.0.git("repo", &["checkout", "-qb", "topic"]);
-        shell.0.commit(&[(&file, "message C {}")]);
+        shell.0.commit(&[(&file, &upload("INT32"))]);
 
         let text = shell.protoward(&["accept", "--reason", "x"]);
         let expected = ["protoward", "accept", &operand(&file), "--reason", "TEXT"];

@@ -18,6 +18,7 @@ use crate::model::{Exclusions, OldNew, Origin, SourceFile, with_slashes};
 use crate::wording::simple_name;
 
 /// One version of a named type, or the top level of a file that is compared as a whole.
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct VersionedType<'a> {
     /// A sequential ID, unique across both versions.
     pub id: usize,
