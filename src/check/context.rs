@@ -107,6 +107,17 @@ impl<'a> CheckContext<'a> {
         )
     }
 
+    /// Returns the context for another reading of the same inputs.
+    pub fn for_reading<'h>(&'h self, history: &'h History) -> CheckContext<'h> {
+        CheckContext::new(
+            self.subject,
+            self.loaded,
+            history,
+            self.root.as_deref(),
+            self.options.mode,
+        )
+    }
+
     pub fn levels(&self) -> &LevelPolicy {
         &self.options.levels
     }

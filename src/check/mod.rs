@@ -9,6 +9,7 @@
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | select | `old_breaks`, `old_reuse`, `found_versions` | compares with found versions, and leaves out old breaks |
 //! | validate | `validate`, `coverage` | reports the parts that could not be compared, and the gaps in the ledger |
+//! | doubt | `readings` | adds the breaks of other plausible readings of the inputs |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress` | decides which breaks are accepted or allowed |
 //! | describe | `describe` | builds the findings |
@@ -31,6 +32,7 @@ mod describe;
 mod audit;
 mod validate;
 mod coverage;
+mod readings;
 mod summary;
 mod pipeline;
 

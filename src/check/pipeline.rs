@@ -14,6 +14,7 @@ use super::context::CheckContext;
 use super::describe::{Describer, note_on_partial_set};
 use super::merge::{ViolationGroup, merge};
 use super::progress::Progress;
+use super::readings::OtherBreaks;
 use super::subject::Subject;
 use super::{coverage, found_versions, old_reuse, summary, validate};
 use crate::lang::{ComparisonResult, Mode, Rollout};
@@ -77,7 +78,15 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
             .note("nothing to check: no schemas found");
     }
 
-    let subjects = run(subject, &loaded, &allowed_paths, Mode::Check, check_latest);
+    let subjects = run(
+        subject,
+        &loaded,
+        &allowed_paths,
+        Mode::Check,
+        |context, describer| {
+            check_latest(context, describer, check_readings(context, &allowed_paths))
+        },
+    );
     let mut findings = Vec::new();
     let mut ledger = Ledger::default();
     if let Some(history) = &loaded.uncompared_files {
@@ -185,8 +194,28 @@ fn run<R>(
     results
 }
 
+/// Checks the other readings of a history.
+fn check_readings(context: &CheckContext<'_>, allowed_paths: &AllowedPaths) -> OtherBreaks {
+    let mut breaks = OtherBreaks::default();
+    for reading in &context.history.readings {
+        let roots = context.subject.root_options(context.root.as_deref());
+        let history = roots.since_root_exists(&reading.history);
+        let context = context.for_reading(&history);
+        let mut describer = Describer::new(&context, allowed_paths);
+        breaks.add(
+            reading,
+            check_latest(&context, &mut describer, OtherBreaks::default()).subject,
+        );
+    }
+    breaks
+}
+
 /// Checks the last version of a history against the earlier ones.
-fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> CheckResult {
+fn check_latest(
+    context: &CheckContext<'_>,
+    describer: &mut Describer<'_>,
+    mut others: OtherBreaks,
+) -> CheckResult {
     let request = context.request(context.last());
     let mut diagnostics = validate::of_check(context, &request);
 
@@ -223,8 +252,16 @@ fn check_latest(context: &CheckContext<'_>, describer: &mut Describer<'_>) -> Ch
         request.proposed,
         &diagnostics,
     ));
-    let findings = findings(context, describer, &request, &results, &mut diagnostics);
-
+    results.extend(
+        others
+            .violations
+            .drain(..)
+            .map(|violation| ComparisonResult::of_version(request.proposed, violation)),
+    );
+    let mut findings = findings(context, describer, &request, &results, &mut diagnostics);
+    if others.add_to(&mut findings, &mut diagnostics) {
+        evaluation.verdict = evaluation.verdict.max(RegistryVerdict::Unknown);
+    }
     let rollout = Rollout::from_results(&results);
     let reused = compared.reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
@@ -480,5 +517,100 @@ fn subject_result(
         registry_accepts: verdict.accepts(&context.history.notes.violations, &diagnostics),
         diagnostics,
         summary,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use strum::VariantArray;
+
+    use super::*;
+    use crate::model::{AllowEntry, Cause, Rule};
+    use crate::source::Source;
+
+    /// Returns a subject with a harmless edit, which would pass if it were compared.
+    fn subject() -> Subject {
+        let version = |name, fields| {
+            let text = format!("syntax = 'proto3'; message Pot {{ {fields} }}");
+            Source::directory(name, [("pot.proto", text)])
+        };
+        Subject::new(version("new", "int32 grams = 1;"), [version("old", "")])
+    }
+
+    fn gaps(findings: &[Finding]) -> Vec<&str> {
+        let gaps = findings
+            .iter()
+            .filter(|finding| finding.cause == Some(Cause::Overlooked));
+        gaps.map(|finding| &*finding.element).collect()
+    }
+
+    #[test]
+    fn a_changed_file_without_a_job_is_undecided() {
+        let mut subjects = [subject()];
+        let mut plan = plan(&mut subjects, BranchChanges::default(), Mode::Check);
+        assert_eq!(execute(&plan, 0, &subjects[0]).verdict().exit_code(), 0);
+
+        plan.subjects[0].jobs.clear();
+        let mut report = execute(&plan, 0, &subjects[0]);
+        assert_eq!(report.verdict().exit_code(), 3);
+        assert!(matches!(gaps(&report.findings)[..], [file] if file.ends_with("new/pot.proto")));
+
+        // The verdict comes from the ledger, even if its gap is never reported.
+        report.findings.clear();
+        assert_eq!(report.verdict().exit_code(), 3);
+    }
+
+    /// Checks `subject` with a baseline that is dropped without an error.
+    fn check_without_baseline(subject: Subject) -> CheckResult {
+        let mut subjects = [subject];
+        let plan = plan(&mut subjects, BranchChanges::default(), Mode::Check);
+        let [subject] = &subjects;
+        let mut loaded = source::load(&plan, 0, subject.load_options(), Mode::Check);
+        loaded.histories[0].versions[0].content = Err(Vec::new());
+
+        let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
+        let mut results = run(
+            subject,
+            &loaded,
+            &allowed_paths,
+            Mode::Check,
+            |context, describer| check_latest(context, describer, OtherBreaks::default()),
+        );
+        results.remove(0)
+    }
+
+    #[test]
+    fn a_skipped_version_is_undecided_until_it_is_accepted() {
+        let result = check_without_baseline(subject());
+        assert_eq!(result.verdict().exit_code(), 3);
+        assert_eq!(gaps(&result.subject.findings), ["old"]);
+        assert_eq!(result.subject.summary, None);
+
+        let mut subject = subject();
+        subject.allow_entries.push(AllowEntry {
+            rule: Rule::named("NOT_COMPARED").ok(),
+            elements: vec!["old".to_owned()],
+            ..AllowEntry::default()
+        });
+        assert_eq!(check_without_baseline(subject).verdict().exit_code(), 0);
+    }
+
+    #[test]
+    fn a_scenario_follows_the_help_for_each_cause() {
+        let directory =
+            Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/scenarios/coverage/help");
+        // The published crate has no scenarios, and no input is known to be overlooked.
+        let causes = Cause::VARIANTS
+            .iter()
+            .filter(|&&cause| directory.exists() && cause != Cause::Overlooked);
+        for cause in causes {
+            let scenario = std::fs::read_to_string(directory.join(format!("{cause}.toml")));
+            assert!(
+                scenario.is_ok_and(|text| text.contains(&format!("cause\" = \"{cause}\""))),
+                "{cause}"
+            );
+        }
     }
 }

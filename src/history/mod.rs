@@ -13,6 +13,6 @@ pub use accept_files::{AcceptFileList, AcceptFiles};
 pub use roots::{ResolvedHistory, RootOptions, guessed_root};
 pub use sequence::{
     Baseline, FormerState, History, HistoryBeforeBranch, HistoryGap, HistoryKind, NewSchema, Notes,
-    Provenance,
+    Premise, Provenance, Reading,
 };
 pub use version::{Content, LoadedVersion, ProposedSchema, no_sources};

@@ -24,6 +24,7 @@ pub struct History {
     pub notes: Notes,
     /// The changed files that this history is responsible for, but that loading did not read.
     pub ledger: Ledger,
+    pub readings: Vec<Reading>,
     /// The exclusions that the versions were loaded with.
     pub exclusions: Arc<Exclusions>,
     pub live: LiveAnswers,
@@ -35,6 +36,22 @@ pub struct History {
     /// Whether these versions were read from output of `pulsar-admin` that may omit null defaults. They can
     /// identify a history, so reading succeeds. Loading a job turns them into an error.
     pub may_lack_null_defaults: bool,
+}
+
+/// Another plausible way to read the inputs of a check. Its breaks fail the check too.
+#[derive(Clone, Debug)]
+pub struct Reading {
+    pub premise: Premise,
+    pub history: History,
+}
+
+/// What a [`Reading`] assumes.
+#[derive(Clone, Debug)]
+pub enum Premise {
+    /// An ambiguous import means a changed file, and not the nearest one. The help says how to rule that out.
+    RivalImport { help: String },
+    /// The programs in use were built from the saved baseline as it was before the branch edited it.
+    UneditedBaseline,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

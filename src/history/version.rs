@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use crate::compiler::schema::{FileId, Target};
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
 use crate::lang::protobuf::FileSet;
-use crate::lang::{FoundTypes, SchemaSet, Schemas, SetContents};
+use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::registry::confluent;
 use crate::registry::pulsar::StoredSchema;
@@ -99,6 +99,12 @@ impl LoadedVersion {
             Ok(Content::Schemas(schemas)) => Some(schemas),
             _ => None,
         }
+    }
+
+    /// Returns how the imports of its sources were resolved.
+    pub fn resolutions(&self) -> Vec<Resolution> {
+        let sets = self.schemas().into_iter().flat_map(Schemas::contents);
+        sets.flat_map(SetContents::resolutions).collect()
     }
 
     /// Estimates the memory that the schemas need. Pulsar registry data counts as zero.

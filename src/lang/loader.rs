@@ -25,6 +25,36 @@ pub struct FileOptions {
     pub project_directory: PathBuf,
     pub exclusions: Arc<Exclusions>,
     pub max_size: MaxSize,
+    pub hints: ImportHints,
+}
+
+/// What the other versions of a comparison mean for the search for imports.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ImportHints {
+    /// The [locations](FileTree::location) of files and directories that win a guess, best first.
+    pub preferred: Vec<PathBuf>,
+    /// Whether a version is a commit. It has no ignored files and no files of submodules, so an import that the
+    /// working tree found among those would seem to have changed.
+    pub needs_commit_files: bool,
+}
+
+impl ImportHints {
+    /// Returns the most preferred of the `matches`, or `None` if none is preferred.
+    pub(super) fn pick<T>(
+        &self,
+        matches: impl Iterator<Item = T>,
+        location: impl Fn(&T) -> PathBuf,
+    ) -> Option<T> {
+        if self.preferred.is_empty() {
+            return None;
+        }
+        let ranked = matches.filter_map(|file| {
+            let location = location(&file);
+            let mut preferred = self.preferred.iter();
+            Some((preferred.position(|path| location.starts_with(path))?, file))
+        });
+        Some(ranked.min_by_key(|(rank, _)| *rank)?.1)
+    }
 }
 
 /// The directory in which a Protobuf version has its own copies of the files that it imports.
@@ -38,12 +68,6 @@ pub struct VersionRoot {
     pub import_path_owners: Vec<ImportPathOwner>,
     /// The [locations](FileTree::location) of the roots of all compared versions. They only affect help.
     pub compared: Arc<[PathBuf]>,
-    /// For the last version, the locations of the earlier roots, with and without symlinks. Empty for the
-    /// other versions. They only affect a note.
-    pub earlier: Vec<PathBuf>,
-    /// For a saved version, the directory with the last version's sources, if those are live: the team edits
-    /// them, and has not saved them as a version. This is a location without symlinks, and only affects a note.
-    pub live_directory: Option<PathBuf>,
 }
 
 /// Whose files an `-I` directory holds, as one version sees it.

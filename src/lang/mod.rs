@@ -4,8 +4,8 @@
 //! two sets. Violations point at a `Node`, which exposes everything the pipeline needs to apply its
 //! policies. This file defines the enums that dispatch on the language.
 //!
-//! `loader` and `schemas` have the input and output of loading, and `request` and `result` those of a
-//! comparison. Both languages use `copies` for names that several files declare, and `found` for commits
+//! `loader`, `schemas` and `resolution` have the input and output of loading, and `request` and `result` those
+//! of a comparison. Both languages use `copies` for names that several files declare, and `found` for commits
 //! that are loaded only in part.
 
 mod node;
@@ -14,6 +14,7 @@ mod request;
 mod copies;
 mod found;
 mod engine;
+mod resolution;
 mod loader;
 mod schemas;
 pub mod protobuf;
@@ -27,11 +28,12 @@ use engine::Engine;
 pub use engine::{EngineOptions, InvalidFile, Mode};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
-    DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportPathOwner, Loader, SearchScope,
-    SharedTypes, VersionRoot, highest_importable_directory,
+    DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportHints, ImportPathOwner, Loader,
+    SearchScope, SharedTypes, VersionRoot, highest_importable_directory,
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::ComparisonRequest;
+pub use resolution::{Choice, Import, Resolution};
 pub use result::{ComparisonResult, InheritedReuse, Removals, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;

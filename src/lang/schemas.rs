@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::resolution::Resolution;
 use super::{Language, SchemaSet};
 use crate::model::{DeclaredNames, InputError, OldNew, Origin, Result};
 
@@ -18,6 +19,9 @@ pub trait SetContents {
 
     /// Returns the imported paths, used to detect dependencies on submodules.
     fn dependencies(&self) -> Vec<Dependency<'_>>;
+
+    /// Returns how the imports of the files were resolved, even of those that a selection did not parse.
+    fn resolutions(&self) -> Vec<Resolution>;
 
     /// Estimates the memory that the set needs.
     fn estimated_bytes(&self) -> u64;

@@ -1,10 +1,10 @@
 //! State shared by the steps that plan or load one subject.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::arguments::{Inputs, Source};
-use crate::lang::{FileOptions, Loader};
+use crate::lang::{FileOptions, ImportHints, Loader};
 use crate::model::{ErrorKind, Exclusions, InputError, Result};
 use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
@@ -31,6 +31,7 @@ impl<'a> LoadContext<'a> {
             project_directory: inputs.project_directory.clone(),
             exclusions,
             max_size: inputs.max_size,
+            hints: ImportHints::default(),
         };
         Self {
             inputs,
@@ -45,6 +46,25 @@ impl<'a> LoadContext<'a> {
         if let Some(exclusions) = exclusions {
             context.loader.options.exclusions = Arc::clone(exclusions);
         }
+        context
+    }
+
+    /// Returns a context with other exclusions, and caches of its own.
+    pub fn excluding(&self, exclusions: Arc<Exclusions>) -> Self {
+        let mut context = Self::with_exclusions(self.inputs, exclusions);
+        context
+            .loader
+            .options
+            .hints
+            .clone_from(&self.loader.options.hints);
+        context
+    }
+
+    /// Returns a context in which the `preferred` files win the guesses about imports.
+    pub fn preferring(&self, preferred: Vec<PathBuf>) -> Self {
+        // An Avro index has already resolved its imports, so the caches cannot be shared.
+        let mut context = self.excluding(Arc::clone(self.exclusions()));
+        context.loader.options.hints.preferred = preferred;
         context
     }
 

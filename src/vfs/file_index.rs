@@ -55,23 +55,6 @@ pub struct IndexedFile<'i> {
 /// second is used when the best match is the importing file itself.
 type NearestFiles = HashMap<String, Vec<usize>>;
 
-/// The file that an import resolves to.
-pub struct ImportMatch<'i> {
-    pub path: &'i str,
-    pub certainty: MatchCertainty,
-}
-
-/// How a match ranks against the other candidates.
-#[derive(Clone, Copy)]
-pub enum MatchCertainty {
-    /// No other file matches.
-    Only,
-    /// Other files match too, but rank lower.
-    Nearest,
-    /// A different matching file is equally close to the importer.
-    Tied,
-}
-
 impl FileIndex {
     pub fn new(mut files: Vec<String>, mut symlinks: Vec<IndexedSymlink>) -> Self {
         files.sort_unstable();
@@ -161,47 +144,20 @@ impl FileIndex {
     /// directory. The result is never `importer` itself. If no path ends with `import`, falls back to
     /// [`Self::find_above_root`].
     pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
-        Some(self.find_match(import, importer)?.path)
+        self.find_by_suffix(import, importer)
+            .or_else(|| self.find_above_root(import, importer))
     }
 
-    /// Like [`Self::find`], but also reports whether other files match.
-    pub fn find_match(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
-        self.find_by_suffix(import, importer).or_else(|| {
-            let path = self.find_above_root(import, importer)?;
-            Some(ImportMatch {
-                path,
-                certainty: MatchCertainty::Only,
-            })
-        })
-    }
-
-    fn find_by_suffix(&self, import: &str, importer: &str) -> Option<ImportMatch<'_>> {
+    fn find_by_suffix(&self, import: &str, importer: &str) -> Option<&str> {
         let mut known = lock(&self.nearest);
         if !known.contains_key(import) {
             known.insert(import.to_owned(), self.nearest_files(import));
         }
-        let best_in = |directory: &str| {
-            let indices = known[import].get(directory).into_iter().flatten();
-            indices
-                .map(|&index| self.entry(index))
-                .filter(|file| file.path != importer)
-        };
-
-        for directory in directories(importer) {
-            let mut best = best_in(directory);
-            let Some(IndexedFile { name, path }) = best.next() else {
-                continue;
-            };
-            let certainty = match best.next() {
-                Some(second) if rank(second.name, import) == rank(name, import) => {
-                    MatchCertainty::Tied
-                }
-                _ if best_in("").any(|other| other.path != path) => MatchCertainty::Nearest,
-                _ => MatchCertainty::Only,
-            };
-            return Some(ImportMatch { path, certainty });
-        }
-        None
+        let indices = directories(importer)
+            .filter_map(|directory| known[import].get(directory))
+            .flatten();
+        let mut paths = indices.map(|&index| self.entry(index).path);
+        paths.find(|path| *path != importer)
     }
 
     /// Resolves an import that starts with directories above the repository root, by dropping them. For
@@ -221,6 +177,17 @@ impl FileIndex {
             indices.find(|&index| !self.entry(index).name.ends_with(import))
         });
         Some(self.entry((*index)?).name)
+    }
+
+    /// Returns the real paths of all files whose path ends with `import`.
+    pub fn matches(&self, import: &str) -> impl Iterator<Item = &str> {
+        let files = self
+            .files_ending_with(import)
+            .into_iter()
+            .map(|index| self.entry(index));
+        files
+            .filter(move |file| file.name.ends_with(import))
+            .map(|file| file.path)
     }
 
     /// Returns each directory from which `import` names a file. Unless it is empty, it ends with a slash.

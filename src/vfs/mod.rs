@@ -42,7 +42,7 @@ pub use cache::{Cache, cached, memoized};
 pub use changed_files::FileChange;
 pub use confinement::conceal;
 pub use environment::Environment;
-pub use file_index::{FileIndex, MatchCertainty, directories, trailing_paths};
+pub use file_index::{FileIndex, directories, trailing_paths};
 pub use git::{
     ChangedFile, ChangedPath, LocatedPath, LoggedCommit, RenamedFile, Repository, Snapshot,
     is_commit_id, shell_quote, short_id,

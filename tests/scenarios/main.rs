@@ -658,7 +658,7 @@ fn spell_null(value: &Value) -> Value {
     }
 }
 
-/// Fails unless the verdict in the report agrees with the exit code.
+/// Fails unless the verdict in the report agrees with the exit code, and each gap has a cause.
 fn compare_verdict(exit: Option<i32>, report: &Value) -> Result {
     let verdict = &report["verdict"];
     let agrees = match exit {
@@ -671,6 +671,11 @@ fn compare_verdict(exit: Option<i32>, report: &Value) -> Result {
 
     if !agrees {
         fail!("the exit code is {exit:?}, but the verdict is {verdict}");
+    }
+    for finding in report["findings"].as_array().into_iter().flatten() {
+        if (finding["rule"] == "NOT_COMPARED") == finding["cause"].is_null() {
+            fail!("only NOT_COMPARED has a cause, and it always does: {finding}");
+        }
     }
     Ok(())
 }

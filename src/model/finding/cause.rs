@@ -11,6 +11,12 @@ pub enum Cause {
     MissingImport,
     /// A type or import is still in use, but what defined it is gone.
     LostDefinition,
+    /// A file was deleted, and an import of it now finds a copy.
+    DeletedImport,
+    /// An import matches several files, and the check cannot be finished with one that changed.
+    AmbiguousImport,
+    /// A saved version lacks an import, and git cannot show how that was when the version was saved.
+    UnsavedImport,
     /// The old version of a changed file has errors, is blank, or cannot be read.
     InvalidBaseline,
     /// In CI, the named baseline is the checked commit, and the build has no other.

@@ -66,7 +66,7 @@ pub fn baseline(
     let message = format!(
         "the baseline `{path}` changed since {commit}, and this check already uses the new one"
     );
-    let help = "review it: a break that is on both sides goes unnoticed";
+    let help = "review it: once merged, it is the only baseline";
     let mut description = Description::new(message, help);
     if let Some(argument) = in_git {
         let action = format!("check pull requests against `{argument}`, which they cannot edit");

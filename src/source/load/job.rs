@@ -30,8 +30,7 @@ const LARGE_BYTES: u64 = 100_000;
 /// Identifies a version, including where its imports are found.
 type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
 
-/// A version root without the parts that only affect notes and help, which differ between jobs that can share a
-/// version. Such jobs get the first one's note on live imports, instead of loading the version once each.
+/// A version root without the part that only affects help, which differs between jobs that can share a version.
 type RootKey = (PathBuf, Vec<ImportPathOwner>);
 
 /// Loads the jobs of one subject.
@@ -60,7 +59,7 @@ impl<'a> JobLoader<'a> {
             .context
             .exclusions()
             .with_saved_copies(job.saved_copies.clone());
-        let context = LoadContext::with_exclusions(self.context.inputs, Arc::new(exclusions));
+        let context = self.context.excluding(Arc::new(exclusions));
         JobLoader::new(&context, self.options).load_versions(job)
     }
 
@@ -75,14 +74,18 @@ impl<'a> JobLoader<'a> {
 
     fn load_as_planned(&self, job: &Job) -> History {
         let selection = self.select_files(job);
+        let read_former = |planned: &PlannedVersion| {
+            read(self.context, planned, &selection.old, RegistryQuery::ALL)
+                .into_only(&planned.version.origin)
+        };
+        let former_state = job
+            .former_state
+            .as_ref()
+            .map(|before| before.map(read_former));
         let Some(planned) = job.proposed() else {
             let history = self.load_existing(job, &selection.old, None);
-            let read_one = |planned: &PlannedVersion| {
-                read(self.context, planned, &selection.old, RegistryQuery::ALL)
-                    .into_only(&planned.version.origin)
-            };
             return History {
-                former_state: job.former_state.as_ref().map(|before| before.map(read_one)),
+                former_state,
                 ..history
             };
         };
@@ -118,6 +121,7 @@ impl<'a> JobLoader<'a> {
             history.notes.diagnostics.push(error);
         }
         history.versions.push(proposed);
+        history.former_state = former_state;
         history.ledger = unread_files::find(self.context, job, selection.as_ref(), &history);
         if let Baseline::New(why_new) = history.baseline() {
             history.notes.log.push(format!("no baseline: {why_new}"));
@@ -197,9 +201,12 @@ impl<'a> JobLoader<'a> {
         job: &Job,
         omitted: &OldNew<BTreeSet<PathBuf>>,
     ) -> Result<Option<OldNew<LoadSelection>>> {
-        let ([old, new], Some(directories), Extent::Files) =
-            (&job.versions[..], job.directories(), self.options.extent)
-        else {
+        let ([old, new], Some(directories), Extent::Files, None) = (
+            &job.versions[..],
+            job.directories(),
+            self.options.extent,
+            &job.former_state,
+        ) else {
             return Ok(None);
         };
         let roots = OldNew { old, new }.map(|version| version.root.as_ref());

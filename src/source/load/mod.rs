@@ -7,7 +7,11 @@
 //! |---|---|
 //! | `links`, `json_files` | report changes that the loaded schemas do not cover |
 //! | `found` | finds and loads the commits before the baseline, for a transitive strategy |
+//! | `unread_files` | holds the changed files against those that were read |
 //! | `job` | turns a job into a history |
+//! | `save_commits`, `saved_imports` | give a saved version the imports that it had then |
+//! | `rivals` | finds the changed files that an import could also mean |
+//! | `readings` | loads a job in each plausible way |
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
 
@@ -17,6 +21,10 @@ mod json_files;
 mod found;
 mod unread_files;
 mod job;
+mod save_commits;
+mod saved_imports;
+mod rivals;
+mod readings;
 mod loaded;
 mod accept_files;
 mod subject;

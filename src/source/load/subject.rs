@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::job::JobLoader;
 use super::loaded::Loaded;
+use super::readings::ReadingLoader;
 use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
@@ -22,7 +22,9 @@ use crate::vfs::buf::is_enforced_by_buf;
 pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> Loaded {
     let subject = &plan.subjects[index];
     let inputs = &subject.inputs;
-    let context = LoadContext::with_exclusions(inputs, Arc::clone(&subject.exclusions));
+    let mut context = LoadContext::with_exclusions(inputs, Arc::clone(&subject.exclusions));
+    context.loader.options.hints.needs_commit_files =
+        subject.jobs.iter().any(Job::has_sources_in_git);
     let arguments = inputs
         .proposed
         .iter()
@@ -34,7 +36,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         ..Loaded::default()
     };
 
-    let job_loader = JobLoader::new(&context, options);
+    let job_loader = ReadingLoader::new(&context, options, plan);
     for job in &subject.jobs {
         let mut history = job_loader.load(job);
         let errors = errors_in_buf_modules(job, &history);

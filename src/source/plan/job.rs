@@ -26,6 +26,8 @@ pub struct Job {
     /// What the history looked like before the branch. If set, breaks that already existed then are not
     /// reported.
     pub former_state: Option<FormerState<PlannedVersion>>,
+    /// The same check against the saved baseline as the branch found it, if the branch edits that.
+    pub with_unedited_baseline: Option<Box<Job>>,
     /// Whether loading must add the commits before the baseline as versions. The plan cannot list those
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
@@ -177,6 +179,15 @@ impl Job {
         self.versions
             .last()
             .filter(|last| last.role == VersionRole::Proposed)
+    }
+
+    /// Whether a version consists of source files in a commit or the index.
+    pub fn has_sources_in_git(&self) -> bool {
+        self.versions.iter().any(|planned| {
+            let is_source =
+                !matches!(&planned.source, VersionSource::File(file) if !is_schema(&file.path));
+            is_source && planned.version.origin.is_in_git()
+        })
     }
 
     /// Returns the changed files, if the job compares a path with its git history, or two directories.

@@ -7,6 +7,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
+//! | `saved_versions` | tells which files make up a saved version |
 //! | `named_versions` | keeps `exclude` from emptying a version that the user names |
 //! | `git` | follows a proposed path through git, and plans one version per commit |
 //! | `directories` | recognizes history directories, and compares their entries |
@@ -16,11 +17,13 @@
 //! | `inner_versions` | keeps one version from reading another as its own |
 //! | `version_roots` | gives versions at different paths their own imports |
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
+//! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
 //! | `skipped_versions` | points to the versions in a directory that no job compares |
 
 mod job;
+mod saved_versions;
 mod named_versions;
 mod git;
 mod directories;
@@ -31,6 +34,7 @@ mod hidden_directories;
 mod inner_versions;
 mod version_roots;
 mod saved_copies;
+mod unedited_baseline;
 mod planner;
 mod status;
 mod skipped_versions;
@@ -39,4 +43,5 @@ pub use directories::entries::is_saved_history;
 pub use directories::layout::{are_versions_of_one_schema, holds_histories, in_version_order};
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
+pub use saved_versions::SavedVersion;
 pub use status::{BranchChanges, Plan};

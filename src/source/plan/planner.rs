@@ -28,7 +28,10 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
-use super::{hidden_directories, inner_versions, named_versions, saved_copies, version_roots};
+use super::{
+    hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
+    version_roots,
+};
 use crate::history::HistoryKind;
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
@@ -302,6 +305,11 @@ impl Planner<'_> {
 
         let mut whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.provenance.base);
+        if let Against::Named(baselines) = against {
+            let unedited =
+                unedited_baseline::plan(self.context, self.options, source, baselines, &whole)?;
+            whole.with_unedited_baseline = unedited.map(Box::new);
+        }
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
         if is_unknown_to_git(&whole, changes.as_ref()) {

@@ -10,17 +10,20 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::directories::layout::series_names;
 use super::job::{Job, PlannedVersion, VersionSource};
 use crate::history::FormerState;
-use crate::lang::{ImportPathOwner, Language, VersionRoot};
+use crate::lang::{ImportPathOwner, Language, VersionRoot, is_schema};
 use crate::vfs::{TreePath, path_below};
 
 /// Sets the roots of a job's versions, including its former state, unless all would be the same.
 pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
-    let Some(last) = job.versions.last().cloned() else {
-        return;
-    };
+    // A descriptor set has its own imports, so even a single directory must not take them from today's `-I`.
+    let is_set_proposed = job
+        .proposed()
+        .is_some_and(|proposed| match &proposed.source {
+            VersionSource::File(file) => !is_schema(&file.path),
+            source => *source == VersionSource::Stdin,
+        });
     let former = match &mut job.former_state {
         Some(FormerState::Unedited(version) | FormerState::Predecessor(version)) => Some(version),
         Some(FormerState::Baseline(_)) | None => None,
@@ -29,7 +32,7 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
     let (versions, directories): (Vec<_>, Vec<_>) = all
         .filter_map(|version| source_directory(version).map(|directory| (version, directory)))
         .unzip();
-    if directories.iter().map(TreePath::location).all_equal() {
+    if directories.iter().map(TreePath::location).all_equal() && !is_set_proposed {
         return;
     }
 
@@ -39,58 +42,22 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         .iter()
         .map(|path| innermost(&locations, path))
         .collect_vec();
-    for (index, (version, root)) in versions.into_iter().zip(&roots).enumerate() {
+    for (version, root) in versions.into_iter().zip(&roots) {
         let location = root.location();
         let owners = zip(import_paths, &enclosing)
             .map(|(path, &enclosing)| owner_of(path, enclosing, version, &location))
             .collect_vec();
-        let is_last = last.version == version.version;
-        let earlier = if is_last { &roots[..index] } else { &[] };
-
-        // The note on live imports asks for copies, so the version must be able to use them. The entry of a
-        // history can, once it is a directory.
-        let is_in_history = job.ordered_by.is_some();
-        let live_directory = if is_in_history || !is_shadowed(&location, import_paths, &owners) {
-            live_directory(version, &last)
-        } else {
-            None
-        };
         version.root = Some(VersionRoot {
             path: root.path.clone(),
             import_path_owners: owners,
             compared: Arc::clone(&locations),
-            earlier: earlier.iter().flat_map(TreePath::locations).collect(),
-            live_directory,
         });
     }
 }
 
-/// Whether an `-I` directory around `root` takes precedence over the copies in `root`. In
-/// `check proto --against released -I .`, both versions read `proto/heat.proto` for that import, even if
-/// `released/proto/heat.proto` exists.
-fn is_shadowed(root: &Path, import_paths: &[PathBuf], owners: &[ImportPathOwner]) -> bool {
-    zip(import_paths, owners).any(|(path, owner)| {
-        *owner == ImportPathOwner::ThisVersion && path_below(path, root).is_some()
-    })
-}
-
-/// Returns the [`VersionRoot::live_directory`] of `version`, which is `None` for the `last` one itself.
-///
-/// A commit imports its own files. `history/v2/` is not live beside `history/v1/`, whether or not the user names
-/// the history: two saved versions can share a file on purpose.
-fn live_directory(version: &PlannedVersion, last: &PlannedVersion) -> Option<PathBuf> {
-    let (old, new) = (version.source.place()?, last.source.place()?);
-    let is_last_saved =
-        last.is_history_directory || series_names(&[&old.location(), &new.location()]).is_some();
-    if old == new || !old.tree.is_disk_or_index() || is_last_saved {
-        return None;
-    }
-    source_directory(last)?.locations().pop()
-}
-
 /// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.
 fn choose_roots(versions: &[&mut PlannedVersion], mut directories: Vec<TreePath>) -> Vec<TreePath> {
-    if versions.iter().any(|version| version.is_history_directory) {
+    if versions.len() == 1 || versions.iter().any(|version| version.is_history_directory) {
         return directories;
     }
     while let Some(parents) = without_shared_name(&directories) {

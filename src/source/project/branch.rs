@@ -17,9 +17,8 @@ use crate::model::{
 };
 use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, FileChange, GitPath, MaxSize, NamedCommits,
-    Repository, Revision, Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata,
-    repository_top, shell_quote,
+    BaseCommit, CheckedPath, FileChange, GitPath, MaxSize, NamedCommits, Repository, Revision,
+    Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata, repository_top, shell_quote,
 };
 use crate::wording;
 
@@ -294,11 +293,7 @@ fn find_base(project: &TrackedPath, named: Option<&Revision>) -> Result<Option<S
         .snapshots
         .pop());
     }
-    match project.bases(CheckedRevision::WorkTree)?.into_iter().next() {
-        // The commits since the previous release are already merged, so only uncommitted edits count.
-        Some(base) if base.is_for_release => repository.snapshot("HEAD").map(Some),
-        base => Ok(base.and_then(|base| base.snapshot)),
-    }
+    project.branch_start()
 }
 
 /// Returns `None` for a missing file or a directory. An unreadable file counts as empty, so that a change to

@@ -74,6 +74,12 @@ impl Repository {
         self.log(&["--first-parent"], start, paths)
     }
 
+    /// Like [`Self::log_of_files`], but follows merges into their branches. A commit comes before its parents.
+    pub fn log_of_all_branches(&self, start: &str, paths: &[String]) -> Result<Vec<LoggedCommit>> {
+        let paths = paths.iter().map(String::as_str).collect_vec();
+        self.log(&["--topo-order"], start, &paths)
+    }
+
     /// Like [`Self::log_of_files`], for all files whose names end with one of `suffixes`, in any case.
     pub fn log_of_suffixes(&self, start: &str, suffixes: &[&str]) -> Result<Vec<LoggedCommit>> {
         let patterns = suffixes.iter().map(|suffix| format!(":(icase)*{suffix}"));

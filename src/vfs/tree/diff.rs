@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
-use crate::model::{OldNew, Result, with_lf};
+use crate::model::{ErrorKind, OldNew, Result, with_lf};
 use crate::vfs::baseline::{BaseCommit, CheckedRevision};
 use crate::vfs::cache::cached;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
@@ -84,11 +84,10 @@ impl TreeDiff {
     /// Whether the contents of a file differ, apart from line endings. A file that is missing or unreadable
     /// on either side counts as different.
     pub fn differs(&self, file: &Path) -> bool {
-        let texts = self
-            .roots
-            .as_ref()
-            .map(|root| root.join(file).read(MaxSize::default()).ok().map(with_lf));
-        texts.both().is_none_or(|texts| texts.old != texts.new)
+        self.roots
+            .old
+            .join(file)
+            .differs_from(&self.roots.new.join(file))
     }
 
     /// Lists the changed files at or below `path`, except for edited files whose contents turn out to be
@@ -167,7 +166,33 @@ fn file_names(root: &TreePath) -> Result<Vec<String>> {
     Ok(files.into_iter().map(|file| file.name).collect())
 }
 
+impl TreePath {
+    /// Whether two files differ, apart from line endings. A missing or unreadable file differs from any other.
+    pub fn differs_from(&self, other: &Self) -> bool {
+        let [one, other] =
+            [self, other].map(|file| file.read(MaxSize::default()).ok().map(with_lf));
+        one.is_none() || one != other
+    }
+}
+
 impl TrackedPath {
+    /// Returns the commit since which the changes in this working tree or index are the branch's own.
+    pub fn branch_start(&self) -> Result<Option<Snapshot>> {
+        match self.bases(CheckedRevision::WorkTree)?.into_iter().next() {
+            // The commits since the previous release are already merged, so only uncommitted edits count.
+            Some(base) if base.is_for_release => self.repository.snapshot("HEAD").map(Some),
+            base => Ok(base.and_then(|base| base.snapshot)),
+        }
+    }
+
+    /// Like [`Self::branch_start`], for a check that can do without that commit. Only a failure of git is an error.
+    pub fn branch_start_if_known(&self) -> Result<Option<Snapshot>> {
+        match self.branch_start() {
+            Err(error) if error.kind != ErrorKind::Git => Ok(None),
+            start => start,
+        }
+    }
+
     /// Compares the whole repository with `old`.
     pub fn diff_since(&self, old: &Snapshot) -> Result<TreeDiff> {
         let mut files = self.tree.workspace().changes(old, &self.tree)?;

@@ -206,6 +206,18 @@ impl FileTree {
 
     /// Lists a directory, sorted by name.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
+        if let Some(other) = self.overlaid(directory) {
+            let moved = |child: Child| Child {
+                path: directory.join(&child.name),
+                ..child
+            };
+            return Ok(other
+                .tree
+                .list(&other.path)?
+                .into_iter()
+                .map(moved)
+                .collect());
+        }
         let mut children = match &self.0.storage {
             Storage::Disk => self.file_system().list(directory)?,
             Storage::Memory(files) => files.list(directory),

@@ -16,17 +16,36 @@ impl FileTree {
     /// that path.
     ///
     /// The files can be read, imported and found in the [index](Self::index), and keep their own origins.
-    /// [`Self::list`] and git's diffs still show the commit.
+    /// The directories around them, and git's diffs, still show the commit.
     pub fn with_overlay(&self, path: PathBuf, files: TreePath) -> Result<Self> {
+        self.with_partly_listed_overlay(path, files, &[PathBuf::new()])
+    }
+
+    /// Like [`Self::with_overlay`], but only adds the `listed` paths of `files` to the index, if they exist. The other
+    /// files can still be read. The directory around an export can be `/tmp`, which must not be searched.
+    pub fn with_partly_listed_overlay(
+        &self,
+        path: PathBuf,
+        files: TreePath,
+        listed: &[PathBuf],
+    ) -> Result<Self> {
         let index = self.index(Path::new(""))?.files;
         let mut names = index.files().to_vec();
         names.retain(|name| !Path::new(name).starts_with(&path));
-        if files.is_dir()? {
-            let below = files.tree.files_below(&files.path)?.into_iter();
-            names.extend(below.map(|file| with_slashes(&path.join(file.name))));
-        } else {
-            names.push(with_slashes(&path));
+        for part in listed {
+            let (part, name) = (
+                below(&files, part),
+                PathBuf::from_iter(path.iter().chain(part)),
+            );
+            if part.is_dir()? {
+                let found = part.tree.files_below(&part.path)?.into_iter();
+                names.extend(found.map(|file| with_slashes(&name.join(file.name))));
+            } else if part.exists()? {
+                names.push(with_slashes(&name));
+            }
         }
+        names.sort_unstable();
+        names.dedup();
         let mut symlinks = index.symlinks().to_vec();
         symlinks.retain(|symlink| !Path::new(&symlink.path).starts_with(&path));
 
@@ -45,13 +64,16 @@ impl FileTree {
     pub(super) fn overlaid(&self, path: &Path) -> Option<TreePath> {
         self.0.overlays.iter().rev().find_map(|(replaced, files)| {
             let path = without_dots(path)?;
-            let inside = path.strip_prefix(replaced).ok()?;
-            // Joining an empty path would end a file's path with a slash.
-            Some(if inside.as_os_str().is_empty() {
-                files.clone()
-            } else {
-                files.join(inside)
-            })
+            Some(below(files, path.strip_prefix(replaced).ok()?))
         })
+    }
+}
+
+/// Joining an empty path would end the path of a file with a slash.
+fn below(files: &TreePath, path: &Path) -> TreePath {
+    if path.as_os_str().is_empty() {
+        files.clone()
+    } else {
+        files.join(path)
     }
 }

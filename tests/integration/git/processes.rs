@@ -102,3 +102,60 @@ fn a_failing_command_never_hides_a_break() {
         }
     }
 }
+
+const HEAT: &str = "syntax = 'proto3'; package units; message Heat { int32 degrees = 1; }";
+const KILN: &str =
+    "syntax = 'proto3'; import 'units/heat.proto'; message Kiln { units.Heat heat = 1; }";
+
+/// Creates a branch that breaks an import of two subjects, whose saved versions have the given `copies` of it.
+fn branch_with_saved_versions(copies: &[&str]) -> Scratch {
+    let settings = "subject = [
+        { name = 'one', proposed = 'one/kiln.proto', against = 'saved/one' },
+        { name = 'two', proposed = 'two/kiln.proto', against = 'saved/two' },
+    ]";
+    let kilns = [
+        "one/kiln.proto",
+        "two/kiln.proto",
+        "saved/one/v1/kiln.proto",
+        "saved/two/v1/kiln.proto",
+    ];
+    let mut files = Vec::from_iter(kilns.map(|path| (path, KILN)));
+    files.extend(copies.iter().map(|&path| (path, HEAT)));
+    files.push(("protoward.toml", settings));
+
+    let broken = HEAT.replace("int32", "string");
+    let with_heat = |text| [&files[..], &[("units/heat.proto", text)]].concat();
+    branch(&with_heat(HEAT), &with_heat(&broken))
+}
+
+#[test]
+fn one_log_serves_all_saved_versions_that_lack_an_import() {
+    let logs = |scratch: &Scratch| {
+        let (output, commands) = check(scratch, &["one", "two"], "", "");
+        output.exits_with(1, &["TYPE_CHANGED"]);
+        commands
+            .iter()
+            .filter(|command| command.contains("--topo-order"))
+            .count()
+    };
+    let complete = [
+        "saved/one/v1/units/heat.proto",
+        "saved/two/v1/units/heat.proto",
+    ];
+    assert_eq!(logs(&branch_with_saved_versions(&complete)), 0);
+    assert_eq!(logs(&branch_with_saved_versions(&[])), 1);
+}
+
+#[test]
+fn a_failing_command_never_hides_a_break_in_an_unsaved_import() {
+    let scratch = branch_with_saved_versions(&[]);
+    let (_, commands) = check(&scratch, &["one"], "", "");
+    for victim in &commands {
+        let (output, _) = check(&scratch, &["one"], victim, FAULTS[0]);
+        assert!(
+            matches!(output.exit, Some(1..=3)),
+            "`{victim}`:\n{}",
+            output.text
+        );
+    }
+}

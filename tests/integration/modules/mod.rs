@@ -20,7 +20,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
-    ("yaml_serde", &["settings/buf/workspace.rs"]),
+    ("yaml_serde", &["vfs/buf/config.rs"]),
     ("protox", &["lang/protobuf/explain/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),

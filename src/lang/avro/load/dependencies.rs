@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 
 use super::index::{AvroIndex, is_outside};
+use crate::lang::resolution::{Choice, Import, Resolution};
 use crate::lang::schemas::Dependency;
 use crate::model::{is_test_or_third_party, with_slashes};
 
@@ -47,6 +48,55 @@ pub(super) fn dependencies<'a>(index: &'a AvroIndex, checked: &Path) -> Vec<Depe
         }
     }
     dependencies
+}
+
+/// Returns how the imports and type names of `files` were resolved, and those of their dependencies.
+pub(super) fn resolutions<'a>(
+    index: &'a AvroIndex,
+    files: impl Iterator<Item = &'a Path>,
+) -> Vec<Resolution> {
+    let mut pending = Vec::from_iter(files);
+    let mut seen = HashSet::default();
+    let mut resolutions = Vec::new();
+    while let Some(file) = pending.pop() {
+        if !seen.insert(file) {
+            continue;
+        }
+        pending.extend(
+            references(index, file)
+                .iter()
+                .filter_map(|used| used.target),
+        );
+        if index.is_collection(file) {
+            resolutions.extend(index.resolutions.get(file).into_iter().flatten().cloned());
+        } else {
+            let names = index.outline(file).names.missing.iter();
+            resolutions.extend(names.map(|name| resolve_type(index, name, file)));
+        }
+    }
+    resolutions
+}
+
+pub(super) fn resolve_type(index: &AvroIndex, name: &str, user: &Path) -> Resolution {
+    let file = index.nearest(name, user);
+    let import_paths = &index.import_directories;
+    let is_certain = file.is_none_or(|file| {
+        index.is_in_import_root(file, user)
+            || import_paths
+                .iter()
+                .any(|path| index.top.join(file).starts_with(path))
+    });
+    let matches = index.defining(name).iter().map(|file| index.top.join(file));
+    Resolution {
+        import: Import::Type(name.into()),
+        importer: index.top.join(user),
+        file: file.map(|file| index.top.join(file)),
+        choice: if is_certain {
+            Choice::Certain
+        } else {
+            Choice::Guessed(matches.collect())
+        },
+    }
 }
 
 fn references<'a>(index: &'a AvroIndex, file: &Path) -> Vec<FileReference<'a>> {

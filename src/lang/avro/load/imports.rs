@@ -12,6 +12,7 @@ use std::sync::{Arc, LazyLock};
 
 use foldhash::{HashMap, HashSet};
 
+use super::dependencies::{resolutions, resolve_type};
 use super::document::{AvroDocument, AvroImports, MissingImport};
 use super::index::{AvroIndex, ImportTarget};
 use super::indexer::{index_children, index_json};
@@ -80,6 +81,26 @@ impl AvroImporter {
                 None => error,
             }
         })
+    }
+
+    /// Like [`Self::needed_files`], for a schema that is a version by itself, and so records its resolutions.
+    pub(super) fn imports_of_version(
+        &self,
+        path: &Path,
+        names: &AvroNames,
+        importer: &Origin,
+    ) -> Result<AvroImports> {
+        let mut imports = self.needed_files(path, names, importer)?;
+        let direct = names
+            .missing
+            .iter()
+            .map(|name| resolve_type(&self.index, name, path));
+        let files = names
+            .missing
+            .iter()
+            .filter_map(|name| self.index.nearest(name, path));
+        imports.resolutions = direct.chain(resolutions(&self.index, files)).collect();
+        Ok(imports)
     }
 
     /// Returns the transitive dependencies of the schema at `path`. Errors are attributed to
@@ -207,7 +228,7 @@ impl<'a> NeededAvroFiles<'a> {
         for (import, target) in index.imports_of(file) {
             match target {
                 ImportTarget::File(_) => {}
-                ImportTarget::Ambiguous => self.imports.is_ambiguous = true,
+
                 ImportTarget::Missing(_) if !source.is_confidential => {
                     self.count_import()?;
                     let error = self.missing_import_error(&source, import, target);

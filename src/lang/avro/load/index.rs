@@ -14,9 +14,12 @@ use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::document::{AvroDocument, AvroFile, AvroImports, TypeIndex};
+use crate::compiler::import_root;
 use crate::lang::avro::compiler::{AvroForm, AvroImport, AvroOutline};
+use crate::lang::loader::ImportHints;
+use crate::lang::resolution::Resolution;
 use crate::model::{
-    Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests, with_lf,
+    Incomplete, InputError, OldNew, Origin, Result, Version, is_for_tests, with_lf, with_slashes,
 };
 use crate::parallel;
 use crate::vfs::TrackedPath;
@@ -40,6 +43,14 @@ pub struct AvroIndex {
     pub(super) unsearched: Option<TrackedPath>,
     /// For each file with imports, the file that each import resolves to.
     pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
+    /// For each IDL file, how its imports were resolved.
+    pub(super) resolutions: HashMap<PathBuf, Vec<Resolution>>,
+    /// The [location](crate::vfs::FileTree::location) of the indexed directory.
+    pub(super) top: PathBuf,
+    /// The locations of the `-I` directories.
+    pub(super) import_directories: Vec<PathBuf>,
+    /// Prefers the `-I` directories, after the files that it was created with.
+    pub(super) hints: ImportHints,
     /// The files that define each type at their top level.
     by_name: OnceLock<FilesByType>,
     /// The files that define each type at any depth.
@@ -54,8 +65,7 @@ type FilesByType = HashMap<String, Vec<PathBuf>>;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ImportTarget {
     File(PathBuf),
-    /// Several files in the repository match, and only the build system knows which is right.
-    Ambiguous,
+
     /// Holds the path of a file that differs only in case, if there is one.
     Missing(Option<String>),
     /// The path leaves the repository or enters `.git`.
@@ -66,7 +76,7 @@ impl ImportTarget {
     pub(super) fn file(&self) -> Option<&Path> {
         match self {
             Self::File(file) => Some(file),
-            Self::Ambiguous | Self::Missing(_) | Self::Forbidden => None,
+            Self::Missing(_) | Self::Forbidden => None,
         }
     }
 }
@@ -222,8 +232,30 @@ impl AvroIndex {
             return Some(only);
         }
 
-        self.equally_near(name, user)
-            .min_by_key(|file| file.iter().count())
+        let nearest = self
+            .equally_near(name, user)
+            .min_by_key(|file| file.iter().count())?;
+        if self.hints.preferred.is_empty() || self.is_in_import_root(nearest, user) {
+            return Some(nearest);
+        }
+        let others = self.defining(name).iter().filter(|file| *file != user);
+        let preferred = self.hints.pick(others, |file| self.top.join(file));
+        Some(preferred.map_or(nearest, PathBuf::as_path))
+    }
+
+    /// Whether `file` is in the directory of `user`, or below the directory where the namespace of `user` starts. A
+    /// build takes such a file before any other.
+    pub(super) fn is_in_import_root(&self, file: &Path, user: &Path) -> bool {
+        let path = with_slashes(user);
+        let namespace = self
+            .files
+            .get(user)
+            .map(|entry| entry.text.outline().namespace());
+        let root = namespace
+            .filter(|name| !name.is_empty())
+            .and_then(|name| import_root(&path, name));
+        file.parent() == user.parent()
+            || root.is_some_and(|root| !root.is_empty() && file.starts_with(root))
     }
 
     /// Returns the files that [`Self::nearest`] can only tell apart by the length of their paths.

@@ -13,13 +13,15 @@ use super::is_avro;
 use super::json::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::avro::compiler::AvroForm;
 use crate::lang::loader::Loader;
+use crate::lang::resolution::{Choice, Import, Resolution};
 use crate::lang::{Language, is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel;
 use crate::vfs::{
-    Cache, ContentKey, FileTree, MatchCertainty, TrackedPath, TreeIndex, TreePath, cached,
+    Cache, ContentKey, FileTree, TrackedPath, TreeIndex, TreePath, absolute_path, cached,
     is_in_git_directory, without_dots,
 };
+use itertools::{Itertools, chain};
 
 type RepositoryKey = (TreePath, Origin, JsonSchemas);
 
@@ -161,6 +163,17 @@ struct Indexer<'a> {
 
 impl<'a> Indexer<'a> {
     fn new(loader: &'a Loader, tree: &'a FileTree, top: &Path) -> Self {
+        let mut index = AvroIndex::default();
+        index.top = tree.location(top);
+        index.hints = loader.options.hints.clone();
+        let import_paths = loader.options.import_paths.iter();
+        index.import_directories = import_paths
+            .filter_map(|path| absolute_path(path))
+            .collect();
+        index
+            .hints
+            .preferred
+            .extend(index.import_directories.clone());
         Self {
             loader,
             tree,
@@ -168,7 +181,7 @@ impl<'a> Indexer<'a> {
             is_whole_directory: false,
             outside: HashMap::default(),
             size: 0,
-            index: AvroIndex::default(),
+            index,
         }
     }
 
@@ -323,7 +336,19 @@ impl<'a> Indexer<'a> {
             let real_importer = symlink_target.as_ref().unwrap_or(&importer);
             let mut targets = Vec::new();
             for import in self.index.outline(&importer).imports.clone() {
-                let target = self.find_import(&import.path, real_importer, &search_path)?;
+                let (target, choice) =
+                    self.find_import(&import.path, real_importer, &search_path)?;
+                let resolution = Resolution {
+                    import: Import::Path(import.path.as_str().into()),
+                    importer: self.locate(&importer).location(),
+                    file: target.file().map(|file| self.locate(file).location()),
+                    choice,
+                };
+                self.index
+                    .resolutions
+                    .entry(importer.clone())
+                    .or_default()
+                    .push(resolution);
                 if let ImportTarget::File(file) = &target
                     && !self.index.files.contains_key(file)
                 {
@@ -346,70 +371,100 @@ impl<'a> Indexer<'a> {
         import: &str,
         importer: &Path,
         search_path: &IdlSearchPath,
-    ) -> Result<ImportTarget> {
+    ) -> Result<(ImportTarget, Choice)> {
         // Most imports refer to an already indexed file, which may not even exist on disk.
         if !self.outside.contains_key(importer)
             && let Some(beside) = without_dots(&importer.with_file_name("").join(import))
             && beside.is_relative()
             && self.index.files.contains_key(&beside)
         {
-            return Ok(ImportTarget::File(beside));
+            return Ok((ImportTarget::File(beside), Choice::Certain));
         }
 
         match search_path.find(import, &self.locate(importer))? {
-            Some(found) => self.target_for(found),
+            Some(found) => Ok((self.target_for(found)?, Choice::Certain)),
             None => self.find_in_repository(import, importer),
         }
     }
 
     /// Searches the whole repository, or outside git the whole directory, for an imported file. The
     /// build may have put it on the class path.
-    fn find_in_repository(&mut self, import: &str, importer: &Path) -> Result<ImportTarget> {
+    fn find_in_repository(
+        &mut self,
+        import: &str,
+        importer: &Path,
+    ) -> Result<(ImportTarget, Choice)> {
         let TreePath { tree, path } = self.locate(importer);
         let located = tree.track(&path)?;
         let from_top = located.as_ref().map_or(importer, |located| &located.path);
         let Some(beside) = confined_path(import, from_top) else {
-            return Ok(ImportTarget::Forbidden);
+            return Ok((ImportTarget::Forbidden, Choice::Certain));
         };
         let TreeIndex { top, files, .. } = match &located {
             Some(located) => located.index()?,
             None if self.is_whole_directory => self.tree.index(&self.top)?,
-            None => return Ok(ImportTarget::Missing(None)),
+            None => return Ok((ImportTarget::Missing(None), Choice::Certain)),
         };
         if files.symlink_to_file(&with_slashes(&beside)).is_some() {
-            return Ok(ImportTarget::Forbidden);
+            return Ok((ImportTarget::Forbidden, Choice::Certain));
         }
-        let found = match files.find_match(import, &with_slashes(from_top)) {
+        let nearest = match files.find(import, &with_slashes(from_top)) {
             Some(found) if !import.contains("../") => found,
             _ => {
                 let other_case = files.find_in_other_case(&with_slashes(&beside));
                 let other_case = other_case.or_else(|| files.find_in_other_case(import));
-                return Ok(ImportTarget::Missing(other_case.map(str::to_owned)));
+                return Ok((
+                    ImportTarget::Missing(other_case.map(str::to_owned)),
+                    Choice::Certain,
+                ));
             }
         };
 
-        let target = match located {
-            Some(_) => self.target_for(top.tree.at(top.path.join(found.path)))?,
-            None => ImportTarget::File(found.path.into()),
+        let location = |path: &&str| top.tree.location(&top.path.join(path));
+        let others = files
+            .matches(import)
+            .filter(|path| Path::new(path) != from_top)
+            .collect_vec();
+        let preferred = self
+            .loader
+            .options
+            .hints
+            .pick(others.iter().copied(), location);
+        let path = match preferred {
+            Some(preferred) => preferred,
+            None if others.len() > 1 => self
+                .most_useful(importer, &top, chain([nearest], others.iter().copied()))
+                .unwrap_or(nearest),
+            None => nearest,
         };
-        Ok(match found.certainty {
-            MatchCertainty::Only => target,
-            MatchCertainty::Nearest if !self.is_unrelated(&target, importer) => target,
-            MatchCertainty::Nearest | MatchCertainty::Tied => ImportTarget::Ambiguous,
-        })
+        let target = match located {
+            Some(_) => self.target_for(top.tree.at(top.path.join(path)))?,
+            None => ImportTarget::File(path.into()),
+        };
+        Ok((
+            target,
+            Choice::Guessed(others.iter().map(location).collect()),
+        ))
     }
 
-    /// Whether a file is known to define types, but none that the importer needs.
-    fn is_unrelated(&self, target: &ImportTarget, importer: &Path) -> bool {
-        let Some(entry) = target.file().and_then(|file| self.index.files.get(file)) else {
-            return false;
-        };
-        let defined = &entry.text.outline().types;
-        let importer = self.index.files.get(importer);
-        let mut needed = importer
-            .into_iter()
-            .flat_map(|entry| &entry.text.outline().names.missing);
-        !defined.is_empty() && !needed.any(|name| defined.contains_key(name))
+    /// Returns the first of the `files` below `top` that defines the most types that `importer` needs. Two modules
+    /// can each have a `common.avdl`.
+    fn most_useful<'f>(
+        &self,
+        importer: &Path,
+        top: &TreePath,
+        files: impl Iterator<Item = &'f str>,
+    ) -> Option<&'f str> {
+        const MAX_CANDIDATES: usize = 50;
+        let needed = &self.index.files.get(importer)?.text.outline().names.missing;
+        files.take(MAX_CANDIDATES).min_by_key(|file| {
+            let text = self.shared_text(&top.tree, &top.join(file).path).ok();
+            let is_defined = |name: &String| {
+                text.as_ref()
+                    .is_some_and(|text| text.outline().types.contains_key(name))
+            };
+            needed.iter().filter(|name| !is_defined(name)).count()
+        })
     }
 
     /// Returns the index path for an imported file. A file outside the indexed directory is

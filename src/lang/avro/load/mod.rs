@@ -9,8 +9,8 @@ mod idl;
 mod json;
 mod index;
 mod indexer;
-mod imports;
 mod dependencies;
+mod imports;
 mod set;
 mod external;
 
@@ -167,12 +167,16 @@ fn imports_of_schema(
         if index.files.contains_key(&located.path)
             || located.all_files()?.below(&located.path).next().is_some()
         {
-            return AvroImporter::new(loader, index)?.needed_files(&located.path, &names, &origin);
+            return AvroImporter::new(loader, index)?.imports_of_version(
+                &located.path,
+                &names,
+                &origin,
+            );
         }
     }
 
     let directory = path.parent().unwrap_or(path);
     let name = Path::new(path.file_name().unwrap_or_default());
     AvroImporter::new(loader, index_children(loader, tree, directory)?)?
-        .needed_files(name, &names, &origin)
+        .imports_of_version(name, &names, &origin)
 }

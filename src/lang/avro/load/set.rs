@@ -9,12 +9,13 @@ use std::sync::{Arc, Mutex, OnceLock};
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::dependencies::dependencies;
+use super::dependencies::{dependencies, resolutions};
 use super::document::{AvroDocument, AvroRoot};
 use super::imports::AvroImporter;
 use super::index::{AvroIndex, IndexEntry, is_outside};
 use crate::lang::avro::compiler::namespace_of;
 use crate::lang::loader::{Loader, SearchScope, SharedTypes};
+use crate::lang::resolution::Resolution;
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{ErrorKind, Exclusions, InputError, Origin, Result, Version};
 use crate::parallel::lock;
@@ -149,6 +150,15 @@ impl SetContents for AvroSet {
         self.files()
             .map(|files| dependencies(files.index(), &files.checked))
             .unwrap_or_default()
+    }
+
+    fn resolutions(&self) -> Vec<Resolution> {
+        match self {
+            Self::Schema(document) => document.resolutions().to_vec(),
+            Self::Collection(_, files) | Self::Directory(files) => {
+                resolutions(files.index(), files.checked_files().map(|(file, _)| file))
+            }
+        }
     }
 
     /// Only counts the files that have been parsed, because versions share the texts of the others.

@@ -25,9 +25,9 @@ use crate::wording;
 
 /// A use of an unresolved type in a file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct UnknownUse<'a> {
+pub(super) struct UnknownUse<'a> {
     /// The type name as written.
-    type_name: &'a str,
+    pub(super) type_name: &'a str,
     file: &'a str,
 }
 
@@ -304,7 +304,7 @@ fn report(
 }
 
 /// Returns the first field or method in each file that uses each unknown type.
-fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
+pub(super) fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
     first_users_among(pool, |_| true)
 }
 
@@ -363,7 +363,7 @@ fn files_with_used_files(pool: &Pool) -> HashSet<(&str, &str)> {
 }
 
 /// Returns the full name of the message or service enclosing a field or method.
-fn scope_of(pool: &Pool, user: ElementId) -> &str {
+pub(super) fn scope_of(pool: &Pool, user: ElementId) -> &str {
     match user {
         ElementId::Field(message, ..) => &pool[message].name,
         ElementId::Method(service, _) => &pool[service].name,

@@ -26,6 +26,7 @@ mod reuse;
 mod replacements;
 pub mod missing_types;
 mod node;
+mod unread_imports;
 mod validate;
 mod compare;
 mod copies;

@@ -1,14 +1,14 @@
 //! Finds invalid files and unresolved types.
 
 use std::cell::LazyCell;
-use std::collections::BTreeMap;
+
 use std::ops::Range;
 use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::{ProtobufEngine, missing_types};
+use super::{ProtobufEngine, missing_types, unread_imports};
 use crate::compiler::FileHeader;
 use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
@@ -104,56 +104,19 @@ fn validate_imports(
         results: unresolved_types(engine, existing.clone(), proposed),
         ..Validation::default()
     };
+    for old in existing.clone() {
+        let violations = unread_imports::find(engine, OldNew { old, new: proposed }).into_iter();
+        let results = violations
+            .map(|violation| ComparisonResult::file_level(Some(old), proposed, violation));
+        validation.results.extend(results);
+    }
     let both_ways = |old| [(old, proposed), (proposed, old)];
     for (lacking, complete) in existing.clone().flat_map(both_ways) {
         let note = note_on_one_sided_imports(engine, lacking, complete);
         validation.one_sided_imports.extend(note);
     }
 
-    let note = engine.sources(proposed).and_then(note_on_stale_imports);
-    validation.diagnostics.extend(note);
-    // An audit proposes each version in turn, but only the last one can be live.
-    if proposed + 1 == engine.options.versions.len() {
-        let note = note_on_live_imports(engine, existing);
-        validation.diagnostics.extend(note);
-    }
     validation
-}
-
-/// Returns a note on the files that the `proposed` version imports from an earlier one.
-fn note_on_stale_imports(proposed: &FileSet) -> Option<Diagnostic> {
-    let names = wording::list(proposed.stale_imports.iter().sorted().dedup());
-    let note = format!(
-        "imports were read from an earlier version, so changes to them go unnoticed: {names}; \
-         pass the import root of the real files with `-I DIR`, or restore them if they were deleted"
-    );
-    (!names.is_empty()).then_some(Diagnostic::note(note))
-}
-
-/// Returns a note on the live files that the `existing` versions import, because they were saved without them.
-///
-/// Each part of the help matters. A copy of today's file already has the break, a copy without its import
-/// path is not found, and `v1/` beside `v1.proto` makes two histories.
-fn note_on_live_imports(engine: &ProtobufEngine, existing: Range<usize>) -> Option<Diagnostic> {
-    let mut versions = Vec::new();
-    let mut imports = BTreeMap::new();
-    for index in existing {
-        if let Some(files) = engine.sources(index)
-            && !files.live_imports.is_empty()
-        {
-            versions.push(engine.options.versions[index].origin.path());
-            imports.extend(&files.live_imports);
-        }
-    }
-
-    let note = format!(
-        "changes to {} go unnoticed, because imports were not saved with {}; move each version to \
-         its own directory if it has none, and add these imports there as they were then: {}",
-        wording::list(imports.keys()),
-        wording::list(&versions),
-        wording::list(imports.values())
-    );
-    (!versions.is_empty()).then_some(Diagnostic::note(note))
 }
 
 /// Returns a note on the first import whose path only differs from a file in case, such as
@@ -165,8 +128,8 @@ fn note_on_wrong_case(files: &FileSet) -> Option<Diagnostic> {
     Some(Diagnostic::note(format!("{cause}: {FIX_THE_CASE}")))
 }
 
-/// Returns a note on the imports that only the `complete` version resolves. An export has no repository in
-/// which to search for a sibling module. Two commits are searched alike, so they need no note.
+/// Returns a note on the imports that only the `complete` version resolves. They are compared by name, like the
+/// dependencies of a buf image. Two commits are searched alike, so they need no note.
 fn note_on_one_sided_imports(
     engine: &ProtobufEngine,
     lacking: usize,
@@ -177,7 +140,9 @@ fn note_on_one_sided_imports(
         .sources(lacking)
         .filter(|files| files.has_sources())?;
     let other = engine.sources(complete)?;
-    if other.has_sources() && versions[lacking.min(complete)].origin.is_in_git() {
+    let origin = &versions[lacking.min(complete)].origin;
+    let is_reported = lacking < complete && unread_imports::must_find_imports(origin, files, other);
+    if is_reported || (other.has_sources() && origin.is_in_git()) {
         return None;
     }
 

@@ -105,8 +105,7 @@ pub fn load(
     let mut files = loader.loaded.link(&own_names, input, resolver);
     files.is_tree = is_tree;
     files.selection = selection;
-    files.stale_imports = resolver.stale_imports();
-    files.live_imports = resolver.live_imports();
+    files.resolutions = resolver.resolutions();
 
     Ok(files)
 }
@@ -332,7 +331,6 @@ impl ImportLoader<'_, '_> {
 
         // Otherwise, search on disk or in git.
         if let Some(place) = self.resolver.find(import, importer, import_root)? {
-            self.resolver.record_if_live(import, &place, importer);
             if let Some(name) = loaded.names_by_place.get(&place) {
                 return Ok(ImportTarget::Known(Arc::clone(name)));
             }

@@ -24,6 +24,7 @@ use crate::compiler::OPTION_FILES;
 use crate::compiler::schema::{Import, ImportKind};
 use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
+use crate::lang::resolution::Resolution;
 use crate::lang::schemas::{Dependency, SetContents};
 use crate::model::{InputError, Origin, Result};
 use crate::vfs::is_file_of_type;
@@ -117,8 +118,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         &directory.version.origin,
     )?;
     if let Some(chosen) = chosen {
-        files.stale_imports.extend_from_slice(&chosen.stale_imports);
-        files.live_imports.extend(chosen.live_imports.clone());
+        files.resolutions.clone_from(&chosen.resolutions);
     }
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);
@@ -177,6 +177,10 @@ impl SetContents for FileSet {
             }));
         }
         dependencies
+    }
+
+    fn resolutions(&self) -> Vec<Resolution> {
+        self.resolutions.clone()
     }
 
     fn estimated_bytes(&self) -> u64 {

@@ -78,10 +78,11 @@ impl TypeUser {
 
         let types = self.types;
         let worst = Arc::clone(&inner.worst);
-        let violation =
+        let mut violation =
             reading.violation(inner.rule(), self.node, changes, impact, move |context| {
                 describe(context, types, &worst)
             });
+        violation.cause = inner.worst.cause;
         violation.with_evidence(evidence)
     }
 }

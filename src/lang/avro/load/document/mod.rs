@@ -16,6 +16,7 @@ use itertools::Itertools;
 pub use self::file::AvroFile;
 pub use self::root::AvroRoot;
 use crate::lang::avro::compiler::{AvroForm, AvroSchema, AvroType, Linking, ParseError};
+use crate::lang::resolution::Resolution;
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
 use crate::wording;
 
@@ -30,8 +31,9 @@ pub struct AvroDocument {
     is_extracted: bool,
     linking: Linking,
     missing_imports: Arc<[MissingImport]>,
-    has_ambiguous_import: bool,
+
     invalid_types: Arc<HashMap<String, Arc<InputError>>>,
+    resolutions: Arc<[Resolution]>,
     /// See [`AvroImports::index`].
     index: Option<Arc<dyn TypeIndex>>,
 }
@@ -48,8 +50,9 @@ pub struct AvroImports {
     /// The files that were searched. `None` if the schema needs no other file.
     pub index: Option<Arc<dyn TypeIndex>>,
     pub missing: Vec<MissingImport>,
-    /// Whether an import was skipped because several files match it.
-    pub is_ambiguous: bool,
+    /// Only set for a schema that is a version by itself.
+    pub resolutions: Vec<Resolution>,
+
     /// The types that only an invalid file defines, each with that file's error.
     pub invalid_types: HashMap<String, Arc<InputError>>,
 }
@@ -71,8 +74,9 @@ impl AvroDocument {
             is_extracted: false,
             linking: Linking::Complete,
             missing_imports: Arc::default(),
-            has_ambiguous_import: false,
+
             invalid_types: Arc::default(),
+            resolutions: Arc::default(),
             index: None,
         }
     }
@@ -91,8 +95,9 @@ impl AvroDocument {
                 Linking::Partial
             },
             missing_imports: imports.missing.into(),
-            has_ambiguous_import: imports.is_ambiguous,
+
             invalid_types: imports.invalid_types.into(),
+            resolutions: imports.resolutions.into(),
             index: imports.index,
             ..complete
         }
@@ -102,8 +107,8 @@ impl AvroDocument {
         &self.missing_imports
     }
 
-    pub fn has_ambiguous_import(&self) -> bool {
-        self.has_ambiguous_import
+    pub fn resolutions(&self) -> &[Resolution] {
+        &self.resolutions
     }
 
     /// Returns the types that `other`, another version of this schema, may declare without using them: in

@@ -11,9 +11,9 @@ use foldhash::{HashMap, HashSet};
 use crate::compiler::{Extends, FileHeader, import_root};
 use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::SourceText;
-use crate::lang::protobuf::load::files::LiveImports;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
+use crate::lang::resolution::Resolution;
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party, with_lf};
 use crate::parallel;
 use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
@@ -29,10 +29,7 @@ pub(super) struct ImportGraph {
     /// The location of the new directory.
     directory: TreePlace,
     pub(super) files: Vec<GraphFile>,
-    /// See [`ImportResolver::stale_imports`].
-    pub(super) stale_imports: OldNew<Vec<String>>,
-    /// See [`ImportResolver::live_imports`].
-    pub(super) live_imports: OldNew<LiveImports>,
+    pub(super) resolutions: OldNew<Vec<Resolution>>,
 }
 
 /// The old and new versions of a source file.
@@ -132,8 +129,7 @@ impl ImportGraph {
         Ok(Some(Self {
             directory,
             files: builder.files,
-            live_imports: builder.resolvers.as_ref().map(ImportResolver::live_imports),
-            stale_imports: builder.resolvers.map(|resolver| resolver.stale_imports()),
+            resolutions: builder.resolvers.map(|resolver| resolver.resolutions()),
         }))
     }
 }
@@ -363,7 +359,7 @@ impl GraphBuilder<'_> {
             let Some(place) = resolver.find(&import.path, Some(importer), root)? else {
                 continue;
             };
-            resolver.record_if_live(&import.path, &place, Some(importer));
+
             let index = match age.of(&self.indices).get(&place) {
                 Some(&index) => index,
                 None => self.add_imported_file(&place)?,

@@ -12,10 +12,10 @@ use std::path::PathBuf;
 
 use import_graph::{Age, ImportGraph};
 
-use super::files::LiveImports;
 use super::resolver::NamedFile;
 use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::FileSelection;
+use crate::lang::resolution::Resolution;
 use crate::model::{Exclusions, Incomplete, OldNew, Result};
 use crate::vfs::{DirectoryFile, TreeDiff, TreePath};
 
@@ -34,10 +34,8 @@ pub struct ChosenFiles {
     /// The approximate total size of `files`, in bytes.
     pub size: u64,
     pub selection: FileSelection,
-    /// The [stale imports](super::ImportResolver::stale_imports) of all files, chosen or not.
-    pub stale_imports: Vec<String>,
-    /// The [live imports](super::ImportResolver::live_imports) of all files, chosen or not.
-    pub live_imports: LiveImports,
+    /// The imports of all files, chosen or not.
+    pub resolutions: Vec<Resolution>,
 }
 
 /// Selects the files to parse in two directories. Returns `None` if all must be parsed.
@@ -94,8 +92,7 @@ fn chosen_files(
         files: Vec::new(),
         size: 0,
         selection: FileSelection::default(),
-        stale_imports: age.of(&import_graph.stale_imports).clone(),
-        live_imports: age.of(&import_graph.live_imports).clone(),
+        resolutions: age.of(&import_graph.resolutions).clone(),
     };
 
     for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {

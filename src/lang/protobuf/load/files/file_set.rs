@@ -22,18 +22,16 @@ use crate::compiler::schema::{
     ElementId, File, FileId, Import, LinkError, Message, MessageId, Pool,
 };
 use crate::lang::loader::SharedTypes;
+use crate::lang::resolution::Resolution;
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SavedCopy, SourceFile,
-    is_test_or_third_party, with_lf,
+    file_name, is_test_or_third_party, with_lf,
 };
 use crate::vfs::{Cache, without_dots};
 use crate::wording;
 
 /// The maximum number of errors reported per input.
 pub const MAX_ERRORS: usize = 100;
-
-/// Maps the paths of live files to their import paths: `proto/units/heat.proto` to `units/heat.proto`.
-pub type LiveImports = BTreeMap<String, String>;
 
 /// A set of linked files. The default is empty, which can represent a deleted schema.
 #[derive(Debug, Default)]
@@ -69,11 +67,8 @@ pub struct FileSet {
     pub prefix: String,
     /// Set if only the files affected by a change were read.
     pub selection: Option<FileSelection>,
-    /// For the last version, the paths of the imported files that belong to an earlier one, even if their
-    /// importers were not selected. Unsorted, and with duplicates.
-    pub stale_imports: Vec<String>,
-    /// The opposite, for a saved version: the files that it imports from the live sources.
-    pub live_imports: LiveImports,
+    /// How the imports were resolved, even those of files that were not selected.
+    pub resolutions: Vec<Resolution>,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,
@@ -315,8 +310,7 @@ impl FileSet {
     /// Returns the [imports that `other` lacks](Self::imports_missing_from), if this set is a buf image that
     /// marks them as imports. buf downloads the `deps` of `buf.yaml`, so they are not among the sources.
     pub fn dependencies_missing_from(&self, other: &Self) -> HashSet<&str> {
-        let is_buf_image = !self.has_sources() && !self.may_include_libraries;
-        if !is_buf_image {
+        if !self.is_buf_image() {
             return HashSet::default();
         }
         // The files that an image does not mark as imports are its own.
@@ -325,14 +319,56 @@ impl FileSet {
         missing
     }
 
+    /// Whether this is a descriptor set that marks its imports.
+    pub fn is_buf_image(&self) -> bool {
+        !self.has_sources() && !self.may_include_libraries
+    }
+
+    /// Whether `other` has the messages of `file` in a file of the same name, but in a package that this set lacks.
+    fn is_renamed_in(&self, file: FileId, other: &Self) -> bool {
+        let messages = |files: &Self, id: FileId| {
+            let names = files
+                .pool
+                .top_level_messages(id)
+                .map(|message| &files.pool[message].name);
+            names
+                .map(|name| wording::simple_name(name).to_owned())
+                .collect::<HashSet<_>>()
+        };
+        let is_new = |package: &str| {
+            self.pool
+                .files
+                .iter()
+                .all(|known| *known.package != *package)
+        };
+        other.own_files.iter().any(|&id| {
+            file_name(&other.pool[id].name) == file_name(&self.pool[file].name)
+                && is_new(&other.pool[id].package)
+                && !messages(self, file).is_disjoint(&messages(other, id))
+        })
+    }
+
     /// Returns the names of the files in this set that `other` imports, directly or not, but lacks.
     ///
-    /// A file in a package of `other` does not count: it was deleted, and an import of it was forgotten.
+    /// A file in a package of `other` does not count: it was deleted, and an import of it was forgotten. The
+    /// same goes for a file whose package `other` has renamed.
     fn imports_missing_from(&self, other: &Self) -> HashSet<&str> {
         let names: HashSet<_> = other.pool.files.iter().map(|file| &file.name).collect();
         let packages: HashSet<_> = other.production_files().map(|file| &file.package).collect();
-        let mut missing = Vec::from_iter(&self.pool.files);
-        missing.retain(|file| !names.contains(&file.name) && !packages.contains(&file.package));
+        let is_missing = |&id: &FileId| {
+            let file = &self.pool[id];
+            !names.contains(&file.name) && !packages.contains(&file.package)
+        };
+        let imported_now: HashSet<_> = other.imports().map(|import| &import.path).collect();
+        let is_renamed = |id: FileId| {
+            imported_now.contains(&self.pool[id].name) && self.is_renamed_in(id, other)
+        };
+        let missing = self
+            .pool
+            .file_ids()
+            .filter(is_missing)
+            .filter(|&id| !is_renamed(id));
+        let missing = missing.map(|id| &self.pool[id]).collect_vec();
 
         let mut imported = other.imports_outside_drafts(self);
         let direct = missing.iter().filter(|file| imported.contains(&*file.name));

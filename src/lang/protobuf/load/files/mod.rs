@@ -10,7 +10,7 @@ mod file_set;
 pub mod descriptor_set;
 mod packages;
 
-pub use file_set::{BrokenFile, FileSelection, FileSet, LiveImports, MAX_ERRORS};
+pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
 pub use packages::{Package, PackageHistory};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;

@@ -1,39 +1,40 @@
 //! Resolves import paths to files.
 //!
-//! No configuration is required. Any `-I` directories are searched first, then the ancestor
-//! directories of the importing file. The fallback is the nearest file whose path ends with the
-//! import, in the repository or else in the compared directory. Imports in a git commit resolve
-//! within the same commit. Likewise, a version with a [`VersionRoot`] prefers its own copy of an `-I`
-//! directory.
+//! No configuration is required. Any `-I` directories are searched first, and `search` does the rest. Imports in
+//! a git commit resolve within the same commit. Likewise, a version with a [`VersionRoot`] prefers its own copy
+//! of an `-I` directory. Each lookup leaves a [`Resolution`], so no caller can take a guess for a fact.
 //!
 //! Imports cannot escape the repository, the root or the `-I` directories. Like `protoc`, the resolver
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
-mod live_imports;
+mod search;
 mod namesakes;
-mod other_versions;
 
 use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use memchr::memchr2;
-use other_versions::ReleasePath;
+use search::Found;
 
 use super::is_proto;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
-use crate::compiler::{self, Extends, OPTION_FILES};
+use crate::compiler::{self, OPTION_FILES};
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
+use crate::lang::resolution::{Choice, Import, Resolution};
 use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::parallel::lock;
+use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
     is_in_git_directory, path_below,
 };
+use foldhash::fast::RandomState;
+use indexmap::IndexMap;
 
 /// Resolves imports for a single input.
 pub struct ImportResolver<'a> {
@@ -46,10 +47,6 @@ pub struct ImportResolver<'a> {
     root: Option<TreePlace>,
     /// See [`VersionRoot::compared`].
     compared_roots: Arc<[PathBuf]>,
-    /// See [`VersionRoot::earlier`].
-    earlier_roots: Vec<ReleasePath>,
-    /// See [`VersionRoot::live_directory`].
-    live_directory: Option<PathBuf>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -60,10 +57,11 @@ pub struct ImportResolver<'a> {
     lookups: Cache<TreePlace, Option<TreePlace>>,
     /// Caches the packages and simple type names for [`Self::have_related_types`].
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
-    /// The files of earlier versions that the fallback has found so far.
-    stale_imports: RefCell<HashSet<TreePlace>>,
-    /// The live files that this version has imported so far, each with its import path.
-    live_imports: RefCell<HashMap<TreePlace, String>>,
+    buf_workspaces: BufWorkspaces,
+    /// Caches the locations of all files that match each import.
+    matches: Cache<String, Arc<[PathBuf]>>,
+    /// The lookups so far. Files in one directory mostly share their imports, so only the first counts.
+    resolutions: RefCell<IndexMap<(Arc<str>, TreePlace), Resolution, RandomState>>,
 }
 
 struct ImportDirectory {
@@ -99,23 +97,22 @@ impl<'a> ImportResolver<'a> {
         }
         let input_tree = ImportTree::new(files.clone(), top, directory);
         let root_from_top = root.and_then(|root| input_tree.path_from_top(&root.path));
-        let earlier_roots = root.iter().flat_map(|root| &root.earlier);
+        let buf_workspaces = BufWorkspaces::below(files.at(&input_tree.top));
 
         let mut resolver = Self {
             loader,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
             compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
-            earlier_roots: earlier_roots.map(|root| ReleasePath::new(root)).collect(),
-            live_directory: root.and_then(|root| root.live_directory.clone()),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),
             own_files: HashSet::default(),
             lookups: Cache::default(),
             name_parts: Cache::default(),
-            stale_imports: RefCell::default(),
-            live_imports: RefCell::default(),
+            buf_workspaces,
+            matches: Cache::default(),
+            resolutions: RefCell::default(),
         };
         resolver.add_import_directories(root.map_or(&[], |root| &root.import_path_owners))?;
         Ok(resolver)
@@ -162,12 +159,24 @@ impl<'a> ImportResolver<'a> {
         if !is_import_path(import) {
             return Ok(None);
         }
+        let found = self.search(import, importer, import_root)?;
+        if let Some(importer) = importer {
+            self.record(import, importer, &found);
+        }
+        Ok(found.file)
+    }
 
+    fn search(
+        &self,
+        import: &str,
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
+    ) -> Result<Found> {
         let in_import_directory = self.find_in_import_directories(import)?;
 
         // Only an `-I` directory can override a bundled file.
         if compiler::bundled(import).is_some() {
-            return Ok(in_import_directory.map(|(file, _)| file));
+            return Ok(Found::certain(in_import_directory.map(|(file, _)| file)));
         }
         let Some((file, owner)) = in_import_directory else {
             return self.find_nearest(import, importer, import_root);
@@ -181,45 +190,58 @@ impl<'a> ImportResolver<'a> {
         };
 
         if *owner == ImportPathOwner::Nobody
-            && let Some(own_copy) = self.first_file(self.places_in_root(import, &file), importer)?
+            && let Some(own_copy) =
+                self.first_file(self.places_in_root(import, &file, import_root), importer)?
             && is_copy(&own_copy)?
         {
-            return Ok(Some(own_copy));
+            return Ok(Found::certain(Some(own_copy)));
         }
 
         // An old version can contain a file that has since moved to the `-I` directory. Prefer that copy
         // over the current one.
         if (!file.is_in_input_tree() || matches!(owner, ImportPathOwner::OtherVersion(_)))
-            && let Some(old_copy) = self.find_nearest(import, importer, import_root)?
+            && let Some(old_copy) = self.find_nearest(import, importer, import_root)?.file
             && self.has_moved(&old_copy, owner)?
             && !self.is_stray_suffix_match(&old_copy, import, owner)
             && is_copy(&old_copy)?
         {
-            return Ok(Some(old_copy));
+            return Ok(Found::certain(Some(old_copy)));
         }
-        Ok(Some(file))
+        Ok(Found::certain(Some(file)))
     }
 
-    /// Returns the paths of the files that imports have resolved to, although they belong to an earlier version.
-    ///
-    /// After `buf export proto -o released`, the fallback can find `released/units/heat.proto` instead of
-    /// `shared/units/heat.proto`, and both versions then read the same file. Files that only define options
-    /// are left out: most exports have the only copy of some, and no comparison needs them.
-    pub fn stale_imports(&self) -> Vec<String> {
-        let mut paths = Vec::new();
-        for file in self.stale_imports.borrow().iter() {
-            if !self.only_defines_options(file) {
-                paths.push(with_slashes(&self.input_tree().path_to_read(&file.path)));
-            }
-        }
-        paths
+    /// Returns the lookups so far, apart from those that stay among the input's own files for certain.
+    pub fn resolutions(&self) -> Vec<Resolution> {
+        self.resolutions.borrow().values().cloned().collect()
     }
 
-    /// Whether `file` is a well-known file of options, or declares nothing but options.
-    fn only_defines_options(&self, file: &TreePlace) -> bool {
-        let path = self.trees[file.tree].path_to_read(&file.path);
-        OPTION_FILES.iter().any(|known| path.ends_with(known.path))
-            || self.scan(file, only_extends_options) == Some(true)
+    fn record(&self, import: &str, importer: &TreePlace, found: &Found) {
+        let is_own =
+            |file| matches!(found.choice, Choice::Certain) && self.own_files.contains(file);
+        // No field has a type from a file of options, so it does not matter which copy is read.
+        let is_for_options = OPTION_FILES.iter().any(|known| known.path == import);
+        if found.file.as_ref().is_some_and(is_own)
+            || is_for_options
+            || compiler::bundled(import).is_some()
+        {
+            return;
+        }
+
+        let directory = directories(&importer.path).next().unwrap_or_default();
+        let import = Arc::<str>::from(import);
+        let key = (
+            Arc::clone(&import),
+            TreePlace::new(importer.tree, "", directory),
+        );
+        self.resolutions
+            .borrow_mut()
+            .entry(key)
+            .or_insert_with(|| Resolution {
+                import: Import::Path(import),
+                importer: self.location(importer),
+                file: found.file.as_ref().map(|file| self.location(file)),
+                choice: found.choice.clone(),
+            });
     }
 
     /// Returns the path of a file that differs only in case from an unresolved `import`.
@@ -460,46 +482,33 @@ impl<'a> ImportResolver<'a> {
         Ok(None)
     }
 
-    /// Resolves an import without using `-I` directories. Searches `import_root`, then the
-    /// ancestors of `importer` from the innermost outward, then the whole repository.
-    fn find_nearest(
-        &self,
-        import: &str,
-        importer: Option<&TreePlace>,
-        import_root: Option<&str>,
-    ) -> Result<Option<TreePlace>> {
-        let top = TreePlace::top_of(INPUT_TREE);
-        let importer = importer.unwrap_or(&top);
-
-        let candidates = import_root
-            .into_iter()
-            .chain(directories(&importer.path))
-            .map(|directory| TreePlace::new(importer.tree, directory, import));
-        if let Some(file) = self.first_file(candidates, Some(importer))? {
-            return Ok(Some(file));
-        }
-
-        let found = self.find_in_index(import, importer)?;
-        // If an `-I` directory has the import, the caller only looks for this version's own copy.
-        if let Some(file) = &found
-            && self.is_in_earlier_version(file, importer)
-            && self.find_in_import_directories(import)?.is_none()
-        {
-            self.stale_imports.borrow_mut().insert(file.clone());
-        }
-        Ok(found)
-    }
-
     /// Returns where the root may have its own copy of `file`, which an `-I` directory supplies for `import`.
     ///
     /// For `proto/money.proto`, that is `v1/money.proto`, or `v1/proto/money.proto` after `git archive`.
     /// An archive has paths relative to where it was made: the working directory or the top of the tree.
-    fn places_in_root(&self, import: &str, file: &TreePlace) -> impl Iterator<Item = TreePlace> {
+    fn places_in_root(
+        &self,
+        import: &str,
+        file: &TreePlace,
+        import_root: Option<&str>,
+    ) -> impl Iterator<Item = TreePlace> {
         let ImportTree { files, top, .. } = &self.trees[file.tree];
         let from_here = with_slashes(&files.relative(&top.join(&*file.path)));
         let paths = [import.to_owned(), from_here, file.path.to_string()].into_iter();
         let inside = paths.filter(|path| is_import_path(path));
-        inside.filter_map(|path| Some(self.root.as_ref()?.join(&path)))
+        let in_root = inside.filter_map(|path| Some(self.root.as_ref()?.join(&path)));
+
+        // The root of `old/kiln/pot.proto` is `old/kiln` if the other version is a descriptor set, but its package shows
+        // that it was saved in `old`.
+        let saved_in = import_root
+            .map(TreePlace::in_input_tree)
+            .filter(|saved_in| {
+                self.root
+                    .as_ref()
+                    .is_some_and(|root| root.path_from(saved_in).is_some())
+                    && file.path_from(saved_in).is_none()
+            });
+        in_root.chain(saved_in.map(|directory| directory.join(import)))
     }
 
     /// Whether a `file` of this version is missing from the other version, if `owner` is one. Otherwise,
@@ -544,28 +553,6 @@ impl<'a> ImportResolver<'a> {
         };
         let [one, other] = [name_parts(one)?, name_parts(other)?];
         Ok(one.is_empty() || other.is_empty() || !one.is_disjoint(&other))
-    }
-
-    /// Searches the index for paths ending with `import`, and returns the closest match to `importer`.
-    fn find_in_index(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
-        let Some(TreeIndex { top, files, .. }) = self.file_index()? else {
-            return Ok(None);
-        };
-        let Some(top) = self
-            .input_tree()
-            .path_from_top(&top.path)
-            .map(TreePlace::in_input_tree)
-        else {
-            return Ok(None);
-        };
-
-        let path = match importer.path_from(&top) {
-            Some(importer) if files.contains(importer) => files.find(import, importer),
-            // The importer is unknown to git, for example because it is ignored.
-            Some(_) => None,
-            None => files.find(import, ""),
-        };
-        Ok(path.map(|path| top.join(path)))
     }
 
     fn file_index(&self) -> Result<Option<&TreeIndex>> {
@@ -649,11 +636,6 @@ impl<'a> ImportResolver<'a> {
     fn input_tree(&self) -> &ImportTree {
         &self.trees[INPUT_TREE]
     }
-}
-
-fn only_extends_options(text: &[u8]) -> bool {
-    compiler::FileHeader::scan(text).extends == Extends::Options
-        && compiler::scan_type_names(text).is_empty()
 }
 
 /// Whether `path` is a valid import path, which cannot escape its base directory.

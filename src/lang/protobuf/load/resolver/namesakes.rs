@@ -130,6 +130,22 @@ impl ImportResolver<'_> {
         roots.filter_map(namesake).collect()
     }
 
+    /// Whether `file` is a saved copy, or belongs to a version that the input is compared with.
+    fn is_in_other_version(&self, file: &TreePlace) -> bool {
+        let root_around = |place: &TreePlace| {
+            let location = self.location(place);
+            let roots = self
+                .compared_roots
+                .iter()
+                .filter(|root| location.starts_with(root));
+            roots.max_by_key(|root| root.iter().count())
+        };
+        let own_root = self.root.as_ref().and_then(root_around);
+        let exclusions = &self.loader.options.exclusions;
+        exclusions.is_saved_copy(Path::new(&*file.path))
+            || root_around(file).is_some_and(|root| Some(root) != own_root)
+    }
+
     /// Whether a directory has its own version of `file`, as `released/shop/a.proto` is of `proto/shop/a.proto`.
     fn has_copy_of(&self, file: &TreePlace, in_directory: impl Fn(&str) -> TreePlace) -> bool {
         let names = trailing_paths(&file.path);

@@ -13,7 +13,7 @@ mod entry;
 mod series;
 mod argument_order;
 
-pub use argument_order::{are_versions_of_one_schema, in_version_order, series_names};
+pub use argument_order::{are_versions_of_one_schema, in_version_order};
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, is_hidden_or_document, is_packed};
 pub use series::{

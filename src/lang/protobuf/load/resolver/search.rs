@@ -1,0 +1,148 @@
+//! Finds an import that no `-I` directory has.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::ImportResolver;
+use crate::lang::protobuf::load::tree::{INPUT_TREE, TreePlace};
+use crate::lang::resolution::Choice;
+use crate::model::{Result, with_slashes};
+use crate::vfs::{TreeIndex, cached, directories};
+
+/// The result of a search.
+pub(super) struct Found {
+    pub(super) file: Option<TreePlace>,
+    pub(super) choice: Choice,
+}
+
+impl Found {
+    pub(super) fn certain(file: Option<TreePlace>) -> Self {
+        let choice = Choice::Certain;
+        Self { file, choice }
+    }
+}
+
+impl ImportResolver<'_> {
+    /// Searches the modules of the importer's buf workspace, then `import_root` and the other directories
+    /// around `importer` from the innermost outward, and then the whole repository.
+    pub(super) fn find_nearest(
+        &self,
+        import: &str,
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
+    ) -> Result<Found> {
+        let top = TreePlace::top_of(INPUT_TREE);
+        let importer = importer.unwrap_or(&top);
+        let in_directory = |directory| TreePlace::new(importer.tree, directory, import);
+        let candidates = import_root.into_iter().chain(directories(&importer.path));
+        let enclosing = self.first_file(candidates.map(in_directory), Some(importer))?;
+
+        // A package that is laid out in directories shows its module, which saves reading buf's files. And a
+        // saved version keeps its own copy even if it is inside a module.
+        let is_settled = |file: &TreePlace| {
+            import_root.is_some_and(|root| {
+                Some(root) != directories(&importer.path).next() && *file == in_directory(root)
+            }) || (self.root.as_ref()).is_some_and(|root| file.path_from(root).is_some())
+        };
+        if enclosing.as_ref().is_some_and(is_settled) {
+            return Ok(Found::certain(enclosing));
+        }
+        if let Some(file) = self.find_in_modules(import, importer)? {
+            return Ok(Found::certain(Some(file)));
+        }
+        if enclosing.is_some() {
+            return Ok(Found {
+                file: enclosing,
+                choice: Choice::Enclosing,
+            });
+        }
+        self.guess(import, importer)
+    }
+
+    fn find_in_modules(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
+        let workspace = match importer.is_in_input_tree() {
+            true => self.buf_workspaces.around(Path::new(&*importer.path)),
+            false => None,
+        };
+        for module in workspace.iter().flat_map(|workspace| &workspace.modules) {
+            let path = module.path.join(import);
+            let place = TreePlace::in_input_tree(with_slashes(&path));
+            if module.contains(&path)
+                && let Some(file) = self.first_file([place].into_iter(), Some(importer))?
+                && self.may_import(&file)?
+            {
+                return Ok(Some(file));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether the other versions could find `file` too. See [`ImportHints::needs_commit_files`].
+    ///
+    /// [`ImportHints::needs_commit_files`]: crate::lang::ImportHints::needs_commit_files
+    fn may_import(&self, file: &TreePlace) -> Result<bool> {
+        if !self.loader.options.hints.needs_commit_files {
+            return Ok(true);
+        }
+        let index = self.file_index()?;
+        Ok(index.is_some_and(|index| index.files.contains(&file.path)))
+    }
+
+    /// Searches the index for paths that end with `import`, and takes a preferred one, or else the nearest.
+    fn guess(&self, import: &str, importer: &TreePlace) -> Result<Found> {
+        let index = self.file_index()?;
+        let top = index.and_then(|index| self.input_tree().path_from_top(&index.top.path));
+        let (Some(TreeIndex { files, .. }), Some(top)) = (index, top) else {
+            return Ok(Found::certain(None));
+        };
+        let top = TreePlace::in_input_tree(top);
+
+        let nearest = match importer.path_from(&top) {
+            Some(importer) if files.contains(importer) => files.find(import, importer),
+            // The importer is unknown to git, for example because it is ignored.
+            Some(_) => None,
+            None => files.find(import, ""),
+        };
+        let Some(nearest) = nearest else {
+            return Ok(Found::certain(self.find_in_submodules(import)?));
+        };
+
+        let matches: Arc<[PathBuf]> = cached(&self.matches, import, || {
+            let paths = files.matches(import).unique();
+            Ok(paths.map(|path| self.location(&top.join(path))).collect())
+        })?;
+        let hints = &self.loader.options.hints;
+        let preferred = hints.pick(files.matches(import), |path| self.location(&top.join(path)));
+        let file = preferred
+            .map(|path| top.join(path))
+            .filter(|file| file != importer);
+        Ok(Found {
+            file: file.or_else(|| Some(top.join(nearest))),
+            choice: Choice::Guessed(matches),
+        })
+    }
+
+    /// Searches the submodules that are checked out, whose files the repository's index lacks.
+    fn find_in_submodules(&self, import: &str) -> Result<Option<TreePlace>> {
+        let tree = self.input_tree();
+        let repository = match self.loader.options.hints.needs_commit_files {
+            true => None,
+            false => tree.files.track(&tree.top)?,
+        };
+        let Some(listing) = repository.map(|top| top.all_files()).transpose()? else {
+            return Ok(None);
+        };
+        for submodule in listing.submodules() {
+            // A submodule that is not checked out has nothing to offer.
+            if let Ok(index) = tree.files.index(&tree.top.join(submodule))
+                && let Some(path) = index.files.find(import, "")
+                && let Some(place) = tree.path_from_top(&index.top.path.join(path))
+            {
+                return self.look_up(&TreePlace::in_input_tree(place));
+            }
+        }
+        Ok(None)
+    }
+}

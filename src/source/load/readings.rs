@@ -1,0 +1,97 @@
+//! Loads a job in each way that could be the right one.
+//!
+//! A guess can add a comparison, but not replace one. So the likeliest reading of the inputs becomes the history,
+//! and each other plausible one becomes a [`Reading`] of it, whose breaks fail the check too.
+
+use std::path::PathBuf;
+
+use super::job::JobLoader;
+use super::rivals::Rivals;
+use super::save_commits::SaveCommits;
+use super::{rivals, saved_imports};
+use crate::history::{History, LoadedVersion, Premise, Reading};
+use crate::source::arguments::LoadOptions;
+use crate::source::context::LoadContext;
+use crate::source::plan::{Job, Plan};
+
+/// Loads the jobs of one subject, with their readings.
+pub(super) struct ReadingLoader<'a> {
+    context: &'a LoadContext<'a>,
+    options: LoadOptions<'a>,
+    jobs: JobLoader<'a>,
+    save_commits: SaveCommits<'a>,
+}
+
+impl<'a> ReadingLoader<'a> {
+    pub(super) fn new(
+        context: &'a LoadContext<'a>,
+        options: LoadOptions<'a>,
+        plan: &'a Plan,
+    ) -> Self {
+        Self {
+            context,
+            options,
+            jobs: JobLoader::new(context, options),
+            save_commits: SaveCommits::new(plan),
+        }
+    }
+
+    pub(super) fn load(&self, job: &Job) -> History {
+        let mut history = self.load_with_saved_imports(job, &[]);
+        let doubts = match rivals::find(self.context, &self.save_commits, job, &history) {
+            Ok(doubts) => doubts,
+            Err(error) => {
+                history.notes.diagnostics.push(error);
+                return history;
+            }
+        };
+
+        let mut readings = Vec::new();
+        for Rivals { files, help } in doubts.rivals {
+            let other = self.load_with_saved_imports(job, &files);
+            // If the branch adds a type to the rival and uses it, the nearest file cannot be the imported one.
+            if compiles(&other) && !compiles(&history) {
+                history = other;
+                continue;
+            }
+            readings.push(Reading {
+                premise: Premise::RivalImport { help },
+                history: other,
+            });
+        }
+        history.readings = readings;
+        history.notes.violations.extend(doubts.violations);
+        if let Some(unedited) = &job.with_unedited_baseline {
+            history.readings.push(Reading {
+                history: self.jobs.load(unedited),
+                premise: Premise::UneditedBaseline,
+            });
+        }
+        history
+    }
+
+    fn load_with_saved_imports(&self, job: &Job, rivals: &[PathBuf]) -> History {
+        let load = |job: &Job, preferred: Vec<PathBuf>| {
+            self.load_preferring(job, [&preferred, rivals].concat())
+        };
+        let mut history = load(job, Vec::new());
+        if let Err(error) =
+            saved_imports::restore(self.context, &self.save_commits, job, &mut history, load)
+        {
+            history.notes.diagnostics.push(error);
+        }
+        history
+    }
+
+    fn load_preferring(&self, job: &Job, preferred: Vec<PathBuf>) -> History {
+        if preferred.is_empty() {
+            return self.jobs.load(job);
+        }
+        let context = self.context.preferring(preferred);
+        JobLoader::new(&context, self.options).load(job)
+    }
+}
+
+fn compiles(history: &History) -> bool {
+    history.versions.last().is_some_and(LoadedVersion::is_valid)
+}

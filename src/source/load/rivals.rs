@@ -1,0 +1,410 @@
+//! Holds the guesses of the resolvers against the changes.
+//!
+//! If `import "fare/price.proto"` matches both a sample and the file that the build uses, the resolver may take
+//! the sample. That costs nothing while neither changes. If the other one, its *rival*, has changed, it is compared
+//! too. If it was deleted, the file that was taken may only be a stale copy, and the check is undecided.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::save_commits::{SaveCommits, Saved};
+use crate::history::History;
+use crate::lang::{Choice, Import, Language, Resolution, is_schema};
+use crate::model::rules::not_compared;
+use crate::model::{
+    Cause, FileViolation, OldNew, Origin, Result, is_for_tests, operand, with_slashes,
+};
+use crate::source::context::LoadContext;
+use crate::source::plan::Job;
+use crate::vfs::{FileChange, TrackedPath, TreeDiff, TreePath, relative_to_here, shell_quote};
+
+/// The number of directories whose rivals are compared. Each costs as much as the check itself.
+const MAX_READINGS: usize = 8;
+
+/// The changed rivals in one directory, with which the check is repeated.
+pub(super) struct Rivals {
+    /// The locations of the files, in either version.
+    pub(super) files: Vec<PathBuf>,
+    /// Says which import is in doubt, and how to settle it.
+    pub(super) help: String,
+}
+
+#[derive(Default)]
+pub(super) struct Doubts {
+    pub(super) rivals: Vec<Rivals>,
+    pub(super) violations: Vec<FileViolation>,
+}
+
+/// Examines the imports of the proposed version in `history`.
+pub(super) fn find(
+    context: &LoadContext<'_>,
+    save_commits: &SaveCommits<'_>,
+    job: &Job,
+    history: &History,
+) -> Result<Doubts> {
+    // If a wrong guess keeps the proposed version from loading, the baseline has made the same one.
+    let mut last_two = history.versions.iter().rev().take(2);
+    let ([.., baseline, _], Some(proposed), Some(loaded)) = (
+        &job.versions[..],
+        job.proposed(),
+        last_two.find(|loaded| loaded.content.is_ok()),
+    ) else {
+        return Ok(Doubts::default());
+    };
+    let Some(place) = proposed.source.place() else {
+        return Ok(Doubts::default());
+    };
+    let known_diff = proposed.changes.as_ref().map(|changes| &changes.diff);
+    if known_diff.is_some_and(|diff| {
+        !diff
+            .files
+            .all()
+            .any(|(file, change)| is_schema(file) && change != FileChange::Added)
+    }) {
+        return Ok(Doubts::default());
+    }
+
+    let mut resolutions = loaded.resolutions();
+    resolutions.retain(|resolution| !matches!(resolution.choice, Choice::Certain));
+    let project = match resolutions.is_empty() {
+        true => None,
+        false => place.tree.track(&place.path)?,
+    };
+    let Some(project) = project else {
+        return Ok(Doubts::default());
+    };
+
+    let commit = baseline
+        .source
+        .place()
+        .map(|old| TreeDiff::of_repository(&OldNew { old, new: place }.map(Clone::clone)));
+    let commit = commit.filter(|_| {
+        baseline.version.origin.is_in_git()
+            && !baseline
+                .source
+                .place()
+                .is_some_and(|old| old.tree.is_disk_or_index())
+    });
+    let diff = match known_diff.cloned().or(commit.transpose()?.flatten()) {
+        Some(diff) => diff,
+        // Without the start of the branch, at least the uncommitted changes are known.
+        None => match project
+            .branch_start_if_known()?
+            .or(project.repository.snapshot("HEAD").ok())
+        {
+            Some(start) => project.diff_since(&start)?,
+            None => return Ok(Doubts::default()),
+        },
+    };
+    let search = RivalSearch {
+        context,
+        save_commits,
+        job,
+        project,
+        diff,
+        since_saved: OnceCell::new(),
+    };
+    search.run(&resolutions)
+}
+
+/// All paths are relative to the repository.
+struct RivalSearch<'a> {
+    context: &'a LoadContext<'a>,
+    save_commits: &'a SaveCommits<'a>,
+    job: &'a Job,
+    project: TrackedPath,
+    /// The changes since the baseline if that is a commit, and otherwise those of the branch.
+    diff: TreeDiff,
+    /// The changes since the baseline was saved, if it is a saved version.
+    since_saved: OnceCell<Option<TreeDiff>>,
+}
+
+/// A [`Resolution`] with paths that are relative to the repository.
+struct Guess<'r> {
+    import: &'r Import,
+    importer: PathBuf,
+    taken: PathBuf,
+    /// `None` if the file was found around the importer, which no other match can beat.
+    matches: Option<Vec<PathBuf>>,
+}
+
+impl Guess<'_> {
+    fn candidates(&self) -> impl Iterator<Item = &PathBuf> {
+        [&self.taken]
+            .into_iter()
+            .chain(self.matches.iter().flatten())
+    }
+}
+
+impl RivalSearch<'_> {
+    fn run(&self, resolutions: &[Resolution]) -> Result<Doubts> {
+        let deleted = self
+            .diff
+            .files
+            .all()
+            .filter(|&(file, change)| change == FileChange::Deleted && is_schema(file));
+        let deleted = deleted
+            .map(|(file, _)| (file, self.type_names(&self.diff.roots.old, file)))
+            .collect_vec();
+
+        let mut doubts = Doubts::default();
+        let mut by_directory: BTreeMap<PathBuf, Rivals> = BTreeMap::new();
+        let mut reported = HashSet::default();
+        for guess in resolutions
+            .iter()
+            .filter_map(|resolution| self.guess(resolution))
+        {
+            let mut meant = deleted
+                .iter()
+                .filter(|(file, types)| self.may_have_meant(&guess, file, types));
+            let meant = meant.next().map(|(file, _)| *file);
+            let mut candidates = guess.candidates();
+            let has_moved = candidates.any(|file| self.has_gained(file, &guess));
+            if let Some(file) = meant
+                && !has_moved
+                && reported.insert(file)
+            {
+                doubts.violations.push(self.deleted_import(&guess, file));
+            }
+
+            for rival in guess.matches.iter().flatten() {
+                if self.has_changed(&guess, rival, meant.is_some())?
+                    && self.is_live(&guess, &self.diff.roots.new, rival)
+                {
+                    let directory = guess.import.directory_for(rival).unwrap_or(rival);
+                    let rivals =
+                        by_directory
+                            .entry(directory.to_owned())
+                            .or_insert_with(|| Rivals {
+                                files: Vec::new(),
+                                help: self.help_to_select(&guess, &guess.taken),
+                            });
+                    let files = [rival.as_path()].into_iter().chain(meant);
+                    rivals.files.extend(files.map(|file| self.location(file)));
+                }
+            }
+        }
+
+        doubts.rivals = by_directory.into_values().collect();
+        if let Some(Rivals { files, help }) = doubts
+            .rivals
+            .drain(MAX_READINGS.min(doubts.rivals.len())..)
+            .next()
+        {
+            let file = shown(&files[0]);
+            let message = format!(
+                "`{file}` may be imported, but too many files that match an import have changed"
+            );
+            doubts.violations.push(not_compared::change(
+                Cause::AmbiguousImport,
+                file.path(),
+                message,
+                help,
+            ));
+        }
+        Ok(doubts)
+    }
+
+    fn guess<'r>(&self, resolution: &'r Resolution) -> Option<Guess<'r>> {
+        let from_top = |file: &PathBuf| {
+            file.strip_prefix(self.project.repository.directory())
+                .ok()
+                .map(Path::to_owned)
+        };
+        let matches = match &resolution.choice {
+            Choice::Guessed(matches) => Some(matches.iter().filter_map(from_top).collect()),
+            Choice::Certain | Choice::Enclosing => None,
+        };
+        Some(Guess {
+            import: &resolution.import,
+            importer: from_top(&resolution.importer)?,
+            taken: from_top(resolution.file.as_ref()?)?,
+            matches,
+        })
+    }
+
+    /// Whether the import may have meant a `deleted` file, which declared the `types`.
+    fn may_have_meant(&self, guess: &Guess<'_>, deleted: &Path, types: &BTreeSet<String>) -> bool {
+        let Some(directory) = guess.import.directory_for(deleted) else {
+            return false;
+        };
+        let is_match = match (guess.import, &guess.matches) {
+            (Import::Type(name), _) => types.contains(&**name),
+            (Import::Path(_), Some(_)) => true,
+            (Import::Path(_), None) => {
+                let taken = guess.import.directory_for(&guess.taken);
+                guess.importer.starts_with(directory)
+                    && taken.is_some_and(|taken| directory.starts_with(taken))
+            }
+        };
+        // Two services can each have a `common.proto`, and neither stands in for the other.
+        let mut remaining = guess.candidates();
+        is_match
+            && remaining.any(|file| {
+                !self
+                    .type_names(&self.diff.roots.new, file)
+                    .is_disjoint(types)
+            })
+            && self.is_live(guess, &self.diff.roots.old, deleted)
+    }
+
+    /// Whether the change has put what the import asks for into `file`.
+    fn has_gained(&self, file: &Path, guess: &Guess<'_>) -> bool {
+        let OldNew { old, new } = &self.diff.roots;
+        let had_it = || match guess.import {
+            Import::Path(_) => old.join(file).exists() == Ok(true),
+            Import::Type(name) => self.type_names(old, file).contains(&**name),
+        };
+        self.diff.files.contains(file) && !had_it() && self.is_live(guess, new, file)
+    }
+
+    /// Whether comparing `rival` can find something that comparing the taken file does not. A new file has no
+    /// version to compare with, unless it `replaces_deleted`.
+    fn has_changed(&self, guess: &Guess<'_>, rival: &Path, replaces_deleted: bool) -> Result<bool> {
+        let differs_from_taken =
+            |root: &TreePath| root.join(&guess.taken).differs_from(&root.join(rival));
+        let is_edited = |diff: &TreeDiff| {
+            let existed = replaces_deleted || diff.roots.old.join(rival).exists() == Ok(true);
+            diff.files.contains(rival) && existed && diff.differs(rival)
+        };
+        let OldNew { old, new } = &self.diff.roots;
+        if rival == guess.taken || rival == guess.importer {
+            return Ok(false);
+        }
+        if is_edited(&self.diff) {
+            return Ok(differs_from_taken(new) || differs_from_taken(old));
+        }
+
+        // The change can be older than the branch. The baseline's own copy is no reason to ask git.
+        if self.job.saved_versions().is_empty() || self.is_saved(rival) || !differs_from_taken(new)
+        {
+            return Ok(false);
+        }
+        Ok(self.since_saved()?.is_some_and(is_edited))
+    }
+
+    fn since_saved(&self) -> Result<Option<&TreeDiff>> {
+        if let Some(diff) = self.since_saved.get() {
+            return Ok(diff.as_ref());
+        }
+        let baseline = self.job.saved_versions().pop();
+        let path =
+            baseline.and_then(|saved| self.project.repository.path_from_top(&saved.location));
+        let saved = path.map(|path| {
+            self.save_commits.find(&TrackedPath {
+                path,
+                ..self.project.clone()
+            })
+        });
+        let diff = match saved.transpose()? {
+            Some(Saved::In(commit)) => Some(self.project.diff_since(&commit)?),
+            _ => None,
+        };
+        Ok(self.since_saved.get_or_init(|| diff).as_ref())
+    }
+
+    /// Whether a build could use `file` of the repository at `top`, as far as we can tell.
+    fn is_live(&self, guess: &Guess<'_>, top: &TreePath, file: &Path) -> bool {
+        let language = Language::of(file).unwrap_or(Language::Avro);
+        let exclusions = self.context.exclusions();
+        let is_excluded = exclusions.excludes_file(file, Path::new(""))
+            || exclusions.excludes_namespace(&language.scan_namespace(file, &self.read(top, file)));
+        let is_fixture = is_for_tests(file) && !is_for_tests(&guess.importer);
+        !is_excluded && !is_fixture && !self.is_saved(file) && !self.is_in_export(guess, top, file)
+    }
+
+    fn is_saved(&self, file: &Path) -> bool {
+        let location = self.location(file);
+        let mut versions = self.job.saved_versions().into_iter();
+        self.job.saved_copies.contains_key(&with_slashes(file))
+            || versions.any(|saved| location.starts_with(saved.location))
+    }
+
+    /// Whether `file` was copied together with the importer, as `buf export` does, and so serves that copy.
+    fn is_in_export(&self, guess: &Guess<'_>, top: &TreePath, file: &Path) -> bool {
+        let apart = file
+            .ancestors()
+            .skip(1)
+            .take_while(|directory| !guess.importer.starts_with(directory));
+        let (Some(directory), Ok(index)) = (apart.last(), top.tree.index(&top.path)) else {
+            return false;
+        };
+        let name = guess
+            .importer
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy();
+        let types = self.type_names(&self.diff.roots.new, &guess.importer);
+        let mut namesakes = index
+            .files
+            .matches(&name)
+            .map(Path::new)
+            .filter(|other| other.starts_with(directory));
+        namesakes.any(|other| other != file && !self.type_names(top, other).is_disjoint(&types))
+    }
+
+    fn deleted_import(&self, guess: &Guess<'_>, deleted: &Path) -> FileViolation {
+        let [file, importer] = [deleted, &guess.importer].map(|file| shown(&self.location(file)));
+        let message = format!(
+            "`{file}` was deleted, but `{importer}` still uses `{}`",
+            guess.import
+        );
+        let mut violation = not_compared::change(
+            Cause::DeletedImport,
+            file.path(),
+            message,
+            "restore the file",
+        );
+        let mut remaining = guess.candidates();
+        if let Some(copy) = remaining.find(|file| self.is_live(guess, &self.diff.roots.new, file)) {
+            violation
+                .node
+                .description
+                .help
+                .extend([self.help_to_select(guess, copy)]);
+        }
+        violation.in_file(&importer)
+    }
+
+    fn help_to_select(&self, guess: &Guess<'_>, file: &Path) -> String {
+        let directory = guess.import.directory_for(file).unwrap_or(Path::new(""));
+        let directory = Path::new(".").join(relative_to_here(&self.location(directory)));
+        let directory = with_slashes(
+            directory
+                .strip_prefix(".")
+                .ok()
+                .filter(|path| !path.as_os_str().is_empty())
+                .unwrap_or(Path::new(".")),
+        );
+        format!(
+            "if `{}` means `{}`, pass `-I {}`",
+            guess.import,
+            shown(&self.location(file)),
+            shell_quote(&operand(&directory))
+        )
+    }
+
+    fn type_names(&self, top: &TreePath, file: &Path) -> BTreeSet<String> {
+        let language = Language::of(file).unwrap_or(Language::Avro);
+        BTreeSet::from_iter(language.scan_movable_names(file, &self.read(top, file)))
+    }
+
+    /// An unreadable file declares nothing. If it is imported, loading reports it.
+    fn read(&self, top: &TreePath, file: &Path) -> Vec<u8> {
+        top.join(file)
+            .read(self.context.inputs.max_size)
+            .unwrap_or_default()
+    }
+
+    fn location(&self, file: &Path) -> PathBuf {
+        self.project.repository.directory().join(file)
+    }
+}
+
+fn shown(location: &Path) -> Origin {
+    Origin::from(&*relative_to_here(location))
+}

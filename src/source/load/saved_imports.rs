@@ -1,0 +1,378 @@
+//! Gives a saved version the imports that it had when it was saved.
+//!
+//! If `history/v1.proto` was saved without `units/heat.proto`, it would import today's file. Both versions would
+//! then read the same text, and no comparison could find a break in it. Git still has the old text, so such a
+//! version is loaded again, as an [overlay](crate::vfs::FileTree::with_overlay) on the commit that saved it.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::save_commits::{SaveCommits, Saved};
+use crate::history::{History, LoadedVersion};
+use crate::lang::{Choice, Import, Language, Resolution};
+use crate::model::rules::not_compared;
+use crate::model::{Cause, FileViolation, Origin, Result, is_test_or_third_party, with_slashes};
+use crate::source::context::LoadContext;
+use crate::source::plan::{Job, SavedVersion, VersionSource};
+use crate::vfs::{Snapshot, TrackedPath, absolute_path, relative_to_here};
+use crate::wording;
+
+/// Where a version from outside the repository goes in an overlay. Git has no such path.
+const OUTSIDE: &str = ".git-outside";
+
+/// A saved version that lacks some of its imports.
+struct Borrower<'j> {
+    saved: SavedVersion<'j>,
+    /// The imports that lead out of the version, or nowhere, when it is loaded as it stands.
+    borrowed: Vec<Resolution>,
+    /// The commits to take them from, best first. The next one is tried if the version does not compile.
+    commits: Vec<Snapshot>,
+}
+
+/// Replaces `history`, which is `job` as it stands, if a saved version has read an import that changed since.
+/// `load` loads a job with the given files preferred in guesses.
+pub(super) fn restore(
+    context: &LoadContext<'_>,
+    save_commits: &SaveCommits<'_>,
+    job: &Job,
+    history: &mut History,
+    load: impl Fn(&Job, Vec<PathBuf>) -> History,
+) -> Result<()> {
+    let mut borrowers = Vec::new();
+    let mut gaps = Vec::new();
+    for saved in job.saved_versions() {
+        let borrowed = borrowed_by(&saved, history);
+        if borrowed.is_empty() {
+            continue;
+        }
+        let mut borrower = Borrower {
+            saved,
+            borrowed,
+            commits: Vec::new(),
+        };
+        gaps.extend(borrower.find_commits(context, save_commits, job)?);
+        borrowers.push(borrower);
+    }
+
+    borrowers.retain(|borrower| !borrower.commits.is_empty());
+    // An export's own copy of a sibling module comes before the file in the repository.
+    let outside = borrowers
+        .first()
+        .map(|borrower| borrower.commits[0].repository.directory().join(OUTSIDE));
+    let preferred = outside
+        .into_iter()
+        .chain(files_of_proposed(history, &borrowers))
+        .collect_vec();
+    while !borrowers.is_empty() {
+        let mut restored = load(
+            &with_overlays(context, job, &borrowers, &preferred)?,
+            preferred.clone(),
+        );
+        let mut has_failed = false;
+        for borrower in &mut borrowers {
+            if borrower.compiles_worse(&restored, history) {
+                borrower.commits.remove(0);
+                has_failed = true;
+            }
+        }
+        if !has_failed {
+            for borrower in &borrowers {
+                borrower.describe(&mut restored);
+            }
+            *history = restored;
+            break;
+        }
+        borrowers.retain(|borrower| !borrower.commits.is_empty());
+    }
+    history.notes.violations.extend(gaps);
+    Ok(())
+}
+
+fn loaded<'h>(saved: &SavedVersion<'_>, history: &'h History) -> Option<&'h LoadedVersion> {
+    let mut versions = history.versions.iter();
+    versions.find(|loaded| loaded.version == saved.planned.version)
+}
+
+/// Returns the imports of a version that lead out of it, and those of the files that they lead to.
+fn borrowed_by(saved: &SavedVersion<'_>, history: &History) -> Vec<Resolution> {
+    let is_own = |file: &Path| file.starts_with(&saved.location);
+    let mut resolutions = loaded(saved, history)
+        .map(LoadedVersion::resolutions)
+        .unwrap_or_default();
+    resolutions.retain(|resolution| !resolution.file.as_deref().is_some_and(is_own));
+
+    // A comparison of directories also resolves the imports of files that only the other version uses.
+    if !resolutions
+        .iter()
+        .any(|resolution| is_own(&resolution.importer))
+    {
+        resolutions.clear();
+    }
+    resolutions
+}
+
+/// Returns the files that the last version has for the borrowed imports. From `versions/v1.proto`, a backup can be
+/// nearer than the file that the sources in `proto/` have always used.
+fn files_of_proposed(history: &History, borrowers: &[Borrower<'_>]) -> Vec<PathBuf> {
+    let borrowed = borrowers.iter().flat_map(|borrower| &borrower.borrowed);
+    let imports: HashSet<_> = borrowed.map(|resolution| &resolution.import).collect();
+    if imports.is_empty() {
+        return Vec::new();
+    }
+    let last = history.versions.last();
+    let resolutions = last.into_iter().flat_map(LoadedVersion::resolutions);
+    let shared = resolutions.filter(|resolution| imports.contains(&resolution.import));
+    shared
+        .filter_map(|resolution| resolution.file)
+        .unique()
+        .collect()
+}
+
+fn with_overlays(
+    context: &LoadContext<'_>,
+    job: &Job,
+    borrowers: &[Borrower<'_>],
+    imported: &[PathBuf],
+) -> Result<Job> {
+    let mut job = job.clone();
+    for Borrower { saved, commits, .. } in borrowers {
+        let commit = &commits[0];
+        let inside = commit.repository.path_from_top(&saved.location);
+        let files = saved.files.clone();
+        let top = inside.clone().unwrap_or_else(|| OUTSIDE.into());
+        let in_overlay = |location: &Path| match location.strip_prefix(&saved.location) {
+            Ok(rest) => Some(top.iter().chain(rest).collect()),
+            Err(_) => commit.repository.path_from_top(location),
+        };
+        let tree = context.workspace().snapshot(commit);
+        let tree = match inside {
+            Some(_) => tree.with_overlay(top.clone(), files)?,
+            None => {
+                tree.with_partly_listed_overlay(top.clone(), files, &saved.counterparts(imported))?
+            }
+        };
+
+        let planned = &mut job.versions[saved.index];
+        if let VersionSource::File(place) | VersionSource::Directory(place) = &mut planned.source {
+            let root = planned.root.take().and_then(|mut root| {
+                root.path = in_overlay(&place.tree.location(&root.path))?;
+                Some(root)
+            });
+            planned.root = root;
+            *place = tree.at(in_overlay(&place.location()).unwrap_or_default());
+        }
+    }
+    Ok(job)
+}
+
+impl Borrower<'_> {
+    /// Sets the commits, unless today's imports are as good. Returns a violation if git cannot tell.
+    fn find_commits(
+        &mut self,
+        context: &LoadContext<'_>,
+        save_commits: &SaveCommits<'_>,
+        job: &Job,
+    ) -> Result<Option<FileViolation>> {
+        let last = job.versions.last().and_then(|last| last.source.place());
+        let project = last
+            .map(|place| place.tree.track(&place.path))
+            .transpose()?;
+        let Some(project) = project
+            .flatten()
+            .filter(|project| project.tree.is_disk_or_index())
+        else {
+            return Ok(self.without_repository(context, job));
+        };
+
+        // A library outside the repository, or one that git ignores, has no history and serves both sides.
+        let files = project.index()?.files;
+        let repository = &project.repository;
+        let is_tracked = |file: &Path| {
+            let path = repository.path_from_top(file);
+            path.is_some_and(|path| files.contains(&with_slashes(&path)))
+        };
+        let inside = repository.path_from_top(&self.saved.location);
+        self.borrowed
+            .retain(|resolution| resolution.file.as_deref().is_none_or(is_tracked));
+        if self.borrowed.is_empty() {
+            return Ok(None);
+        }
+
+        let saved = match inside {
+            Some(path) => save_commits.find(&TrackedPath {
+                path,
+                ..project.clone()
+            })?,
+            None => Saved::OnBranch,
+        };
+        match saved {
+            Saved::In(commit) => self.commits.push(commit),
+            // The version that is being added uses today's files.
+            Saved::OnBranch if self.saved.index + 1 == job.versions.len() => return Ok(None),
+            Saved::OnBranch => {}
+            Saved::Unknown(incomplete) => {
+                let cause = "this shallow clone cannot show how they were then";
+                return Ok(self.gap(context, cause, incomplete.help(), |_| true));
+            }
+        }
+        self.commits.extend(project.branch_start_if_known()?);
+        self.commits.dedup();
+        if let Some(commit) = self.commits.first()
+            && !self.may_differ(&project.in_snapshot(commit), &project)?
+        {
+            self.commits.clear();
+        }
+        Ok(None)
+    }
+
+    /// Whether the imports may lead to other texts in the `old` state of the repository than `today`.
+    fn may_differ(&self, old: &TrackedPath, today: &TrackedPath) -> Result<bool> {
+        for Resolution {
+            import,
+            file,
+            choice,
+            ..
+        } in &self.borrowed
+        {
+            let path = file
+                .as_ref()
+                .and_then(|file| today.repository.path_from_top(file));
+            let differs = match (path, import, choice) {
+                (_, _, Choice::Guessed(matches)) if matches.len() > 1 => true,
+                (Some(path), ..) => old.top().join(&path).differs_from(&today.top().join(&path)),
+                (None, Import::Path(import), _) => old.index()?.files.find(import, "").is_some(),
+                (None, Import::Type(_), _) => true,
+            };
+            if differs {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Reports a version in a history that shares one of the project's files with the proposed sources. Versions
+    /// can share a file in their own directory on purpose, and two directories are compared as the user names them.
+    fn without_repository(&self, context: &LoadContext<'_>, job: &Job) -> Option<FileViolation> {
+        let history = self
+            .saved
+            .location
+            .parent()
+            .filter(|_| self.saved.is_in_history)?;
+        job.proposed()?;
+        let project = absolute_path(&context.inputs.project_directory)?;
+        let is_live = |file: &Path| file.starts_with(&project) && !file.starts_with(history);
+        let cause = "there is no repository to show how they were then";
+        let help = format!(
+            "move each version in `{}` to a directory of its own, and add these imports there as they were then",
+            Origin::from(&*relative_to_here(history))
+        );
+        self.gap(context, cause, help, is_live)
+    }
+
+    /// Reports the borrowed files that match `filter`, apart from those that the user would not have checked.
+    fn gap(
+        &self,
+        context: &LoadContext<'_>,
+        cause: &str,
+        help: String,
+        filter: impl Fn(&Path) -> bool,
+    ) -> Option<FileViolation> {
+        let is_checked = |file: &Path| {
+            let path = relative_to_here(file);
+            let text = context
+                .workspace()
+                .disk()
+                .read(file, context.inputs.max_size)
+                .unwrap_or_default();
+            let language = Language::of(file).unwrap_or(Language::Avro);
+            let namespace = language.scan_namespace(file, &text);
+            !language.scan_type_names(file, &text).is_empty()
+                && !namespace.starts_with("google.")
+                && !is_test_or_third_party(&with_slashes(&path), &namespace)
+                && !context.exclusions().excludes_file(&path, Path::new(""))
+                && !context.exclusions().excludes_namespace(&namespace)
+        };
+        let mut imports = BTreeSet::new();
+        for Resolution { import, file, .. } in &self.borrowed {
+            if file
+                .as_deref()
+                .is_some_and(|file| filter(file) && is_checked(file))
+            {
+                imports.insert(import.to_string());
+            }
+        }
+        if imports.is_empty() {
+            return None;
+        }
+
+        let version = &self.saved.planned.version;
+        let message = format!(
+            "`{}` was saved without {}, and {cause}",
+            version.origin.path(),
+            wording::list(&imports)
+        );
+        let violation =
+            not_compared::change(Cause::UnsavedImport, version.origin.path(), message, help);
+        Some(violation.against(Some(Arc::clone(version))))
+    }
+
+    /// Whether the version lacks an import or has errors in `restored`, but not with `today`'s files. It then needs
+    /// something that was committed after it.
+    fn compiles_worse(&self, restored: &History, today: &History) -> bool {
+        let (Some(restored), Some(today)) =
+            (loaded(&self.saved, restored), loaded(&self.saved, today))
+        else {
+            return true;
+        };
+        let missing = |version: &LoadedVersion| -> BTreeSet<String> {
+            let resolutions = version.resolutions().into_iter();
+            let missing = resolutions.filter(|resolution| resolution.file.is_none());
+            missing
+                .map(|resolution| resolution.import.to_string())
+                .collect()
+        };
+        (today.is_valid() && !restored.is_valid()) || !missing(restored).is_subset(&missing(today))
+    }
+
+    /// Names the commit in `history`, and keeps the version from passing for that commit in a search of git.
+    fn describe(&self, history: &mut History) {
+        let version = &self.saved.planned.version;
+        let versions = history.versions.iter_mut();
+        for loaded in versions.filter(|loaded| loaded.version == *version) {
+            loaded.tree = Some(self.saved.files.tree.clone());
+        }
+
+        let commit = &self.commits[0];
+        let outside = commit.repository.directory().join(OUTSIDE);
+        let mut imports = borrowed_by(&self.saved, history);
+        imports.extend(
+            loaded(&self.saved, history)
+                .into_iter()
+                .flat_map(LoadedVersion::resolutions)
+                .filter(|resolution| resolution.importer.starts_with(&outside)),
+        );
+        imports.retain(|resolution| {
+            resolution
+                .file
+                .as_ref()
+                .is_some_and(|file| !file.starts_with(&outside))
+        });
+        let imports = BTreeSet::from_iter(
+            imports
+                .iter()
+                .map(|resolution| resolution.import.to_string()),
+        );
+        if !imports.is_empty() {
+            history.notes.diagnostics.note(format!(
+                "`{}` was saved without some imports, so these were read from {}: {}",
+                version.origin.path(),
+                commit.name,
+                wording::list(&imports)
+            ));
+        }
+    }
+}
