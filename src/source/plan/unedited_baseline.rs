@@ -42,9 +42,10 @@ pub(super) fn plan(
         .repository
         .abbreviate(start.commit.as_deref().unwrap_or_default())?;
     // A baseline that is one file also consists of the imports that were saved with it.
-let versions = job.saved_versions().into_iter();
-let mut saved_files = versions.filter_map(|saved| start.repository.path_from_top(&saved.location));
-let mut is_edited = saved_files.any(|path| has_edits(&diff, &path, checked.as_deref()));
+    let versions = job.saved_versions().into_iter();
+    let mut saved_files =
+        versions.filter_map(|saved| start.repository.path_from_top(&saved.location));
+    let mut is_edited = saved_files.any(|path| has_edits(&diff, &path, checked.as_deref()));
     let mut unedited = Vec::new();
     for (baseline, saved) in baselines.iter().zip(&saved) {
         let Some(saved) = saved
