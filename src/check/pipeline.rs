@@ -12,6 +12,7 @@ use super::audit::{Audit, ReportedRejections, accept_command, rejected_clients};
 use super::compare::compare;
 use super::context::CheckContext;
 use super::describe::{Describer, note_on_partial_set};
+use super::found_versions::AllComparisons;
 use super::merge::{ViolationGroup, merge};
 use super::progress::Progress;
 use super::readings::OtherBreaks;
@@ -219,51 +220,20 @@ fn check_latest(
     let request = context.request(context.last());
     let mut diagnostics = validate::of_check(context, &request);
 
-    let (compared, mut evaluation) = compare_and_evaluate(context, &request);
-    let mut ledger = context.history.ledger.clone();
-    let receipts = compared.results.iter().filter_map(|result| result.existing);
-    ledger.append(coverage::of_versions(context, &request, receipts));
-    let mut results = compared.results;
-    results.append(&mut evaluation.rejections);
-    results.append(&mut evaluation.warnings);
-
-    // Add the comparisons with found versions, if there are any, and drop the old breaks from all
-    // comparisons, including those above.
-    let all = found_versions::compare_all(context, &request, results);
+    let Gathered {
+        all,
+        mut evaluation,
+        ledger,
+        reused,
+    } = gather(context, &request, &mut diagnostics);
     let mut results = all.results;
-
-    // Whatever could not be compared is reported, too.
-    if let Some(oldest) = &all.stopped_at {
-        results.push(found_versions::stopped_at(context, oldest));
-    }
-    results.extend(validate::missing_history(context, &results));
-    let missing_input = evaluation.missing_input.as_ref();
-    let uncompared = validate::uncompared(context, &request, missing_input, &mut diagnostics);
-    if evaluation.missing_types.is_empty() {
-        results.extend(uncompared);
-    } else {
-        // A field gets one finding, even if it also switched to its missing type, or an existing version
-        // declares that type.
-        validate::extend_once(&mut results, mem::take(&mut evaluation.missing_types));
-        validate::extend_once(&mut results, uncompared);
-    }
-    results.extend(coverage::report_gaps(
-        &ledger,
-        request.proposed,
-        &diagnostics,
-    ));
-    results.extend(
-        others
-            .violations
-            .drain(..)
-            .map(|violation| ComparisonResult::of_version(request.proposed, violation)),
-    );
+    results.extend(others.take_gaps(request.proposed, &diagnostics));
     let mut findings = findings(context, describer, &request, &results, &mut diagnostics);
     if others.add_to(&mut findings, &mut diagnostics) {
         evaluation.verdict = evaluation.verdict.max(RegistryVerdict::Unknown);
     }
     let rollout = Rollout::from_results(&results);
-    let reused = compared.reused.map(|index| context.version(index));
+    let reused = reused.map(|index| context.version(index));
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
     diagnostics.extend(old_reuse::note(context, &results, &findings));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
@@ -277,21 +247,18 @@ fn check_latest(
         &ledger,
         &diagnostics,
     );
+    let declared = context.declared_names(&findings);
     // A schema that the baseline lacks is not new if it was compared with an earlier commit.
     let is_new = context.history.is_new() && all.comparisons.is_empty();
+    let outcome = Outcome {
+        comparisons: all.comparisons,
+        findings,
+        ledger,
+        diagnostics,
+    };
     CheckResult {
-        declared: context.declared_names(&findings),
-        subject: subject_result(
-            context,
-            Outcome {
-                comparisons: all.comparisons,
-                findings,
-                ledger,
-                diagnostics,
-            },
-            evaluation.verdict,
-            summary,
-        ),
+        declared,
+        subject: subject_result(context, outcome, evaluation.verdict, summary),
         compared_with: context.history.provenance.compared_with.clone(),
         // An inherited reuse of a number is an old break that the engine itself leaves out.
         omits_old_breaks: all.omits_old_breaks || rollout.inherited_reuse.is_some(),
@@ -305,6 +272,61 @@ fn check_latest(
         assumes_pip_246: evaluation.assumes_pip_246,
         rejected_consumer: evaluation.rejected_consumer,
         reused_version: reused.and_then(|version| version.number),
+    }
+}
+
+/// The results of a check, before they become findings.
+struct Gathered {
+    all: AllComparisons,
+    evaluation: Evaluation,
+    ledger: Ledger,
+    /// The index of the registered version that equals the proposed one.
+    reused: Option<usize>,
+}
+
+/// Runs the comparisons of a `request`, and adds a result for whatever could not be compared.
+fn gather(
+    context: &CheckContext<'_>,
+    request: &CheckRequest,
+    diagnostics: &mut Diagnostics,
+) -> Gathered {
+    let (compared, mut evaluation) = compare_and_evaluate(context, request);
+    let mut ledger = context.history.ledger.clone();
+    let receipts = compared.results.iter().filter_map(|result| result.existing);
+    ledger.append(coverage::of_versions(context, request, receipts));
+    let mut results = compared.results;
+    results.append(&mut evaluation.rejections);
+    results.append(&mut evaluation.warnings);
+
+    // Add the comparisons with found versions, if there are any, and drop the old breaks from all
+    // comparisons, including those above.
+    let mut all = found_versions::compare_all(context, request, results);
+    let results = &mut all.results;
+
+    if let Some(oldest) = &all.stopped_at {
+        results.push(found_versions::stopped_at(context, oldest));
+    }
+    results.extend(validate::missing_history(context, results));
+    let missing_input = evaluation.missing_input.as_ref();
+    let uncompared = validate::uncompared(context, request, missing_input, diagnostics);
+    if evaluation.missing_types.is_empty() {
+        results.extend(uncompared);
+    } else {
+        // A field gets one finding, even if it also switched to its missing type, or an existing version
+        // declares that type.
+        validate::extend_once(results, mem::take(&mut evaluation.missing_types));
+        validate::extend_once(results, uncompared);
+    }
+    results.extend(coverage::report_gaps(
+        &ledger,
+        request.proposed,
+        diagnostics,
+    ));
+    Gathered {
+        all,
+        evaluation,
+        ledger,
+        reused: compared.reused,
     }
 }
 
@@ -350,17 +372,7 @@ fn check_every_version(
     progress: &Progress,
 ) -> AuditResult {
     let has_schema = !context.history.has_no_schema();
-    // Versions without files would all be compatible with each other.
-    let is_excluded = validate::all_excluded(context).is_some();
-    let (audit, mut verdict) = if is_excluded {
-        (Audit::default(), RegistryVerdict::Unknown)
-    } else {
-        (Audit::new(context, progress), RegistryVerdict::Accepted)
-    };
-    let mut diagnostics = validate::of_audit(context);
-    if audit.matrix.is_none() && !is_excluded {
-        diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
-    }
+    let (audit, mut verdict, mut diagnostics) = compare_every_version(context, progress);
 
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
@@ -377,11 +389,8 @@ fn check_every_version(
         verdict = verdict.max(evaluation.verdict);
         diagnostics.extend(evaluation.diagnostics);
 
-        let gaps = coverage::of_versions(
-            context,
-            &request,
-            audit.compared_by_version[proposed].iter().copied(),
-        );
+        let receipts = audit.compared_by_version[proposed].iter().copied();
+        let gaps = coverage::of_versions(context, &request, receipts);
         let mut results = compared.results;
         results.extend(reported.only_new(evaluation.rejections));
         if proposed == context.last() {
@@ -404,24 +413,41 @@ fn check_every_version(
     let diagnostics = validate::enforce_denied_rules(diagnostics, context);
     let summary = summary::if_registry_accepts_all(context);
     let sources = &context.subject.inputs.against;
+    let outcome = Outcome {
+        comparisons: audit.comparisons,
+        findings: all_findings,
+        ledger,
+        diagnostics,
+    };
     AuditResult {
-        accept_command: accept_command(context, &all_findings),
-        subject: subject_result(
-            context,
-            Outcome {
-                comparisons: audit.comparisons,
-                findings: all_findings,
-                ledger,
-                diagnostics,
-            },
-            verdict,
-            summary,
-        ),
+        accept_command: accept_command(context, &outcome.findings),
+        subject: subject_result(context, outcome, verdict, summary),
         sources: sources.iter().map(ToString::to_string).collect(),
         versions: context.options.versions.clone(),
         matrix: if has_schema { audit.matrix } else { None },
         rejected_clients,
     }
+}
+
+/// Runs the comparisons of an audit. Also returns the verdict and the diagnostics that it starts with.
+fn compare_every_version(
+    context: &CheckContext<'_>,
+    progress: &Progress,
+) -> (Audit, RegistryVerdict, Diagnostics) {
+    // Versions without files would all be compatible with each other.
+    if validate::all_excluded(context).is_some() {
+        return (
+            Audit::default(),
+            RegistryVerdict::Unknown,
+            validate::of_audit(context),
+        );
+    }
+    let audit = Audit::new(context, progress);
+    let mut diagnostics = validate::of_audit(context);
+    if audit.matrix.is_none() {
+        diagnostics.note("history is too large for a compatibility matrix: pass fewer versions");
+    }
+    (audit, RegistryVerdict::Accepted, diagnostics)
 }
 
 /// Merges and describes the violations of one proposed version, up to [`MAX_FINDINGS`].

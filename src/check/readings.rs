@@ -2,7 +2,8 @@
 
 use foldhash::HashSet;
 
-use crate::history::{Premise, Reading};
+use crate::history::{LoadedVersion, Premise, Reading};
+use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
     Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError, Level,
@@ -14,41 +15,59 @@ use crate::model::{
 pub struct OtherBreaks {
     /// Each with the notes of its reading, which say what it was compared with.
     findings: Vec<(Finding, Vec<String>)>,
-    /// The readings in which the proposed version does not compile, although the baseline does.
-    pub violations: Vec<FileViolation>,
+    /// The readings that an error kept from being compared.
+    violations: Vec<FileViolation>,
 }
 
 impl OtherBreaks {
     /// Takes the errors from the `result` of checking a `reading`. A warning is not worth the doubt.
     pub fn add(&mut self, reading: &Reading, result: SubjectResult) {
-        // The baseline was built, so a rival with which it does not compile is not the imported file.
-        let baseline = reading.history.full_versions().iter().rev().nth(1);
         let is_invalid = |finding: &Finding| finding.cause == Some(Cause::InvalidBaseline);
-        let help = match &reading.premise {
-            Premise::RivalImport { .. } if baseline.is_some_and(|old| old.content.is_err()) => {
-                return;
-            }
-            Premise::RivalImport { help } => Some(help),
-            Premise::UneditedBaseline => None,
-        };
-
-        let has_invalid_baseline =
-            result.findings.iter().any(is_invalid) || baseline.is_some_and(|old| !old.is_valid());
         let mut errors = result.diagnostics.errors();
-        if let Some(help) = help
-            && !has_invalid_baseline
-            && let Some(error) = errors.find(|error| error.kind == ErrorKind::InvalidSchema)
-        {
-            self.violations.push(does_not_compile(error, help));
-        }
+        // Other errors are about the reading itself. For example, a root can be newer than the unedited baseline.
+        let error = errors
+            .find(|error| matches!(error.kind, ErrorKind::InvalidSchema | ErrorKind::TooLarge));
+        let mut findings = result.findings;
+        findings.retain(|finding| finding.level == Level::Error);
 
-        for mut finding in result.findings {
-            if finding.level == Level::Error && !is_invalid(&finding) {
-                finding.description.help.extend(help.cloned());
-                self.findings
-                    .push((finding, reading.history.notes.diagnostics.notes().collect()));
+        match &reading.premise {
+            Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
+            Premise::RivalImport { help } => {
+                // The baseline was built, so a rival with which it does not compile is not the imported file.
+                let baseline = reading.history.full_versions().iter().rev().nth(1);
+                let is_too_large = error.is_some_and(|error| error.kind == ErrorKind::TooLarge);
+                if baseline.is_some_and(|old| old.content.is_err()) && !is_too_large {
+                    return;
+                }
+                let has_valid_baseline = baseline.is_none_or(LoadedVersion::is_valid)
+                    && !findings.iter().any(is_invalid);
+                if has_valid_baseline || is_too_large {
+                    self.violations
+                        .extend(error.map(|error| unusable_rival(error, help)));
+                }
+                findings.retain(|finding| !is_invalid(finding));
+                for finding in &mut findings {
+                    finding.description.help.extend([help.clone()]);
+                }
             }
         }
+        let notes: Vec<_> = reading.history.notes.diagnostics.notes().collect();
+        self.findings
+            .extend(findings.into_iter().map(|finding| (finding, notes.clone())));
+    }
+
+    /// Returns a result for each reading that could not be compared. After an input error, they would only repeat it.
+    pub fn take_gaps(
+        &mut self,
+        proposed: usize,
+        diagnostics: &Diagnostics,
+    ) -> Vec<ComparisonResult> {
+        let gaps = self
+            .violations
+            .drain(..)
+            .filter(|_| !diagnostics.has_errors());
+        gaps.map(|gap| ComparisonResult::of_version(proposed, gap))
+            .collect()
     }
 
     /// Inserts the breaks that `findings` lacks after its errors. Returns whether one of them fails the check.
@@ -73,21 +92,25 @@ impl OtherBreaks {
     }
 }
 
-fn does_not_compile(error: &InputError, help: &str) -> FileViolation {
-    let file = error
-        .location
-        .as_ref()
-        .map_or(&error.input, |location| &location.file);
+fn unusable_rival(error: &InputError, help: &str) -> FileViolation {
+    let file = error.file();
     let message = format!(
         "an import matches several files, and with one that changed, `{file}` has errors: {}",
         error.message
     );
-    let mut violation = not_compared::change(
-        Cause::AmbiguousImport,
-        file.path(),
-        message,
-        "restore the type",
-    );
+    let repair = "correct the file that changed";
+    let mut violation = not_compared::change(Cause::AmbiguousImport, file.path(), message, repair);
     violation.node.description.help.extend([help.to_owned()]);
     violation.located(error.location.clone())
+}
+
+fn unusable_baseline(error: &InputError) -> FileViolation {
+    let file = error.file();
+    let message = format!(
+        "this branch changes both the schemas and their saved baseline, but `{file}` has errors: {}",
+        error.message
+    );
+    let help = "review the changes by hand, and accept this";
+    not_compared::change(Cause::InvalidBaseline, file.path(), message, help)
+        .located(error.location.clone())
 }

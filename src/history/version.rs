@@ -340,12 +340,7 @@ impl LoadedVersion {
         for set in self.schemas().into_iter().flat_map(Schemas::contents) {
             origins.extend(set.file_origins());
         }
-        for error in self.errors() {
-            origins.push(match &error.location {
-                Some(location) => &location.file,
-                None => &error.input,
-            });
-        }
+        origins.extend(self.errors().iter().map(InputError::file));
 
         let mut paths = Vec::new();
         for origin in origins {

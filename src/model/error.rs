@@ -70,6 +70,13 @@ pub struct InputError {
 }
 
 impl InputError {
+    /// Returns the file that has the error, which can be an import of the input.
+    pub(crate) fn file(&self) -> &Origin {
+        self.location
+            .as_ref()
+            .map_or(&self.input, |location| &location.file)
+    }
+
     /// Creates an error with no help text or location. Very long messages are truncated.
     pub(crate) fn new(kind: ErrorKind, input: &Origin, message: impl Into<String>) -> Self {
         Self {

@@ -1,7 +1,8 @@
 //! Keeps account of what a check must compare, so that skipping something cannot end in a pass.
 //!
 //! One stage records an obligation, and a later one settles it. The planner requires each changed file, which
-//! loading settles by reading it. The strategy requires versions, which the engines settle with their results.
+//! loading settles by reading it. The strategy requires versions, which the engines settle with their results,
+//! or on a topic, the broker's algorithm.
 //! An obligation is also settled if the user excluded it, or if an undecided finding gives the
 //! [cause](super::Cause) for which it was skipped.
 //!

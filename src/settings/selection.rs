@@ -130,16 +130,21 @@ impl Selection {
     pub fn outside_subjects(&self) -> Result<Subject, String> {
         let mut against = self.command_line.against.clone();
         against.retain(|source| source.bare_revision().is_some());
+        let without_clients = |layer: &Settings| Settings {
+            operation: None,
+            checker: None,
+            auto_update: None,
+            ..layer.clone()
+        };
         let layers = SubjectLayers {
-            command_line: &self.command_line,
+            command_line: &without_clients(&self.command_line),
             subject: &Settings::default(),
-            top_level: &self.top_level,
+            top_level: &without_clients(&self.top_level),
             template: &self.template,
             against: &against,
         };
         let mut subject = layers.combine(None)?;
         subject.roots.clear();
-        subject.broker = None;
         subject.inputs.saved_releases = self.top_level.saved_releases();
         subject.inputs.invocation.covers_branch = true;
         subject.inputs.invocation.is_outside_subjects = true;

@@ -9,9 +9,7 @@ use std::path::{Component, Path, PathBuf};
 
 use super::disk;
 use super::git::Repositories;
-use super::paths::{
-    FileFilter, MAX_SYMLINKS, is_in_git_directory, relative_to_here, repository_top,
-};
+use super::paths::{FileFilter, MAX_SYMLINKS, is_in_git_directory, origin_of, repository_top};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 impl Repositories {
@@ -32,9 +30,7 @@ impl Repositories {
             // Assume the symlink is tracked if git won't read the repository, as when a different user
             // owns it.
             if !stays_inside && self.is_tracked(&symlink)? != Some(false) {
-                return Err(escaping_symlink(&Origin::from(&*relative_to_here(
-                    &symlink,
-                ))));
+                return Err(escaping_symlink(&origin_of(&symlink)));
             }
         }
         Ok(())
@@ -46,7 +42,7 @@ impl Repositories {
         self.reject_escaping_symlinks(path)?;
         for symlink in ResolvedPath::new(path)?.symlinks {
             if self.may_be_tracked(&symlink)? {
-                let symlink = Origin::from(&*relative_to_here(&symlink));
+                let symlink = origin_of(&symlink);
                 let message = format!("`{symlink}` is a tracked symlink");
                 let error = InputError::new(ErrorKind::Usage, &symlink, message);
                 return Err(error.help("choose a different path"));
@@ -95,7 +91,7 @@ impl Repositories {
         }
         for symlink in symlinks {
             if self.may_be_tracked(&symlink)? && self.is_untracked_file(&real)? {
-                let symlink = Origin::from(&*relative_to_here(&symlink));
+                let symlink = origin_of(&symlink);
                 let message = format!(
                     "tracked symlink `{}` points to an untracked file",
                     symlink.path()

@@ -183,6 +183,11 @@ pub fn relative_to_here(path: &Path) -> PathBuf {
     absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
 }
 
+/// Returns the name under which reports show the file at `path`.
+pub fn origin_of(path: &Path) -> Origin {
+    Origin::from(&*relative_to_here(path))
+}
+
 /// Makes `path` relative to `working`. Both must be absolute. The result stays absolute if they share no
 /// directory but the root.
 pub fn relative_to(working: &Path, path: &Path) -> PathBuf {

@@ -50,11 +50,9 @@ fn plan_outside_subjects(
     subjects: &mut Vec<Subject>,
     plan: &mut Plan,
 ) -> anyhow::Result<()> {
-    // `init` writes such an entry for the files that buf does not check. The first subject reports them.
-    let entries = subjects
-        .iter()
-        .take(1)
-        .flat_map(|subject| &subject.allow_entries);
+    // `init` writes such an entry for the files that buf does not check.
+    let mut added = [selection.outside_subjects().map_err(Error::msg)?];
+    let entries = added[0].allow_entries.iter();
     let entries = entries.filter(|entry| entry.rule == Some(&file_skipped::RULE));
     let mut allowed = Vec::new();
     for entry in entries {
@@ -75,7 +73,6 @@ fn plan_outside_subjects(
         .violations
         .extend(outside.allowed.iter().map(file_skipped::is_allowed));
     if !outside.checked.is_empty() {
-        let mut added = [selection.outside_subjects().map_err(Error::msg)?];
         added[0].inputs.proposed = outside.checked.into_iter().map(Source::Path).collect();
         plan.subjects
             .extend(check::plan(&mut added, BranchChanges::default(), Mode::Check).subjects);

@@ -36,7 +36,7 @@ pub struct SubjectResult {
     /// The findings, errors first. For a topic, the broker reports the first occurrence of the
     /// first error, unless its level was overridden.
     pub findings: Vec<Finding>,
-    /// The gaps, each of which is also one of the findings.
+    /// The gaps. Unless there is an input error, each is also one of the findings.
     pub(crate) ledger: Ledger,
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,

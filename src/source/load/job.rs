@@ -370,7 +370,7 @@ impl<'a> JobLoader<'a> {
     }
 
     /// Reports the changes that may concern schemas, but that `proposed` does not include: submodules,
-    /// symlinks and `.json` files. Links are not examined for Pulsar data or a single Avro file.
+    /// symlinks and `.json` files. Links are not examined for Pulsar data or a single `.avsc` file.
     fn report_uncovered(
         &self,
         job: &Job,
@@ -379,7 +379,7 @@ impl<'a> JobLoader<'a> {
         history: &mut History,
     ) -> Result<()> {
         if let Some(changes) = &planned.changes
-            && !proposed.has_implicit_root()
+            && (!proposed.has_implicit_root() || proposed.is_avro_collection())
         {
             history
                 .notes

@@ -18,6 +18,9 @@ use crate::vfs::{FileChange, FileTree, Snapshot, TreeDiff};
 /// How many earlier versions of a file are tried.
 const MAX_ATTEMPTS: usize = 50;
 
+/// How many broken files are replaced. Each costs a `git log`, and the others leave the check undecided.
+const MAX_FILES: usize = 100;
+
 /// Returns `job` with such a baseline, or `None` if its loaded `history` shows that no changed file was broken.
 /// A file that never loaded stays as it is, and leaves the check undecided.
 pub(super) fn replan(
@@ -50,7 +53,7 @@ pub(super) fn replan(
 
     let moved = diff.moved_files(is_source);
     let diagnostics = &mut replanned.notes.diagnostics;
-    for (file, _) in files {
+    for (file, _) in files.into_iter().take(MAX_FILES) {
         let error = first_error(context, &place.tree, file);
         if !error.as_ref().is_some_and(was_never_valid) || moved.contains(file) {
             continue;
@@ -151,9 +154,5 @@ fn first_error(context: &LoadContext<'_>, tree: &FileTree, file: &Path) -> Optio
 }
 
 fn is_in(error: &InputError, file: &Path) -> bool {
-    let origin = error
-        .location
-        .as_ref()
-        .map_or(&error.input, |location| &location.file);
-    Path::new(origin.path()) == file
+    Path::new(error.file().path()) == file
 }

@@ -5,6 +5,7 @@
 //!
 //! | module | purpose |
 //! |---|---|
+//! | `last_valid` | replaces the broken files of a baseline commit with earlier ones |
 //! | `links`, `json_files` | report changes that the loaded schemas do not cover |
 //! | `found` | finds and loads the commits before the baseline, for a transitive strategy |
 //! | `unread_files` | holds the changed files against those that were read |

@@ -1,7 +1,8 @@
 //! Loads a job in each way that could be the right one.
 //!
 //! A guess can add a comparison, but not replace one. So the likeliest reading of the inputs becomes the history,
-//! and each other plausible one becomes a [`Reading`] of it, whose breaks fail the check too.
+//! and each other plausible one becomes a [`Reading`] of it, whose breaks fail the check too. Only a reading
+//! that cannot compile, through no fault of the change, gives way to another.
 
 use std::path::PathBuf;
 
@@ -47,10 +48,15 @@ impl<'a> ReadingLoader<'a> {
         };
 
         let mut readings = Vec::new();
-        for Rivals { files, help } in doubts.rivals {
+        for Rivals {
+            files,
+            help,
+            is_taken_changed,
+        } in doubts.rivals
+        {
             let other = self.load_with_saved_imports(job, &files);
             // If the branch adds a type to the rival and uses it, the nearest file cannot be the imported one.
-            if compiles(&other) && !compiles(&history) {
+            if !is_taken_changed && compiles(&other) && !compiles(&history) {
                 history = other;
                 continue;
             }

@@ -15,12 +15,12 @@ use super::save_commits::{SaveCommits, Saved};
 use crate::history::History;
 use crate::lang::{Choice, Import, Language, Resolution, is_schema};
 use crate::model::rules::not_compared;
-use crate::model::{
-    Cause, FileViolation, OldNew, Origin, Result, is_for_tests, operand, with_slashes,
-};
+use crate::model::{Cause, FileViolation, OldNew, Result, is_for_tests, operand, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::Job;
-use crate::vfs::{FileChange, TrackedPath, TreeDiff, TreePath, relative_to_here, shell_quote};
+use crate::vfs::{
+    FileChange, TrackedPath, TreeDiff, TreePath, origin_of, relative_to_here, shell_quote,
+};
 
 /// The number of directories whose rivals are compared. Each costs as much as the check itself.
 const MAX_READINGS: usize = 8;
@@ -31,6 +31,8 @@ pub(super) struct Rivals {
     pub(super) files: Vec<PathBuf>,
     /// Says which import is in doubt, and how to settle it.
     pub(super) help: String,
+    /// Whether a file that was taken instead has changed too, which can explain an error with that file.
+    pub(super) is_taken_changed: bool,
 }
 
 #[derive(Default)]
@@ -70,26 +72,23 @@ pub(super) fn find(
 
     let mut resolutions = loaded.resolutions();
     resolutions.retain(|resolution| !matches!(resolution.choice, Choice::Certain));
-    let project = match resolutions.is_empty() {
-        true => None,
-        false => place.tree.track(&place.path)?,
-    };
-    let Some(project) = project else {
+    if resolutions.is_empty() {
+        return Ok(Doubts::default());
+    }
+    let Some(project) = place.tree.track(&place.path)? else {
         return Ok(Doubts::default());
     };
 
-    let commit = baseline
-        .source
-        .place()
-        .map(|old| TreeDiff::of_repository(&OldNew { old, new: place }.map(Clone::clone)));
-    let commit = commit.filter(|_| {
-        baseline.version.origin.is_in_git()
-            && !baseline
-                .source
-                .place()
-                .is_some_and(|old| old.tree.is_disk_or_index())
-    });
-    let diff = match known_diff.cloned().or(commit.transpose()?.flatten()) {
+    let diff = match (known_diff, baseline.source.place()) {
+        (Some(diff), _) => Some(diff.clone()),
+        (None, Some(old))
+            if baseline.version.origin.is_in_git() && !old.tree.is_disk_or_index() =>
+        {
+            TreeDiff::of_repository(&OldNew { old, new: place }.map(Clone::clone))?
+        }
+        (None, _) => None,
+    };
+    let diff = match diff {
         Some(diff) => diff,
         // Without the start of the branch, at least the uncommitted changes are known.
         None => match project
@@ -142,71 +141,66 @@ impl Guess<'_> {
 
 impl RivalSearch<'_> {
     fn run(&self, resolutions: &[Resolution]) -> Result<Doubts> {
-        let deleted = self
-            .diff
-            .files
-            .all()
-            .filter(|&(file, change)| change == FileChange::Deleted && is_schema(file));
+        let deleted = self.diff.files.all();
         let deleted = deleted
+            .filter(|&(file, change)| change == FileChange::Deleted && is_schema(file))
             .map(|(file, _)| (file, self.type_names(&self.diff.roots.old, file)))
             .collect_vec();
 
-        let mut doubts = Doubts::default();
-        let mut by_directory: BTreeMap<PathBuf, Rivals> = BTreeMap::new();
+        let mut violations = Vec::new();
+        let mut by_directory = BTreeMap::new();
         let mut reported = HashSet::default();
         for guess in resolutions
             .iter()
             .filter_map(|resolution| self.guess(resolution))
         {
-            let mut meant = deleted
+            let meant = deleted
                 .iter()
-                .filter(|(file, types)| self.may_have_meant(&guess, file, types));
-            let meant = meant.next().map(|(file, _)| *file);
-            let mut candidates = guess.candidates();
-            let has_moved = candidates.any(|file| self.has_gained(file, &guess));
+                .find(|(file, types)| self.may_have_meant(&guess, file, types));
+            let meant = meant.map(|(file, _)| *file);
+            let has_moved = guess.candidates().any(|file| self.has_gained(file, &guess));
             if let Some(file) = meant
                 && !has_moved
                 && reported.insert(file)
             {
-                doubts.violations.push(self.deleted_import(&guess, file));
+                violations.push(self.deleted_import(&guess, file));
             }
-
-            for rival in guess.matches.iter().flatten() {
-                if self.has_changed(&guess, rival, meant.is_some())?
-                    && self.is_live(&guess, &self.diff.roots.new, rival)
-                {
-                    let directory = guess.import.directory_for(rival).unwrap_or(rival);
-                    let rivals =
-                        by_directory
-                            .entry(directory.to_owned())
-                            .or_insert_with(|| Rivals {
-                                files: Vec::new(),
-                                help: self.help_to_select(&guess, &guess.taken),
-                            });
-                    let files = [rival.as_path()].into_iter().chain(meant);
-                    rivals.files.extend(files.map(|file| self.location(file)));
-                }
-            }
+            self.add_rivals(&guess, meant, &mut by_directory)?;
         }
 
-        doubts.rivals = by_directory.into_values().collect();
-        if let Some(Rivals { files, help }) = doubts
-            .rivals
-            .drain(MAX_READINGS.min(doubts.rivals.len())..)
-            .next()
-        {
-            let file = shown(&files[0]);
-            let message = format!(
-                "`{file}` may be imported, but too many files that match an import have changed"
-            );
-            doubts.violations.push(not_compared::change(
-                Cause::AmbiguousImport,
-                file.path(),
-                message,
-                help,
-            ));
+        let mut all = by_directory.into_values();
+        let rivals = all.by_ref().take(MAX_READINGS).collect();
+        violations.extend(all.next().map(too_many));
+        Ok(Doubts { rivals, violations })
+    }
+
+    /// Adds the changed rivals of `guess`. `deleted` is the file that it may have meant in the baseline.
+    fn add_rivals(
+        &self,
+        guess: &Guess<'_>,
+        deleted: Option<&Path>,
+        by_directory: &mut BTreeMap<PathBuf, Rivals>,
+    ) -> Result<()> {
+        for rival in guess.matches.iter().flatten() {
+            if !self.has_changed(guess, rival, deleted)?
+                || !self.is_live(guess, &self.diff.roots.new, rival)
+            {
+                continue;
+            }
+            let directory = guess.import.directory_for(rival).unwrap_or(rival);
+            let rivals = by_directory
+                .entry(directory.to_owned())
+                .or_insert_with(|| Rivals {
+                    files: Vec::new(),
+                    help: self.help_to_select(guess, &guess.taken),
+                    is_taken_changed: false,
+                });
+            rivals.is_taken_changed |=
+                self.diff.files.contains(&guess.taken) && self.diff.differs(&guess.taken);
+            let files = [rival.as_path()].into_iter().chain(deleted);
+            rivals.files.extend(files.map(|file| self.location(file)));
         }
-        Ok(doubts)
+        Ok(())
     }
 
     fn guess<'r>(&self, resolution: &'r Resolution) -> Option<Guess<'r>> {
@@ -263,12 +257,12 @@ impl RivalSearch<'_> {
     }
 
     /// Whether comparing `rival` can find something that comparing the taken file does not. A new file has no
-    /// version to compare with, unless it `replaces_deleted`.
-    fn has_changed(&self, guess: &Guess<'_>, rival: &Path, replaces_deleted: bool) -> Result<bool> {
+    /// version to compare with, unless it replaces a `deleted` one.
+    fn has_changed(&self, guess: &Guess<'_>, rival: &Path, deleted: Option<&Path>) -> Result<bool> {
         let differs_from_taken =
             |root: &TreePath| root.join(&guess.taken).differs_from(&root.join(rival));
         let is_edited = |diff: &TreeDiff| {
-            let existed = replaces_deleted || diff.roots.old.join(rival).exists() == Ok(true);
+            let existed = deleted.is_some() || diff.roots.old.join(rival).exists() == Ok(true);
             diff.files.contains(rival) && existed && diff.differs(rival)
         };
         let OldNew { old, new } = &self.diff.roots;
@@ -309,7 +303,7 @@ impl RivalSearch<'_> {
 
     /// Whether a build could use `file` of the repository at `top`, as far as we can tell.
     fn is_live(&self, guess: &Guess<'_>, top: &TreePath, file: &Path) -> bool {
-        let language = Language::of(file).unwrap_or(Language::Avro);
+        let language = Language::of_schema(file);
         let exclusions = self.context.exclusions();
         let is_excluded = exclusions.excludes_file(file, Path::new(""))
             || exclusions.excludes_namespace(&language.scan_namespace(file, &self.read(top, file)));
@@ -348,7 +342,8 @@ impl RivalSearch<'_> {
     }
 
     fn deleted_import(&self, guess: &Guess<'_>, deleted: &Path) -> FileViolation {
-        let [file, importer] = [deleted, &guess.importer].map(|file| shown(&self.location(file)));
+        let [file, importer] =
+            [deleted, &guess.importer].map(|file| origin_of(&self.location(file)));
         let message = format!(
             "`{file}` was deleted, but `{importer}` still uses `{}`",
             guess.import
@@ -372,24 +367,20 @@ impl RivalSearch<'_> {
 
     fn help_to_select(&self, guess: &Guess<'_>, file: &Path) -> String {
         let directory = guess.import.directory_for(file).unwrap_or(Path::new(""));
-        let directory = Path::new(".").join(relative_to_here(&self.location(directory)));
-        let directory = with_slashes(
-            directory
-                .strip_prefix(".")
-                .ok()
-                .filter(|path| !path.as_os_str().is_empty())
-                .unwrap_or(Path::new(".")),
-        );
+        let mut directory = with_slashes(&relative_to_here(&self.location(directory)));
+        if directory.is_empty() {
+            directory.push('.');
+        }
         format!(
             "if `{}` means `{}`, pass `-I {}`",
             guess.import,
-            shown(&self.location(file)),
+            origin_of(&self.location(file)),
             shell_quote(&operand(&directory))
         )
     }
 
     fn type_names(&self, top: &TreePath, file: &Path) -> BTreeSet<String> {
-        let language = Language::of(file).unwrap_or(Language::Avro);
+        let language = Language::of_schema(file);
         BTreeSet::from_iter(language.scan_movable_names(file, &self.read(top, file)))
     }
 
@@ -405,6 +396,9 @@ impl RivalSearch<'_> {
     }
 }
 
-fn shown(location: &Path) -> Origin {
-    Origin::from(&*relative_to_here(location))
+fn too_many(Rivals { files, help, .. }: Rivals) -> FileViolation {
+    let file = origin_of(&files[0]);
+    let message =
+        format!("`{file}` may be imported, but too many files that match an import have changed");
+    not_compared::change(Cause::AmbiguousImport, file.path(), message, help)
 }

@@ -12,7 +12,7 @@ use itertools::Itertools;
 use crate::lang::{Language, is_schema};
 use crate::model::{Incomplete, MissingData, OldNew, Result, shared_parts, with_lf, with_slashes};
 use crate::source::arguments::is_input_name;
-use crate::source::plan::Plan;
+use crate::source::plan::{Job, Plan};
 use crate::vfs::{ChangedFile, LoggedCommit, MaxSize, Repository, Snapshot, TrackedPath};
 
 /// The number of paths above which the log is not limited by path, to keep the command line short.
@@ -47,7 +47,7 @@ impl<'a> SaveCommits<'a> {
 
         let mut paths = vec![with_slashes(&version.path)];
         let mut log = self.log_of_all(repository)?;
-        while let Some((commit, files)) = last_change(repository, &log, &paths)? {
+        while let Some((commit, files)) = last_change(repository, &log, &paths) {
             let Some(parent) = commit.parent.clone() else {
                 return first_commit(version, commit);
             };
@@ -64,7 +64,7 @@ impl<'a> SaveCommits<'a> {
     fn log_of_all(&self, repository: &Repository) -> Result<Vec<LoggedCommit>> {
         let directories = self.directories.get_or_init(|| {
             let jobs = self.plan.subjects.iter().flat_map(|subject| &subject.jobs);
-            let versions = jobs.flat_map(|job| job.saved_versions());
+            let versions = jobs.flat_map(Job::saved_versions);
             // The versions of a history share their parent.
             let locations = versions.map(|saved| match saved.location.parent() {
                 Some(parent) if saved.is_in_history => parent.to_owned(),
@@ -100,7 +100,7 @@ fn last_change<'l>(
     repository: &Repository,
     log: &'l [LoggedCommit],
     paths: &[String],
-) -> Result<Option<(&'l LoggedCommit, Vec<&'l ChangedFile>)>> {
+) -> Option<(&'l LoggedCommit, Vec<&'l ChangedFile>)> {
     let is_wanted = |file: &&ChangedFile| {
         let file = Path::new(&file.path);
         is_input_name(file) && paths.iter().any(|path| file.starts_with(path))
@@ -122,10 +122,10 @@ fn last_change<'l>(
             }
         }
         if declarations.old != declarations.new {
-            return Ok(Some((commit, files)));
+            return Some((commit, files));
         }
     }
-    Ok(None)
+    None
 }
 
 fn declarations_of(file: &Path, text: Vec<u8>) -> Vec<u8> {
@@ -174,9 +174,10 @@ fn moved_from(
 /// branch changed them, provided that the clone reaches back to the branch's start.
 fn first_commit(version: &TrackedPath, commit: &LoggedCommit) -> Result<Saved> {
     let repository: &Arc<Repository> = &version.repository;
-    let incomplete = match repository.is_root_commit(&commit.id)? {
-        true => None,
-        false => repository.incomplete_if_shallow(MissingData::EarlierVersions)?,
+    let incomplete = if repository.is_root_commit(&commit.id)? {
+        None
+    } else {
+        repository.incomplete_if_shallow(MissingData::EarlierVersions)?
     };
     let Some(incomplete) = incomplete else {
         return Ok(Saved::In(commit.snapshot(repository)));

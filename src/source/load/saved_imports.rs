@@ -15,10 +15,10 @@ use super::save_commits::{SaveCommits, Saved};
 use crate::history::{History, LoadedVersion};
 use crate::lang::{Choice, Import, Language, Resolution};
 use crate::model::rules::not_compared;
-use crate::model::{Cause, FileViolation, Origin, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Cause, FileViolation, Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, SavedVersion, VersionSource};
-use crate::vfs::{Snapshot, TrackedPath, absolute_path, relative_to_here};
+use crate::vfs::{Snapshot, TrackedPath, absolute_path, origin_of, relative_to_here};
 use crate::wording;
 
 /// Where a version from outside the repository goes in an overlay. Git has no such path.
@@ -45,15 +45,15 @@ pub(super) fn restore(
     let mut borrowers = Vec::new();
     let mut gaps = Vec::new();
     for saved in job.saved_versions() {
-        let borrowed = borrowed_by(&saved, history);
-        if borrowed.is_empty() {
-            continue;
-        }
+        let resolutions = loaded(&saved, history).map(LoadedVersion::resolutions);
         let mut borrower = Borrower {
+            borrowed: leading_out_of(&saved.location, resolutions.unwrap_or_default()),
             saved,
-            borrowed,
             commits: Vec::new(),
         };
+        if borrower.borrowed.is_empty() {
+            continue;
+        }
         gaps.extend(borrower.find_commits(context, save_commits, job)?);
         borrowers.push(borrower);
     }
@@ -97,12 +97,10 @@ fn loaded<'h>(saved: &SavedVersion<'_>, history: &'h History) -> Option<&'h Load
     versions.find(|loaded| loaded.version == saved.planned.version)
 }
 
-/// Returns the imports of a version that lead out of it, and those of the files that they lead to.
-fn borrowed_by(saved: &SavedVersion<'_>, history: &History) -> Vec<Resolution> {
-    let is_own = |file: &Path| file.starts_with(&saved.location);
-    let mut resolutions = loaded(saved, history)
-        .map(LoadedVersion::resolutions)
-        .unwrap_or_default();
+/// Returns those of the `resolutions` of the version at `location` that lead out of it, and those of the files that
+/// they lead to.
+fn leading_out_of(location: &Path, mut resolutions: Vec<Resolution>) -> Vec<Resolution> {
+    let is_own = |file: &Path| file.starts_with(location);
     resolutions.retain(|resolution| !resolution.file.as_deref().is_some_and(is_own));
 
     // A comparison of directories also resolves the imports of files that only the other version uses.
@@ -221,6 +219,14 @@ impl Borrower<'_> {
         }
         self.commits.extend(project.branch_start_if_known()?);
         self.commits.dedup();
+        if self.commits.is_empty() {
+            if context.inputs.environment.is_ci() {
+                let cause = "this build has no baseline commit to show how they were then";
+                let help = "fetch the default branch, or add these imports to that version as they were then";
+                return Ok(self.gap(context, cause, help.to_owned(), |_| true));
+            }
+            self.commits.extend(repository.snapshot("HEAD").ok());
+        }
         if let Some(commit) = self.commits.first()
             && !self.may_differ(&project.in_snapshot(commit), &project)?
         {
@@ -268,7 +274,7 @@ impl Borrower<'_> {
         let cause = "there is no repository to show how they were then";
         let help = format!(
             "move each version in `{}` to a directory of its own, and add these imports there as they were then",
-            Origin::from(&*relative_to_here(history))
+            origin_of(history)
         );
         self.gap(context, cause, help, is_live)
     }
@@ -288,7 +294,7 @@ impl Borrower<'_> {
                 .disk()
                 .read(file, context.inputs.max_size)
                 .unwrap_or_default();
-            let language = Language::of(file).unwrap_or(Language::Avro);
+            let language = Language::of_schema(file);
             let namespace = language.scan_namespace(file, &text);
             !language.scan_type_names(file, &text).is_empty()
                 && !namespace.starts_with("google.")
@@ -348,24 +354,17 @@ impl Borrower<'_> {
 
         let commit = &self.commits[0];
         let outside = commit.repository.directory().join(OUTSIDE);
-        let mut imports = borrowed_by(&self.saved, history);
-        imports.extend(
-            loaded(&self.saved, history)
-                .into_iter()
-                .flat_map(LoadedVersion::resolutions)
-                .filter(|resolution| resolution.importer.starts_with(&outside)),
-        );
-        imports.retain(|resolution| {
-            resolution
-                .file
-                .as_ref()
-                .is_some_and(|file| !file.starts_with(&outside))
-        });
-        let imports = BTreeSet::from_iter(
-            imports
-                .iter()
-                .map(|resolution| resolution.import.to_string()),
-        );
+        // The overlay of a version from outside the repository is not at the version's own location.
+        let top = match commit.repository.path_from_top(&self.saved.location) {
+            Some(_) => &self.saved.location,
+            None => &outside,
+        };
+        let resolutions = loaded(&self.saved, history).map(LoadedVersion::resolutions);
+        let imports: BTreeSet<_> = leading_out_of(top, resolutions.unwrap_or_default())
+            .into_iter()
+            .filter(|resolution| resolution.file.is_some())
+            .map(|resolution| resolution.import.to_string())
+            .collect();
         if !imports.is_empty() {
             history.notes.diagnostics.note(format!(
                 "`{}` was saved without some imports, so these were read from {}: {}",

@@ -7,10 +7,10 @@ use std::path::Path;
 
 use crate::history::{History, LoadedVersion};
 use crate::lang::{LoadSelection, Schemas, is_schema};
-use crate::model::{Ledger, Obligation, OldNew, Origin, with_slashes};
+use crate::model::{Ledger, Obligation, OldNew, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::{ChangeScope, Job};
-use crate::vfs::{FileChange, TreeDiff, relative_to_here};
+use crate::vfs::{FileChange, TreeDiff, origin_of};
 
 /// Returns an obligation for each changed schema in the directories that `job` compares, unless the last two
 /// versions of `history` have it, or it is excluded or left to another job.
@@ -52,7 +52,7 @@ pub(super) fn find(
             || !by_name.differs(name);
         if !is_settled {
             let location = diff.roots.new.join(file).location();
-            let origin = Origin::from(&*relative_to_here(&location));
+            let origin = origin_of(&location);
             ledger.require(Obligation::File(origin));
         }
     }

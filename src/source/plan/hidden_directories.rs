@@ -9,9 +9,9 @@ use std::path::Path;
 use crate::history::Notes;
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
-use crate::model::{Cause, OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Cause, OldNew, Result, is_test_or_third_party, operand, with_slashes};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileChange, TreeDiff, TreePath};
+use crate::vfs::{FileChange, TreeDiff, TreePath, shell_quote};
 use crate::wording;
 
 pub(super) fn report(
@@ -27,7 +27,7 @@ pub(super) fn report(
                 .path
                 .strip_prefix(&directory.path)
                 .unwrap_or(&hidden.path);
-            if has_change(context, directories, name) {
+            if has_change(context, directories, name)? {
                 changed.insert(with_slashes(name));
             } else {
                 skipped.insert(hidden.origin().to_string());
@@ -42,8 +42,9 @@ pub(super) fn report(
         let message =
             format!("`{new}` has changed schemas, but hidden directories are not compared");
         let command = context.inputs.suggest(&["check", &new, "--against", &old]);
+        let pattern = shell_quote(&operand(&format!("{}/", globset::escape(&name))));
         let help =
-            format!("check it with `{command}`, and leave it out here with `--exclude {name}/`");
+            format!("check it with `{command}`, and leave it out here with `--exclude {pattern}`");
         notes.violations.push(not_compared::change(
             Cause::HiddenDirectory,
             name,
@@ -61,16 +62,21 @@ pub(super) fn report(
 }
 
 /// Whether both `directories` have the subdirectory `name`, and one of its old schemas differs.
-fn has_change(context: &LoadContext<'_>, directories: &OldNew<TreePath>, name: &Path) -> bool {
+fn has_change(
+    context: &LoadContext<'_>,
+    directories: &OldNew<TreePath>,
+    name: &Path,
+) -> Result<bool> {
     let roots = directories.as_ref().map(|top| top.join(name));
     let is_checked = |file: &Path| {
         let file = name.join(file);
         !is_test_or_third_party(&with_slashes(&file), "")
             && !context.exclusions().excludes_file(&file, Path::new(""))
     };
-    TreeDiff::of_matching(roots, is_schema).is_ok_and(|diff| {
-        let mut files = diff.differing_below(Path::new(""));
-        diff.roots.new.exists() == Ok(true)
-            && files.any(|(file, change)| change != FileChange::Added && is_checked(file))
-    })
+    if !roots.old.exists()? || !roots.new.exists()? {
+        return Ok(false);
+    }
+    let diff = TreeDiff::of_matching(roots, is_schema)?;
+    let mut files = diff.differing_below(Path::new(""));
+    Ok(files.any(|(file, change)| change != FileChange::Added && is_checked(file)))
 }

@@ -18,6 +18,7 @@
 //! | `version_roots` | gives versions at different paths their own imports |
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
+//! | `hidden_directories` | reports the changes that a comparison of two directories skips |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
 //! | `skipped_versions` | points to the versions in a directory that no job compares |

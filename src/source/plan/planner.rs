@@ -9,6 +9,7 @@
 //!    A path that moved only in part can get one, too. A history that is an argument, and is
 //!    excluded or is the configured baseline, only gets a job for its latest version.
 //! 4. Each directory leaves out the versions inside it, or the subject fails.
+//! 5. If the branch edits a saved baseline, its job gets a second one with the unedited baseline.
 //!
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
@@ -305,11 +306,9 @@ impl Planner<'_> {
 
         let mut whole = self.job(source, against, followed.as_ref())?;
         self.plan.base.clone_from(&whole.provenance.base);
-        if let Against::Named(baselines) = against {
-            let unedited =
-                unedited_baseline::plan(self.context, self.options, source, baselines, &whole)?;
-            whole.with_unedited_baseline = unedited.map(Box::new);
-        }
+        let unedited =
+            unedited_baseline::plan(self.context, self.options, source, against, &whole)?;
+        whole.with_unedited_baseline = unedited.map(Box::new);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
         if is_unknown_to_git(&whole, changes.as_ref()) {

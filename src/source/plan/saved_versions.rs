@@ -93,7 +93,7 @@ fn without_shared_ending(saved: &TreePath, proposed: &TreePath) -> TreePath {
                 if saved.path.file_name() == Some(name)
                     && !proposed.starts_with(parent.location()) =>
             {
-                saved = parent
+                saved = parent;
             }
             _ => break,
         }

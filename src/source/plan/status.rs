@@ -5,7 +5,7 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::ffi::OsStr;
+
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -25,8 +25,8 @@ use crate::source::arguments::Inputs;
 use crate::source::formats::is_upload;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
-    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, is_file_of_type, path_below,
-    relative_to_here, shell_quote,
+    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, is_file_of_type, origin_of,
+    path_below, relative_to_here, shell_quote,
 };
 
 /// Everything that one run compares.
@@ -116,7 +116,8 @@ impl Plan {
             )
         };
 
-        let (mut checked, mut left_out, mut libraries) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut checked, mut left_out) = (Vec::new(), Vec::new());
+        let mut has_changed_library = false;
         for file in self.outside_subjects(|file| is_schema(file) || may_hold_avro(file)) {
             if !has_no_subject(&file) || !file.is_schema() || !diff.differs(file.path) {
                 continue;
@@ -127,11 +128,11 @@ impl Plan {
                 checked.push(file.location);
                 continue;
             } else if file.change != FileChange::Added && !is_for_tests(file.path) {
-                libraries.extend(file.path.file_stem().and_then(OsStr::to_str));
+                has_changed_library = true;
             }
             left_out.push(file.location);
         }
-        if !libraries.is_empty() {
+        if has_changed_library {
             let TreePath { tree, path } = &diff.roots.new;
             let root = tree.location(path);
             for listed in tree.files_below(path)? {
@@ -139,7 +140,7 @@ impl Plan {
                     ChangedSchema::new(diff, &root, listed.name.as_ref(), FileChange::Edited);
                 let is_candidate =
                     is_schema(file.path) && has_no_subject(&file) && !file.is_exempt(project);
-                if is_candidate && !is_allowed(&file.origin()) && file.mentions(&libraries) {
+                if is_candidate && !is_allowed(&file.origin()) {
                     checked.push(file.location);
                 }
             }
@@ -261,13 +262,6 @@ impl<'p> ChangedSchema<'p> {
         is_schema(self.path) || sides.into_iter().any(is_avro)
     }
 
-    /// Whether the file mentions one of `names`, as an import does for `money.proto`, and a type for `Money.avsc`.
-    fn mentions(&self, names: &[&str]) -> bool {
-        let text = self.diff.roots.new.join(self.path).read(MaxSize::default());
-        let text = String::from_utf8_lossy(text.as_deref().unwrap_or_default());
-        names.iter().any(|name| text.contains(name))
-    }
-
     /// Whether this is a Pulsar upload file whose contents changed. An unreadable file does not count,
     /// because a partial clone lacks many unrelated `.json` files.
     fn is_changed_upload(&self) -> bool {
@@ -319,7 +313,7 @@ impl<'p> ChangedSchema<'p> {
     }
 
     fn origin(&self) -> Origin {
-        Origin::from(&*relative_to_here(&self.location))
+        origin_of(&self.location)
     }
 
     /// Whether `subject` excludes the file.

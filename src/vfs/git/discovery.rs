@@ -14,9 +14,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::cache::{Cache, cached};
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
-use crate::vfs::paths::{
-    FileTypes, absolute_path, is_in_git_directory, relative_to_here, repository_top,
-};
+use crate::vfs::paths::{FileTypes, absolute_path, is_in_git_directory, origin_of, repository_top};
 use crate::vfs::revision::GitPath;
 use crate::wording::NAME_A_BASELINE;
 
@@ -154,7 +152,7 @@ impl Repositories {
         // unpacked archive. Its configuration could run filters on a working tree, so require it to
         // be bare.
         if top.is_some() && directory.starts_with(&git_dir) && !is_in_git_directory(&git_dir) {
-            let origin = Origin::from(&*relative_to_here(&git_dir));
+            let origin = origin_of(&git_dir);
             let message = "this git directory is not trusted: it is neither bare nor named `.git`";
             let error = InputError::new(ErrorKind::NoRepository, &origin, message);
             return Err(error.help("run protoward in a clone of the repository"));
@@ -237,7 +235,7 @@ fn discovery_error(directory: &Path, reply: &Reply) -> InputError {
         ErrorKind::Git
     };
 
-    let origin = Origin::from(&*relative_to_here(directory));
+    let origin = origin_of(directory);
     if reason.starts_with("not a git repository") && repository_top(directory).is_none() {
         return InputError::new(
             kind,

@@ -82,7 +82,9 @@ impl Repository {
 
     /// Like [`Self::log_of_files`], for all files whose names end with one of `suffixes`, in any case.
     pub fn log_of_suffixes(&self, start: &str, suffixes: &[&str]) -> Result<Vec<LoggedCommit>> {
-        let patterns = suffixes.iter().map(|suffix| format!(":(icase)*{suffix}"));
+        let patterns = suffixes
+            .iter()
+            .map(|suffix| format!(":(icase)*{}", globset::escape(suffix)));
         let patterns = patterns.collect_vec();
         let patterns = patterns.iter().map(String::as_str).collect_vec();
         let mut args = vec!["--no-literal-pathspecs"];

@@ -24,7 +24,7 @@ use crate::vfs::cache::{Cache, cached};
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::{FileTypes, path_below, relative_to_here};
+use crate::vfs::paths::{FileTypes, origin_of, path_below, relative_to_here};
 
 /// Lists the index with modes and IDs. `-z` stops git from quoting unusual paths.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
@@ -116,7 +116,7 @@ impl Repository {
 
     /// Returns the repository's own location, for diagnostics. Unrelated to the remote `origin`.
     pub(super) fn origin(&self) -> Origin {
-        Origin::from(&*relative_to_here(self.directory()))
+        origin_of(self.directory())
     }
 
     /// Whether `path` is missing from the working tree. Always false for a bare repository.

@@ -35,7 +35,7 @@ impl FileTree {
         for part in listed {
             let (part, name) = (
                 below(&files, part),
-                PathBuf::from_iter(path.iter().chain(part)),
+                path.iter().chain(part).collect::<PathBuf>(),
             );
             if part.is_dir()? {
                 let found = part.tree.files_below(&part.path)?.into_iter();

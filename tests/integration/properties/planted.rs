@@ -218,7 +218,7 @@ impl Case {
                 None,
             ),
             Saved::Export | Saved::Application => {
-                self.write_ticket(scratch, &self.ticket_in(self.release), None)
+                self.write_ticket(scratch, &self.ticket_in(self.release), None);
             }
         }
         scratch.commit(&[]);
@@ -229,10 +229,10 @@ impl Case {
         scratch.git("repo", &["checkout", "-qb", "topic"]);
         match self.edit {
             Edit::ExtendLibrary | Edit::RetypeLibrary => {
-                self.write_price(scratch, self.library, edit)
+                self.write_price(scratch, self.library, edit);
             }
             Edit::ExtendApplication | Edit::RetypeApplication => {
-                self.write_ticket(scratch, &self.ticket_in(self.application), edit)
+                self.write_ticket(scratch, &self.ticket_in(self.application), edit);
             }
             Edit::RetypeEverywhere => self.write_prices(scratch, edit),
             Edit::DeleteLibrary | Edit::MoveAndRetypeLibrary => {

@@ -623,10 +623,7 @@ impl AvroPlanner<'_> {
 
     fn add_invalid(&mut self, version: usize, name: String, file: &SourceFile, error: InputError) {
         let is_test_only = file.is_test_or_third_party();
-        let origin = error
-            .location
-            .as_ref()
-            .map_or(&error.input, |location| &location.file);
+        let origin = error.file();
         let key = ErrorKey {
             version,
             file: origin.clone(),

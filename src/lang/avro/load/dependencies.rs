@@ -55,7 +55,7 @@ pub(super) fn resolutions<'a>(
     index: &'a AvroIndex,
     files: impl Iterator<Item = &'a Path>,
 ) -> Vec<Resolution> {
-    let mut pending = Vec::from_iter(files);
+    let mut pending = files.collect::<Vec<_>>();
     let mut seen = HashSet::default();
     let mut resolutions = Vec::new();
     while let Some(file) = pending.pop() {

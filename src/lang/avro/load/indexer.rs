@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashMap;
+use itertools::{Itertools, chain};
 
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
@@ -21,7 +22,6 @@ use crate::vfs::{
     Cache, ContentKey, FileTree, TrackedPath, TreeIndex, TreePath, absolute_path, cached,
     is_in_git_directory, without_dots,
 };
-use itertools::{Itertools, chain};
 
 type RepositoryKey = (TreePath, Origin, JsonSchemas);
 

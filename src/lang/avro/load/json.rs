@@ -24,11 +24,14 @@ pub struct JsonSchemas(BTreeSet<PathBuf>);
 
 impl JsonSchemas {
     /// Reads those of `files` that may be Avro. They are relative to the roots of `diff`.
+    ///
+    /// A lower size limit does not apply yet. A schema that exceeds it must be an error, and not just another file.
     pub fn among<'a>(
         files: impl Iterator<Item = &'a Path>,
         diff: &TreeDiff,
         max_size: MaxSize,
     ) -> Self {
+        let max_size = max_size.max(MaxSize::default());
         let mut locations = BTreeSet::new();
         for file in files.filter(|file| may_hold_avro(file)) {
             let sides = [&diff.roots.new, &diff.roots.old].map(|root| root.join(file));

@@ -135,9 +135,10 @@ fn redeclared_types(
 fn used_types(engine: &ProtobufEngine, index: usize, files: &FileSet) -> Vec<Target> {
     let pool = files.pool();
     if let Some(root) = engine.root_message(index) {
-        return match Arc::ptr_eq(root.pool(), pool) {
-            true => pool.reachable_types([root.root()]),
-            false => Vec::new(),
+        return if Arc::ptr_eq(root.pool(), pool) {
+            pool.reachable_types([root.root()])
+        } else {
+            Vec::new()
         };
     }
     let fields = pool.messages.iter().flat_map(|message| &message.fields);

@@ -8,14 +8,16 @@
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
-mod search;
 mod namesakes;
+mod search;
 
 use std::cell::{OnceCell, RefCell};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashSet;
+use foldhash::fast::RandomState;
+use indexmap::IndexMap;
 use memchr::memchr2;
 use search::Found;
 
@@ -33,8 +35,6 @@ use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
     is_in_git_directory, path_below,
 };
-use foldhash::fast::RandomState;
-use indexmap::IndexMap;
 
 /// Resolves imports for a single input.
 pub struct ImportResolver<'a> {
@@ -61,8 +61,11 @@ pub struct ImportResolver<'a> {
     /// Caches the locations of all files that match each import.
     matches: Cache<String, Arc<[PathBuf]>>,
     /// The lookups so far. Files in one directory mostly share their imports, so only the first counts.
-    resolutions: RefCell<IndexMap<(Arc<str>, TreePlace), Resolution, RandomState>>,
+    resolutions: RefCell<IndexMap<Lookup, Resolution, RandomState>>,
 }
+
+/// An import path, and the directory of the file that imports it.
+type Lookup = (Arc<str>, TreePlace);
 
 struct ImportDirectory {
     place: TreePlace,

@@ -62,9 +62,10 @@ impl ImportResolver<'_> {
     }
 
     fn find_in_modules(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
-        let workspace = match importer.is_in_input_tree() {
-            true => self.buf_workspaces.around(Path::new(&*importer.path)),
-            false => None,
+        let workspace = if importer.is_in_input_tree() {
+            self.buf_workspaces.around(Path::new(&*importer.path))
+        } else {
+            None
         };
         for module in workspace.iter().flat_map(|workspace| &workspace.modules) {
             let path = module.path.join(import);
@@ -127,9 +128,10 @@ impl ImportResolver<'_> {
     /// Searches the submodules that are checked out, whose files the repository's index lacks.
     fn find_in_submodules(&self, import: &str) -> Result<Option<TreePlace>> {
         let tree = self.input_tree();
-        let repository = match self.loader.options.hints.needs_commit_files {
-            true => None,
-            false => tree.files.track(&tree.top)?,
+        let repository = if self.loader.options.hints.needs_commit_files {
+            None
+        } else {
+            tree.files.track(&tree.top)?
         };
         let Some(listing) = repository.map(|top| top.all_files()).transpose()? else {
             return Ok(None);
