@@ -24,7 +24,6 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
 };
 pub use formats::accept_file::text as accept_file_text;
-pub use formats::is_upload_file;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,

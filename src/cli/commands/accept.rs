@@ -18,7 +18,7 @@ use crate::model::{
     SuppressionKey, Verdict, operand, with_slashes,
 };
 use crate::output::count;
-use crate::source::{Source, is_upload_file};
+use crate::source::Source;
 use crate::vfs::{path_from_directory, shell_quote};
 use crate::{source, wording};
 
@@ -118,6 +118,16 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
         }
     }
 
+    // In `accept released/a.proto proto --against released`, only the check of `proto` has a finding for that file.
+    if args.proposed.len() > 1 && args.proposed[0].path().is_some_and(|path| !path.is_dir()) {
+        let first = args.proposed.remove(0);
+        run = run::check(args, Purpose::Accept)?;
+        if has_finding_for(&first, &run.report) {
+            elements.push(first.to_string());
+            return Ok((elements, run));
+        }
+        args.proposed.insert(0, first);
+    }
     if !args.proposed.is_empty() {
         run = run::check(args, Purpose::Accept)?;
     }
@@ -141,15 +151,10 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     let results = report.subjects.iter();
     let mut subjects = results.filter_map(|result| result.subject.name.as_ref());
     let is_subject = subjects.any(|subject| operand(subject) == name);
-    // Without arguments, an upload file only has a warning that asks to name it.
-    if is_subject || is_upload_file(argument, &args.comparison.reading.inputs()) {
+    if is_subject {
         return false;
     }
-    if args.against.contains(argument)
-        || report
-            .findings()
-            .any(|finding| finding.level >= Level::Warning && operand(&finding.element) == name)
-    {
+    if args.against.contains(argument) || has_finding_for(argument, report) {
         return true;
     }
 
@@ -164,6 +169,13 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     // directory, it is an element, since findings name files relative to that directory.
     let may_be_deleted_schema = is_schema(path) && args.proposed.is_empty();
     !may_be_deleted_schema
+}
+
+fn has_finding_for(argument: &Source, report: &CheckReport) -> bool {
+    let name = argument.to_string();
+    report
+        .findings()
+        .any(|finding| finding.level >= Level::Warning && operand(&finding.element) == name)
 }
 
 /// Fails unless each element matches an error or a warning.

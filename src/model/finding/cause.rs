@@ -25,6 +25,8 @@ pub enum Cause {
     GuessedRoot,
     /// A file changed in a hidden directory, which a comparison of two directories skips.
     HiddenDirectory,
+    /// A file for `pulsar-admin schemas upload` changed, which a comparison of two directories does not read.
+    PulsarUpload,
     /// The clone lacks commits or files that the comparison needs.
     MissingHistory,
     /// A limit ended the comparisons.

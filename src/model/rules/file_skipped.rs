@@ -66,12 +66,12 @@ pub fn is_json_schema(file: &Origin) -> FileViolation {
     FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }
 
-/// Reports a changed file for `pulsar-admin schemas upload`. `command` checks it.
-pub fn changed_upload(file: &Origin, command: &str) -> FileViolation {
+/// Reports a changed file for `pulsar-admin schemas upload`. `command` checks it, and `pattern` excludes it.
+pub fn changed_upload(file: &Origin, command: &str, pattern: &str) -> FileViolation {
     let message = format!("`{file}` contains a schema for a Pulsar topic, but was not compared");
-    let description = Description::new(message, format!("run `{command}`"))
-        .or("add a `[[subject]]` that proposes the file");
-    FileViolation::file_level(&RULE, file.path(), description).in_file(file)
+    let help =
+        format!("check it with `{command}`, and leave it out here with `--exclude {pattern}`");
+    not_compared::change(Cause::PulsarUpload, file.path(), message, help).in_file(file)
 }
 
 pub fn deleted_upload(file: &Origin) -> FileViolation {

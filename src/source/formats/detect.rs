@@ -9,7 +9,7 @@ use crate::lang::protobuf::{is_descriptor_set, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
 use crate::registry::pulsar::envelope::is_json_schema;
-use crate::source::arguments::{InputType, Inputs, Source};
+use crate::source::arguments::{InputType, Inputs};
 use crate::vfs::TreePath;
 
 /// JSON keys that identify a registry response.
@@ -97,14 +97,6 @@ impl InputType {
             None => Err(unrecognized(input)),
         }
     }
-}
-
-/// Whether `source` is a file on disk for `pulsar-admin schemas upload`.
-pub fn is_upload_file(source: &Source, inputs: &Inputs) -> bool {
-    let read = |path| inputs.workspace().disk().read(path, inputs.max_size).ok();
-    let file = source.path().filter(|path| path.is_file());
-    file.and_then(read)
-        .is_some_and(|text| envelope::is_upload(&text))
 }
 
 /// Whether `file` records what a registry has. An upload file only proposes a schema.

@@ -8,7 +8,7 @@ mod encoding;
 mod reader;
 pub mod accept_file;
 
-pub use detect::{is_saved_response, is_upload_file};
+pub use detect::is_saved_response;
 pub use reader::Reader;
 
 pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};

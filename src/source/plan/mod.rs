@@ -19,6 +19,7 @@
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
 //! | `hidden_directories` | reports the changes that a comparison of two directories skips |
+//! | `uploads` | finds the changed schemas of Pulsar topics in a directory |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `status` | gives every changed schema file a status |
 //! | `skipped_versions` | points to the versions in a directory that no job compares |
@@ -36,6 +37,7 @@ mod inner_versions;
 mod version_roots;
 mod saved_copies;
 mod unedited_baseline;
+mod uploads;
 mod planner;
 mod status;
 mod skipped_versions;

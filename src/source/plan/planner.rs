@@ -29,6 +29,9 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
+use itertools::Itertools;
+
+use super::uploads;
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
     version_roots,
@@ -319,27 +322,16 @@ impl Planner<'_> {
             }
         }
 
-        // A new version in a history directory is compared with its predecessor, not with git. The prefix
-        // `tree:` turns off the detection of history directories.
-        let histories = match &changes {
-            Some(scope) if !source.is_tree() => {
-                // `diff main history` reads an excluded history, so it must also recognize its versions.
-                let context = if self.options.names_both_versions {
-                    let checked = scope.diff.roots.new.join(&scope.checked);
-                    &named_versions::context_within(self.context, &checked)
-                } else {
-                    self.context
-                };
-                HistoryPlanner::new(context, self.options, source)?.plan_changes(scope)?
-            }
-            _ => HistoryJobs::default(),
-        };
-        let needs_whole = histories.separate.is_none() && !histories.cover_all_changes(&whole);
+        let histories = self.changed_histories(source, changes.as_ref())?;
+        let uploads = uploads::changed(self.context, &whole, &histories.jobs);
+        let is_covered = histories.cover_all_changes(&whole) || uploads.are_all_changes;
+        let needs_whole = histories.separate.is_none() && !is_covered;
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
 
         // If only some files moved here, their former path needs a job of its own.
         let mut parts = Vec::from_iter(whole.former_paths.clone());
+        parts.extend(uploads.paths);
         if needs_whole {
             whole.omitted = histories.omitted;
             whole.shared_types = histories.shared_types;
@@ -353,10 +345,30 @@ impl Planner<'_> {
             self.plan.skipped.extend(separate.skipped);
         }
 
-        for path in parts {
+        for path in parts.into_iter().unique() {
             self.add_part(&source.with_path(path), against)?;
         }
         Ok(())
+    }
+
+    /// A new version in a history directory is compared with its predecessor, not with git. The prefix `tree:` turns
+    /// off the detection of history directories.
+    fn changed_histories(
+        &self,
+        source: &Source,
+        changes: Option<&ChangeScope>,
+    ) -> Result<HistoryJobs> {
+        let (Some(scope), false) = (changes, source.is_tree()) else {
+            return Ok(HistoryJobs::default());
+        };
+        // `diff main history` reads an excluded history, so it must also recognize its versions.
+        let context = if self.options.names_both_versions {
+            let checked = scope.diff.roots.new.join(&scope.checked);
+            &named_versions::context_within(self.context, &checked)
+        } else {
+            self.context
+        };
+        HistoryPlanner::new(context, self.options, source)?.plan_changes(scope)
     }
 
     /// Adds a single job for a path that belongs to a proposed source.

@@ -14,19 +14,19 @@ use itertools::Itertools;
 
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
+use super::uploads::{is_upload_at, may_be_upload};
 use crate::lang::avro::{is_json_avro, may_hold_avro};
 use crate::lang::{Language, is_schema};
 use crate::model::rules::file_skipped;
 use crate::model::{
-    Diagnostics, FileViolation, Ledger, Obligation, OldNew, Origin, Result, SourceFile,
-    is_for_tests, is_test_or_third_party, with_slashes,
+    Diagnostics, FileViolation, Ledger, Obligation, Origin, Result, SourceFile, is_for_tests,
+    is_test_or_third_party, with_slashes,
 };
 use crate::source::arguments::Inputs;
-use crate::source::formats::is_upload;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
-    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, is_file_of_type, origin_of,
-    path_below, relative_to_here, shell_quote,
+    FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, origin_of, path_below,
+    relative_to_here, shell_quote,
 };
 
 /// Everything that one run compares.
@@ -166,8 +166,7 @@ impl Plan {
     /// Reports changed upload files (the JSON that `pulsar-admin schemas upload` takes) that no job
     /// compares.
     ///
-    /// Such a file is only compared if the user names it. When a directory is checked, a `.json` file is
-    /// not read, and an upload in an `.avsc` file is parsed as a mere reference to a type.
+    /// A comparison with git gives each a job of its own, but one of two directories does not.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
         let mut uploads = Vec::new();
         for subject in &self.subjects {
@@ -176,10 +175,6 @@ impl Plan {
                 let files = ChangedSchema::list(&scope.diff, Some(&scope.checked), may_be_upload);
                 uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
             }
-        }
-        if let Some(SubjectPlan { inputs, .. }) = self.subjects.first() {
-            let files = self.outside_subjects(may_be_upload);
-            uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
         }
 
         let uploads = uploads.iter().unique_by(|(file, _)| &file.location);
@@ -255,44 +250,44 @@ impl<'p> ChangedSchema<'p> {
         }
     }
 
-    /// Whether the file is a schema by its name, or Avro in JSON in either version.
+    /// Whether the file is a schema by its name, or by its contents in either version.
     fn is_schema(&self) -> bool {
-        let sides = [&self.diff.roots.new, &self.diff.roots.old];
-        let is_avro = |root: &TreePath| is_json_avro(&root.join(self.path), MaxSize::default());
-        is_schema(self.path) || sides.into_iter().any(is_avro)
+        let is_avro = |file: &TreePath| is_json_avro(file, MaxSize::default());
+        is_schema(self.path)
+            || self
+                .sides()
+                .iter()
+                .any(|file| is_avro(file) || is_upload_at(file))
     }
 
-    /// Whether this is a Pulsar upload file whose contents changed. An unreadable file does not count,
-    /// because a partial clone lacks many unrelated `.json` files.
     fn is_changed_upload(&self) -> bool {
-        let has_upload = |root: &TreePath| {
-            let text = root.join(self.path).read(MaxSize::default());
-            text.is_ok_and(|text| is_upload(&text))
-        };
-        let OldNew { old, new } = &self.diff.roots;
-        (has_upload(new) || has_upload(old)) && self.diff.differs(self.path)
+        self.change != FileChange::Added
+            && self.sides().iter().any(is_upload_at)
+            && self.diff.differs(self.path)
+    }
+
+    fn sides(&self) -> [TreePath; 2] {
+        [&self.diff.roots.new, &self.diff.roots.old].map(|root| root.join(self.path))
     }
 
     fn report_as_upload(&self, inputs: &Inputs) -> FileViolation {
-        let violation = match self.change {
-            FileChange::Deleted => file_skipped::deleted_upload(&self.origin()),
-            _ => file_skipped::changed_upload(&self.origin(), &self.check_command(inputs)),
-        };
         let inside = self
             .checked
             .and_then(|top| self.path.strip_prefix(top).ok());
-        violation.affecting([SourceFile::new(
-            with_slashes(inside.unwrap_or(self.path)),
-            "",
-        )])
+        let name = with_slashes(inside.unwrap_or(self.path));
+        let violation = if self.change == FileChange::Deleted {
+            file_skipped::deleted_upload(&self.origin())
+        } else {
+            let pattern = shell_quote(&format!("./{}", globset::escape(&name)));
+            file_skipped::changed_upload(&self.origin(), &self.check_command(inputs), &pattern)
+        };
+        violation.affecting([SourceFile::new(name, "")])
     }
 
     /// Returns a command that checks just this file against the same baseline.
     fn check_command(&self, inputs: &Inputs) -> String {
         let old = self.diff.roots.old.join(self.path).origin();
-        let baselines = if self.change == FileChange::Added {
-            vec!["pulsar:TENANT/NAMESPACE/TOPIC".to_owned()]
-        } else if old.is_in_git() {
+        let baselines = if old.is_in_git() {
             let revisions = inputs
                 .against
                 .iter()
@@ -361,10 +356,6 @@ impl<'p> ChangedSchema<'p> {
         };
         self.namespace.get_or_init(|| scan().unwrap_or_default())
     }
-}
-
-fn may_be_upload(file: &Path) -> bool {
-    is_file_of_type(file, ".json") || is_file_of_type(file, ".avsc")
 }
 
 /// A job that reads the files at some location.
@@ -483,16 +474,11 @@ impl<'p> Claims<'p> {
         uploads.into_iter()
     }
 
-    /// Whether a possible upload file needs a comparison that it does not get: it is in the checked paths or
-    /// the project, is not excluded, and no job names it as a version.
+    /// Whether a possible upload file is not skipped or excluded, and no job names it as a version.
     fn lacks_comparison(&self, file: &ChangedSchema<'_>) -> bool {
-        let is_selected = match self.skip_reason(file) {
-            None | Some(SkipReason::InputError) => true,
-            // A schema file that remains without a subject is allowed or exempt.
-            Some(SkipReason::NoSubject) => !is_schema(file.path),
-            Some(_) => false,
-        };
-        is_selected && !self.by_location.contains_key(&file.location) && !self.is_excluded(file)
+        matches!(self.skip_reason(file), None | Some(SkipReason::InputError))
+            && !self.by_location.contains_key(&file.location)
+            && !self.is_excluded(file)
     }
 
     /// Returns the jobs that would notice the change to `file`, the most specific first.
