@@ -154,8 +154,9 @@ fn a_dependency_that_the_sources_lack() {
     let layout = [("kiln/oven.proto", "kiln")];
     for edit in &EDITS_WITH_DEPENDENCY {
         let scratch = repository(&layout, "kiln/oven.proto", USES_OF_DEPENDENCY, edit);
-        // As the baseline of sources, a set from `protoc` cannot tell a dependency from a deleted file.
+        // Beside sources on disk, a set from `protoc` cannot tell a dependency from one of the team's files.
         convert_to_image(&scratch.path.join("old.binpb"));
+        convert_to_image(&scratch.path.join("new.binpb"));
         assert_one_verdict(&scratch, edit.exit);
     }
 }

@@ -11,7 +11,8 @@ use super::rivals::Rivals;
 use super::save_commits::SaveCommits;
 use super::{rivals, saved_imports};
 use crate::history::{History, LoadedVersion, Premise, Reading};
-use crate::source::arguments::LoadOptions;
+use crate::lang::Mode;
+use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, Plan};
 
@@ -21,15 +22,20 @@ pub(super) struct ReadingLoader<'a> {
     options: LoadOptions<'a>,
     jobs: JobLoader<'a>,
     save_commits: SaveCommits<'a>,
+    /// Whether only the last two versions of a job are compared.
+    compares_two: bool,
 }
 
 impl<'a> ReadingLoader<'a> {
     pub(super) fn new(
         context: &'a LoadContext<'a>,
         options: LoadOptions<'a>,
+        mode: Mode,
         plan: &'a Plan,
     ) -> Self {
+        let is_neighbor_check = mode == Mode::Check && !options.is_transitive();
         Self {
+            compares_two: is_neighbor_check && options.extent == Extent::Files,
             context,
             options,
             jobs: JobLoader::new(context, options),
@@ -81,9 +87,18 @@ impl<'a> ReadingLoader<'a> {
             self.load_preferring(job, [&preferred, rivals].concat())
         };
         let mut history = load(job, Vec::new());
-        if let Err(error) =
-            saved_imports::restore(self.context, &self.save_commits, job, &mut history, load)
-        {
+        let mut saved = job.saved_versions();
+        if self.compares_two {
+            saved.retain(|saved| saved.index + 2 >= job.versions.len());
+        }
+        if let Err(error) = saved_imports::restore(
+            self.context,
+            &self.save_commits,
+            job,
+            saved,
+            &mut history,
+            load,
+        ) {
             history.notes.diagnostics.push(error);
         }
         history

@@ -126,16 +126,15 @@ struct RivalSearch<'a> {
 struct Guess<'r> {
     import: &'r Import,
     importer: PathBuf,
-    taken: PathBuf,
+    /// `None` if the matches were too alike to take one.
+    taken: Option<PathBuf>,
     /// `None` if the file was found around the importer, which no other match can beat.
     matches: Option<Vec<PathBuf>>,
 }
 
 impl Guess<'_> {
     fn candidates(&self) -> impl Iterator<Item = &PathBuf> {
-        [&self.taken]
-            .into_iter()
-            .chain(self.matches.iter().flatten())
+        self.taken.iter().chain(self.matches.iter().flatten())
     }
 }
 
@@ -187,16 +186,22 @@ impl RivalSearch<'_> {
             {
                 continue;
             }
+            let other = guess
+                .candidates()
+                .find(|file| *file != rival)
+                .unwrap_or(rival);
             let directory = guess.import.directory_for(rival).unwrap_or(rival);
             let rivals = by_directory
                 .entry(directory.to_owned())
                 .or_insert_with(|| Rivals {
                     files: Vec::new(),
-                    help: self.help_to_select(guess, &guess.taken),
+                    help: self.help_to_select(guess, other),
                     is_taken_changed: false,
                 });
-            rivals.is_taken_changed |=
-                self.diff.files.contains(&guess.taken) && self.diff.differs(&guess.taken);
+            rivals.is_taken_changed |= guess
+                .taken
+                .as_ref()
+                .is_some_and(|taken| self.diff.files.contains(taken) && self.diff.differs(taken));
             let files = [rival.as_path()].into_iter().chain(deleted);
             rivals.files.extend(files.map(|file| self.location(file)));
         }
@@ -216,7 +221,10 @@ impl RivalSearch<'_> {
         Some(Guess {
             import: &resolution.import,
             importer: from_top(&resolution.importer)?,
-            taken: from_top(resolution.file.as_ref()?)?,
+            taken: match &resolution.file {
+                Some(file) => Some(from_top(file)?),
+                None => None,
+            },
             matches,
         })
     }
@@ -230,7 +238,10 @@ impl RivalSearch<'_> {
             (Import::Type(name), _) => types.contains(&**name),
             (Import::Path(_), Some(_)) => true,
             (Import::Path(_), None) => {
-                let taken = guess.import.directory_for(&guess.taken);
+                let taken = guess
+                    .taken
+                    .as_ref()
+                    .and_then(|file| guess.import.directory_for(file));
                 guess.importer.starts_with(directory)
                     && taken.is_some_and(|taken| directory.starts_with(taken))
             }
@@ -259,14 +270,16 @@ impl RivalSearch<'_> {
     /// Whether comparing `rival` can find something that comparing the taken file does not. A new file has no
     /// version to compare with, unless it replaces a `deleted` one.
     fn has_changed(&self, guess: &Guess<'_>, rival: &Path, deleted: Option<&Path>) -> Result<bool> {
-        let differs_from_taken =
-            |root: &TreePath| root.join(&guess.taken).differs_from(&root.join(rival));
+        let differs_from_taken = |root: &TreePath| {
+            let taken = guess.taken.as_ref();
+            taken.is_none_or(|taken| root.join(taken).differs_from(&root.join(rival)))
+        };
         let is_edited = |diff: &TreeDiff| {
             let existed = deleted.is_some() || diff.roots.old.join(rival).exists() == Ok(true);
             diff.files.contains(rival) && existed && diff.differs(rival)
         };
         let OldNew { old, new } = &self.diff.roots;
-        if rival == guess.taken || rival == guess.importer {
+        if Some(rival) == guess.taken.as_deref() || rival == guess.importer {
             return Ok(false);
         }
         if is_edited(&self.diff) {

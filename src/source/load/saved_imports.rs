@@ -33,18 +33,19 @@ struct Borrower<'j> {
     commits: Vec<Snapshot>,
 }
 
-/// Replaces `history`, which is `job` as it stands, if a saved version has read an import that changed since.
-/// `load` loads a job with the given files preferred in guesses.
+/// Replaces `history`, which is `job` as it stands, if one of its saved `versions` has read an import that changed
+/// since. `load` loads a job with the given files preferred in guesses.
 pub(super) fn restore(
     context: &LoadContext<'_>,
     save_commits: &SaveCommits<'_>,
     job: &Job,
+    versions: Vec<SavedVersion<'_>>,
     history: &mut History,
     load: impl Fn(&Job, Vec<PathBuf>) -> History,
 ) -> Result<()> {
     let mut borrowers = Vec::new();
     let mut gaps = Vec::new();
-    for saved in job.saved_versions() {
+    for saved in versions {
         let resolutions = loaded(&saved, history).map(LoadedVersion::resolutions);
         let mut borrower = Borrower {
             borrowed: leading_out_of(&saved.location, resolutions.unwrap_or_default()),
@@ -65,7 +66,7 @@ pub(super) fn restore(
         .map(|borrower| borrower.commits[0].repository.directory().join(OUTSIDE));
     let preferred = outside
         .into_iter()
-        .chain(files_of_proposed(history, &borrowers))
+        .chain(files_of_proposed(job, history, &borrowers))
         .collect_vec();
     while !borrowers.is_empty() {
         let mut restored = load(
@@ -113,21 +114,28 @@ fn leading_out_of(location: &Path, mut resolutions: Vec<Resolution>) -> Vec<Reso
     resolutions
 }
 
-/// Returns the files that the last version has for the borrowed imports. From `versions/v1.proto`, a backup can be
-/// nearer than the file that the sources in `proto/` have always used.
-fn files_of_proposed(history: &History, borrowers: &[Borrower<'_>]) -> Vec<PathBuf> {
+/// Returns the files that the proposed sources have for the borrowed imports. From `versions/v1.proto`, a backup can
+/// be nearer than the file that the sources in `proto/` have always used.
+///
+/// If they have two files for one import, each importer keeps its own.
+fn files_of_proposed(job: &Job, history: &History, borrowers: &[Borrower<'_>]) -> Vec<PathBuf> {
     let borrowed = borrowers.iter().flat_map(|borrower| &borrower.borrowed);
     let imports: HashSet<_> = borrowed.map(|resolution| &resolution.import).collect();
-    if imports.is_empty() {
+    let (Some(last), Some(_), false) =
+        (history.versions.last(), job.proposed(), imports.is_empty())
+    else {
         return Vec::new();
-    }
-    let last = history.versions.last();
-    let resolutions = last.into_iter().flat_map(LoadedVersion::resolutions);
+    };
+
+    let resolutions = last.resolutions().into_iter();
     let shared = resolutions.filter(|resolution| imports.contains(&resolution.import));
-    shared
-        .filter_map(|resolution| resolution.file)
-        .unique()
-        .collect()
+    let by_import = shared
+        .filter_map(|resolution| Some((resolution.import, resolution.file?)))
+        .into_group_map();
+    let files = by_import
+        .into_values()
+        .filter_map(|files| files.into_iter().all_equal_value().ok());
+    files.sorted().dedup().collect()
 }
 
 fn with_overlays(

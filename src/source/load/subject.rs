@@ -36,7 +36,7 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
         ..Loaded::default()
     };
 
-    let job_loader = ReadingLoader::new(&context, options, plan);
+    let job_loader = ReadingLoader::new(&context, options, mode, plan);
     for job in &subject.jobs {
         let mut history = job_loader.load(job);
         let errors = errors_in_buf_modules(job, &history);

@@ -49,6 +49,17 @@ impl Shell {
         self.0.run("repo", args, &[]).text
     }
 
+    /// Writes the directories `one` and `two`, in which the upload `file` differs. Returns its two paths.
+    fn change_upload(&self, file: &str) -> [String; 2] {
+        [("one", "STRING"), ("two", "INT32")].map(|(directory, kind)| {
+            let upload = format!(r#"{{"type": "{kind}", "schema": "", "properties": {{}}}}"#);
+            self.0.write(&format!("repo/{directory}/{file}"), &upload);
+            self.0
+                .write(&format!("repo/{directory}/a.proto"), "message A {}");
+            format!("{directory}/{file}")
+        })
+    }
+
     /// Pastes a line, and returns the arguments that `program` gets, if it runs.
     #[track_caller]
     fn paste(&self, line: &str, program: &str) -> Option<Vec<String>> {
@@ -124,25 +135,25 @@ fn strings(json: &serde_json::Value) -> String {
 }
 
 #[test]
-fn the_command_for_an_added_file_is_the_same_in_each_format() {
+fn the_command_for_a_changed_file_is_the_same_in_each_format() {
     for name in NAMES {
         let shell = Shell::new();
-        let file = format!("{name}.json");
-        shell.0.git("repo", &["checkout", "-qb", "topic"]);
-        shell.0.commit(&[(&file, UPLOAD)]);
+        let [old, new] = shell.change_upload(&format!("{name}.json"));
 
-        let report = |format| shell.0.check("repo", &["--format", format]);
+        let report = |format| {
+            shell
+                .0
+                .check("repo", &["two", "--against", "one", "--format", format])
+        };
         let markdown = report("markdown").text;
-        let path = operand(&file);
-        let topic = "pulsar:TENANT/NAMESPACE/TOPIC";
-        let expected = ["protoward", "check", &path, "--against", topic];
+        let expected = ["protoward", "check", &new, "--against", &old];
         for text in [
             report("text").text,
             report("github").text,
             strings(&report("json").json()),
             render(&markdown),
         ] {
-            shell.assert_command(&text, "run", &expected);
+            shell.assert_command(&text, "check it with", &expected);
         }
     }
 }
@@ -211,18 +222,11 @@ fn no_source_in_the_settings_becomes_an_option() {
 fn no_element_becomes_an_option() {
     for name in NAMES {
         let shell = Shell::new();
-        // The warning about a skipped upload has the file as its element.
+        // The warning about a deleted upload has the file as its element.
         let file = format!("{name}.json");
-        let upload = |kind| format!(r#"{{"type": "{kind}", "schema": "", "properties": {{}}}}"#);
-        shell.0.commit(&[
-            (
-                "protoward.toml",
-                "[[subject]]\nname = 's'\nproposed = 'new'",
-            ),
-            (&file, &upload("STRING")),
-        ]);
+        shell.0.commit(&[(&file, UPLOAD)]);
         shell.0.git("repo", &["checkout", "-qb", "topic"]);
-        shell.0.commit(&[(&file, &upload("INT32"))]);
+        fs::remove_file(shell.0.path.join("repo").join(&file)).expect("an upload");
 
         let text = shell.protoward(&["accept", "--reason", "x"]);
         let expected = ["protoward", "accept", &operand(&file), "--reason", "TEXT"];
@@ -316,7 +320,6 @@ fn no_branch_becomes_an_option_of_git() {
 #[cfg_attr(not(target_os = "linux"), ignore = "needs paths of over 1,024 bytes")]
 fn a_shortened_command_runs_no_part_of_a_path() {
     let shell = Shell::new();
-    shell.0.git("repo", &["checkout", "-qb", "topic"]);
 
     // The place of the gap depends on the wording, so the quote takes many places.
     let start = format!("{0}/{0}", "a".repeat(199));
@@ -327,9 +330,10 @@ fn a_shortened_command_runs_no_part_of_a_path() {
         let text = shell.protoward(&["check", "new", "--against", &file]);
         shell.paste_shortened(code_after(&text, "convert it:"));
 
-        shell.0.commit(&[(&file, UPLOAD)]);
-        let text = render(&shell.protoward(&["check", "--format", "markdown"]));
-        shell.paste_shortened(code_after(&text, "run"));
-        shell.0.git("repo", &["reset", "-q", "--hard", "main"]);
+        shell.change_upload(&file);
+        let text =
+            render(&shell.protoward(&["check", "two", "--against", "one", "--format", "markdown"]));
+        shell.paste_shortened(code_after(&text, "check it with"));
+        shell.0.git("repo", &["clean", "-qfd"]);
     }
 }

@@ -586,7 +586,10 @@ impl AvroPlanner<'_> {
         // because no earlier version shows which of its unresolved names are external.
         let starts_audit = self.options.mode == Mode::Audit && version.index == 0;
         let is_existing = starts_audit || version.index != self.versions.new.index;
-        if is_existing || version.set.is_none() {
+        let Some(set) = version.set else {
+            return Ok(());
+        };
+        if is_existing {
             return Ok(());
         }
         if document.missing_imports().is_empty() && document.unresolved_names().next().is_none() {
@@ -596,7 +599,7 @@ impl AvroPlanner<'_> {
         let externals = self
             .externals
             .get_or_init(|| self.previous.map(Externals::new).unwrap_or_default());
-        externals.check(document, file, &self.options.versions[version.index])
+        externals.check(document, file, set, &self.options.versions[version.index])
     }
 
     /// Parses a version that consists of a single schema. An invalid schema in a registry cannot be

@@ -68,12 +68,13 @@ impl<'a> Externals<'a> {
         files.parse(file, None).ok()
     }
 
-    /// Fails if `document`, which belongs to the next version, has an unresolved type or
+    /// Fails if `document`, which belongs to the next version `set`, has an unresolved type or
     /// import that is not external.
     pub fn check(
         &self,
         document: &AvroDocument,
         file: Option<&Path>,
+        set: &AvroSet,
         version: &Version,
     ) -> Result<()> {
         for import in document.missing_imports() {
@@ -89,8 +90,13 @@ impl<'a> Externals<'a> {
             .flat_map(|earlier| earlier.unresolved_names())
             .collect();
 
+        // An ambiguous import may provide any type in the repository.
+        let is_ambiguous = document.has_ambiguous_import();
+        let files = if is_ambiguous { set.files() } else { None };
         document.reject_unresolved(version, |name| {
-            self.types.contains(name) || already_unresolved.contains(name)
+            self.types.contains(name)
+                || already_unresolved.contains(name)
+                || files.is_some_and(|files| !files.index().defining(name).is_empty())
         })
     }
 }

@@ -228,7 +228,7 @@ impl<'a> NeededAvroFiles<'a> {
         for (import, target) in index.imports_of(file) {
             match target {
                 ImportTarget::File(_) => {}
-
+                ImportTarget::Ambiguous => self.imports.is_ambiguous = true,
                 ImportTarget::Missing(_) if !source.is_confidential => {
                     self.count_import()?;
                     let error = self.missing_import_error(&source, import, target);

@@ -65,7 +65,8 @@ type FilesByType = HashMap<String, Vec<PathBuf>>;
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum ImportTarget {
     File(PathBuf),
-
+    /// Different files match equally well, such as the releases of a library. Only the build knows which it uses.
+    Ambiguous,
     /// Holds the path of a file that differs only in case, if there is one.
     Missing(Option<String>),
     /// The path leaves the repository or enters `.git`.
@@ -76,7 +77,7 @@ impl ImportTarget {
     pub(super) fn file(&self) -> Option<&Path> {
         match self {
             Self::File(file) => Some(file),
-            Self::Missing(_) | Self::Forbidden => None,
+            Self::Ambiguous | Self::Missing(_) | Self::Forbidden => None,
         }
     }
 }

@@ -1,12 +1,13 @@
 //! Builds an [`AvroIndex`] by reading files from disk or git.
 
+use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashMap;
-use itertools::{Itertools, chain};
+use itertools::Itertools;
 
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
@@ -431,15 +432,14 @@ impl<'a> Indexer<'a> {
             .hints
             .pick(others.iter().copied(), location);
         let path = match preferred {
-            Some(preferred) => preferred,
-            None if others.len() > 1 => self
-                .most_useful(importer, &top, chain([nearest], others.iter().copied()))
-                .unwrap_or(nearest),
-            None => nearest,
+            Some(preferred) => Some(preferred),
+            None if others.len() > 1 => self.best_match(importer, from_top, &top, &others),
+            None => Some(nearest),
         };
-        let target = match located {
-            Some(_) => self.target_for(top.tree.at(top.path.join(path)))?,
-            None => ImportTarget::File(path.into()),
+        let target = match (path, &located) {
+            (None, _) => ImportTarget::Ambiguous,
+            (Some(path), Some(_)) => self.target_for(top.tree.at(top.path.join(path)))?,
+            (Some(path), None) => ImportTarget::File(path.into()),
         };
         Ok((
             target,
@@ -447,24 +447,40 @@ impl<'a> Indexer<'a> {
         ))
     }
 
-    /// Returns the first of the `files` below `top` that defines the most types that `importer` needs. Two modules
-    /// can each have a `common.avdl`.
-    fn most_useful<'f>(
+    /// Returns the nearest of the `files` below `top`, preferably of those that define a type that `importer` needs.
+    /// Two modules can each have a `common.avdl`. `from_top` is the importer's path below `top`.
+    ///
+    /// A tie between different texts has no winner. Picking one for each import would mix the releases of a library,
+    /// which then define a type twice.
+    fn best_match<'f>(
         &self,
         importer: &Path,
+        from_top: &Path,
         top: &TreePath,
-        files: impl Iterator<Item = &'f str>,
+        files: &[&'f str],
     ) -> Option<&'f str> {
         const MAX_CANDIDATES: usize = 50;
         let needed = &self.index.files.get(importer)?.text.outline().names.missing;
-        files.take(MAX_CANDIDATES).min_by_key(|file| {
-            let text = self.shared_text(&top.tree, &top.join(file).path).ok();
-            let is_defined = |name: &String| {
-                text.as_ref()
-                    .is_some_and(|text| text.outline().types.contains_key(name))
-            };
-            needed.iter().filter(|name| !is_defined(name)).count()
-        })
+        let distance = |file: &str| {
+            let parts = Path::new(file).iter().zip(from_top);
+            Reverse(parts.take_while(|(a, b)| a == b).count())
+        };
+        let files = files.iter().copied().sorted_by_key(|file| distance(file));
+        let texts = files.take(MAX_CANDIDATES).filter_map(|file| {
+            Some((
+                file,
+                self.shared_text(&top.tree, &top.join(file).path).ok()?,
+            ))
+        });
+        let best = texts.min_set_by_key(|(file, text)| {
+            let is_unrelated = !needed
+                .iter()
+                .any(|name| text.outline().types.contains_key(name));
+            (is_unrelated, distance(file))
+        });
+        let (first, _) = best.first()?;
+        let is_same = |(file, _): &(&str, _)| !top.join(file).differs_from(&top.join(first));
+        best.iter().all(is_same).then_some(first)
     }
 
     /// Returns the index path for an imported file. A file outside the indexed directory is

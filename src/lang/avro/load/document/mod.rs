@@ -31,7 +31,7 @@ pub struct AvroDocument {
     is_extracted: bool,
     linking: Linking,
     missing_imports: Arc<[MissingImport]>,
-
+    has_ambiguous_import: bool,
     invalid_types: Arc<HashMap<String, Arc<InputError>>>,
     resolutions: Arc<[Resolution]>,
     /// See [`AvroImports::index`].
@@ -52,7 +52,8 @@ pub struct AvroImports {
     pub missing: Vec<MissingImport>,
     /// Only set for a schema that is a version by itself.
     pub resolutions: Vec<Resolution>,
-
+    /// Whether an import was skipped because several files match it.
+    pub is_ambiguous: bool,
     /// The types that only an invalid file defines, each with that file's error.
     pub invalid_types: HashMap<String, Arc<InputError>>,
 }
@@ -74,7 +75,7 @@ impl AvroDocument {
             is_extracted: false,
             linking: Linking::Complete,
             missing_imports: Arc::default(),
-
+            has_ambiguous_import: false,
             invalid_types: Arc::default(),
             resolutions: Arc::default(),
             index: None,
@@ -95,7 +96,7 @@ impl AvroDocument {
                 Linking::Partial
             },
             missing_imports: imports.missing.into(),
-
+            has_ambiguous_import: imports.is_ambiguous,
             invalid_types: imports.invalid_types.into(),
             resolutions: imports.resolutions.into(),
             index: imports.index,
@@ -105,6 +106,10 @@ impl AvroDocument {
 
     pub fn missing_imports(&self) -> &[MissingImport] {
         &self.missing_imports
+    }
+
+    pub fn has_ambiguous_import(&self) -> bool {
+        self.has_ambiguous_import
     }
 
     pub fn resolutions(&self) -> &[Resolution] {
