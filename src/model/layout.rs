@@ -4,7 +4,7 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 /// Conventional names for test directories.
-const TEST_DIRECTORIES: [&str; 3] = ["test", "tests", "testdata"];
+const TEST_DIRECTORIES: [&str; 4] = ["__tests__", "test", "tests", "testdata"];
 
 /// Conventional names for directories of third-party code.
 const THIRD_PARTY_DIRECTORIES: [&str; 2] = ["vendor", "third_party"];

@@ -6,12 +6,15 @@ use itertools::{Itertools, chain};
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
-use crate::model::{CheckReport, Comparison, Finding, Origin, Profile, SubjectResult};
+use crate::model::{
+    Cause, CheckReport, Comparison, Finding, Origin, Profile, SubjectResult, operand,
+};
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection, WarningForm};
 use crate::output::parts::printer::{Color, HANGING_INDENT, Printer, Style};
 use crate::output::parts::view::ReportView;
 use crate::output::parts::{diagnostic, scope, summary};
+use crate::vfs::shell_quote;
 
 /// Prints a check report. With `--quiet`, only failing findings are printed.
 pub(super) fn print(out: &mut Printer, check: &CheckReport) {
@@ -170,7 +173,9 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
     let Some(arguments) = &report.accept_arguments else {
         return hints;
     };
-    let command = |name, fix| chain!([name], arguments.iter().map(String::as_str), fix).join(" ");
+    let command = |name: &str, fix: Option<&str>| {
+        chain!([name], arguments.iter().map(String::as_str), fix).join(" ")
+    };
 
     let has_other_error = has_open_error(&report.findings);
     if !has_other_error && subjects().all(passes_after_fix) {
@@ -187,7 +192,24 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
             "if a change is intended, or repairs an earlier break, run `{command} --reason TEXT`"
         ));
     }
+    // `accept` only takes an undecided finding by its name.
+    if let Some(Finding { element, .. }) = report.findings().find(|finding| needs_review(finding)) {
+        let name = format!("protoward accept {}", shell_quote(&operand(element)));
+        hints.push(format!(
+            "once you have reviewed it, run `{} --reason TEXT`",
+            command(&name, None)
+        ));
+    }
     hints
+}
+
+/// Whether `finding` is undecided, and only a person can settle it.
+fn needs_review(finding: &Finding) -> bool {
+    let by_hand = matches!(
+        finding.cause,
+        Some(Cause::InvalidBaseline | Cause::Submodule | Cause::Symlink)
+    );
+    by_hand && finding.fails() && !finding.blocks_deployment
 }
 
 /// Whether `--fix`, which only edits files on disk, leaves no error to accept.

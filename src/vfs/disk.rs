@@ -5,7 +5,6 @@ use std::fs::{self, FileType};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::max_size::MaxSize;
 use super::paths::Child;
@@ -49,19 +48,8 @@ pub(super) fn is_from_shell(path: &Path) -> bool {
     matches!(directory, Some("/dev/fd" | "/proc/self/fd"))
 }
 
-/// Reads standard input. Fails if it is blank or too large, or if called twice.
+/// Reads standard input. Fails if it is blank or too large. It stays in memory, so that it can be read again.
 pub fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
-    static IS_READ: AtomicBool = AtomicBool::new(false);
-
-    if IS_READ.swap(true, Ordering::Relaxed) {
-        let message = "`-` can be used for one input only";
-        return Err(InputError::new(ErrorKind::Usage, &Origin::Stdin, message));
-    }
-    peek_stdin(max_size)
-}
-
-/// Like [`read_stdin`], but leaves the input to be read again. It stays in memory until the process ends.
-pub fn peek_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
     static CONTENTS: OnceLock<Result<Vec<u8>>> = OnceLock::new();
     CONTENTS.get_or_init(|| drain_stdin(max_size)).clone()
 }

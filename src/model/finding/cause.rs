@@ -25,7 +25,7 @@ pub enum Cause {
     GuessedRoot,
     /// A file changed in a hidden directory, which a comparison of two directories skips.
     HiddenDirectory,
-    /// A file for `pulsar-admin schemas upload` changed, which a comparison of two directories does not read.
+    /// A file for `pulsar-admin schemas upload` changed between two directories, or while it moved.
     PulsarUpload,
     /// The clone lacks commits or files that the comparison needs.
     MissingHistory,

@@ -253,7 +253,7 @@ impl<'a> JobLoader<'a> {
 
         for (planned, read) in self.read_within_limit(job, selection, query) {
             if let (Some(changes), Some(last)) = (&planned.changes, history.versions.last()) {
-                match links::uncompared(self.context, changes, last) {
+                match links::uncompared(self.context, changes, None, last) {
                     Ok(links) => history.notes.violations.extend(
                         links
                             .into_iter()
@@ -370,7 +370,7 @@ impl<'a> JobLoader<'a> {
     }
 
     /// Reports the changes that may concern schemas, but that `proposed` does not include: submodules,
-    /// symlinks and `.json` files. Links are not examined for Pulsar data or a single `.avsc` file.
+    /// symlinks and `.json` files. Links are not examined for Pulsar data.
     fn report_uncovered(
         &self,
         job: &Job,
@@ -379,12 +379,11 @@ impl<'a> JobLoader<'a> {
         history: &mut History,
     ) -> Result<()> {
         if let Some(changes) = &planned.changes
-            && (!proposed.has_implicit_root() || proposed.is_avro_collection())
+            && proposed.stored().is_none()
         {
-            history
-                .notes
-                .violations
-                .extend(links::uncompared(self.context, changes, proposed)?);
+            let links =
+                links::uncompared(self.context, changes, history.versions.last(), proposed)?;
+            history.notes.violations.extend(links);
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files

@@ -17,13 +17,16 @@ use crate::lang::{Choice, Import, Language, Resolution, is_schema};
 use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, OldNew, Result, is_for_tests, operand, with_slashes};
 use crate::source::context::LoadContext;
-use crate::source::plan::Job;
+use crate::source::plan::{Job, is_named_like_copy};
 use crate::vfs::{
     FileChange, TrackedPath, TreeDiff, TreePath, origin_of, relative_to_here, shell_quote,
 };
 
 /// The number of directories whose rivals are compared. Each costs as much as the check itself.
 const MAX_READINGS: usize = 8;
+
+/// The number of remaining copies that the help offers for a deleted file.
+const MAX_SUGGESTIONS: usize = 3;
 
 /// The changed rivals in one directory, with which the check is repeated.
 pub(super) struct Rivals {
@@ -135,6 +138,22 @@ struct Guess<'r> {
 impl Guess<'_> {
     fn candidates(&self) -> impl Iterator<Item = &PathBuf> {
         self.taken.iter().chain(self.matches.iter().flatten())
+    }
+
+    /// Whether the paths show that another `file` is only a copy of the taken one: it is in `gen/`, or it is to
+    /// `services/b/` what the taken file is to `services/a/`, which has the importer.
+    fn is_unrelated_to(&self, file: &Path) -> bool {
+        let Some(taken) = &self.taken else {
+            return false;
+        };
+        let shared = taken.iter().zip(file).take_while(|(a, b)| a == b).count();
+        let own: PathBuf = taken.iter().take(shared + 1).collect();
+        let is_sibling = self.importer.starts_with(own)
+            && taken
+                .iter()
+                .skip(shared + 1)
+                .eq(file.iter().skip(shared + 1));
+        is_sibling || is_named_like_copy(file, taken)
     }
 }
 
@@ -249,6 +268,7 @@ impl RivalSearch<'_> {
         // Two services can each have a `common.proto`, and neither stands in for the other.
         let mut remaining = guess.candidates();
         is_match
+            && !guess.is_unrelated_to(deleted)
             && remaining.any(|file| {
                 !self
                     .type_names(&self.diff.roots.new, file)
@@ -367,14 +387,15 @@ impl RivalSearch<'_> {
             message,
             "restore the file",
         );
-        let mut remaining = guess.candidates();
-        if let Some(copy) = remaining.find(|file| self.is_live(guess, &self.diff.roots.new, file)) {
-            violation
-                .node
-                .description
-                .help
-                .extend([self.help_to_select(guess, copy)]);
-        }
+        let OldNew { old, new } = &self.diff.roots;
+        let types = self.type_names(old, deleted);
+        let copies = guess.candidates().unique().filter(|file| {
+            self.is_live(guess, new, file) && !self.type_names(new, file).is_disjoint(&types)
+        });
+        let help = copies
+            .take(MAX_SUGGESTIONS)
+            .map(|copy| self.help_to_select(guess, copy));
+        violation.node.description.help.extend(help);
         violation.in_file(&importer)
     }
 

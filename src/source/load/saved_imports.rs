@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::save_commits::{SaveCommits, Saved};
@@ -55,7 +55,7 @@ pub(super) fn restore(
         if borrower.borrowed.is_empty() {
             continue;
         }
-        gaps.extend(borrower.find_commits(context, save_commits, job)?);
+        gaps.extend(borrower.find_commits(context, save_commits, job, history)?);
         borrowers.push(borrower);
     }
 
@@ -182,6 +182,7 @@ impl Borrower<'_> {
         context: &LoadContext<'_>,
         save_commits: &SaveCommits<'_>,
         job: &Job,
+        history: &History,
     ) -> Result<Option<FileViolation>> {
         let last = job.versions.last().and_then(|last| last.source.place());
         let project = last
@@ -191,6 +192,7 @@ impl Borrower<'_> {
             .flatten()
             .filter(|project| project.tree.is_disk_or_index())
         else {
+            self.take_missing_from(history.versions.last());
             return Ok(self.without_repository(context, job));
         };
 
@@ -266,6 +268,17 @@ impl Borrower<'_> {
             }
         }
         Ok(false)
+    }
+
+    /// Gives each import that the version cannot find the file that the `proposed` one has for it.
+    fn take_missing_from(&mut self, proposed: Option<&LoadedVersion>) {
+        let found = proposed.into_iter().flat_map(LoadedVersion::resolutions);
+        let found: HashMap<_, _> = found
+            .filter_map(|resolution| Some((resolution.import, resolution.file?)))
+            .collect();
+        for Resolution { import, file, .. } in &mut self.borrowed {
+            *file = file.take().or_else(|| found.get(import).cloned());
+        }
     }
 
     /// Reports a version in a history that shares one of the project's files with the proposed sources. Versions

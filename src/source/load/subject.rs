@@ -103,7 +103,7 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
     }
     notes.violations.extend(subject.violations.iter().cloned());
     for changes in &subject.outer_changes {
-        match links::uncompared(context, changes, &no_schemas) {
+        match links::uncompared(context, changes, None, &no_schemas) {
             Ok(violations) => notes.violations.extend(violations),
             Err(error) => notes.diagnostics.push(error),
         }

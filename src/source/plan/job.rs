@@ -311,7 +311,7 @@ impl PlannedVersion {
     fn read_file(&self, context: &LoadContext<'_>) -> Option<Vec<u8>> {
         match &self.source {
             VersionSource::File(file) => file.read(context.inputs.max_size).ok(),
-            VersionSource::Stdin => disk::peek_stdin(context.inputs.max_size).ok(),
+            VersionSource::Stdin => disk::read_stdin(context.inputs.max_size).ok(),
             _ => None,
         }
     }

@@ -46,5 +46,6 @@ pub use directories::entries::is_saved_history;
 pub use directories::layout::{are_versions_of_one_schema, holds_histories, in_version_order};
 pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
+pub use saved_copies::is_named_like_copy;
 pub use saved_versions::SavedVersion;
 pub use status::{BranchChanges, Plan};

@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::audits::audit_jobs;
 use super::defaults::Operands;
@@ -29,8 +30,6 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
-use itertools::Itertools;
-
 use super::uploads;
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
@@ -40,7 +39,8 @@ use crate::history::HistoryKind;
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::model::{
-    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Result, SavedCopy,
+    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Origin, Result,
+    SavedCopy,
 };
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -134,6 +134,7 @@ impl SubjectPlan {
         let mut plan = Self::default();
         let result = LoadContext::new(&inputs).and_then(|context| {
             plan.exclusions = Arc::clone(context.exclusions());
+            ensure_one_stdin(context.inputs)?;
             fill(&context, &mut plan)?;
             plan.omit_inner_versions(&context)
         });
@@ -625,4 +626,13 @@ fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputEr
 fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
     job.versions.len() == 1
         && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())
+}
+
+fn ensure_one_stdin(inputs: &Inputs) -> Result<()> {
+    let sources = inputs.proposed.iter().chain(&inputs.against);
+    if sources.filter(|source| **source == Source::Stdin).count() > 1 {
+        let message = "`-` can be used for one input only";
+        return Err(InputError::new(ErrorKind::Usage, &Origin::Stdin, message));
+    }
+    Ok(())
 }

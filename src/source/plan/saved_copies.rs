@@ -26,13 +26,15 @@ use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{FileChange, TreeDiff, TreePath, path_below};
 
 /// Conventional names for directories of saved releases and exports.
-const RELEASE_DIRECTORIES: [&str; 13] = [
+const RELEASE_DIRECTORIES: [&str; 15] = [
     "archive",
     "backup",
     "baseline",
     "dist",
     "export",
     "exported",
+    "gen",
+    "generated",
     "history",
     "release",
     "released",
@@ -250,14 +252,23 @@ impl CopySearch<'_> {
             if !sources.iter().all(|file| is_copied(file.name)) {
                 break;
             }
-            if sources
-                .iter()
-                .any(|file| !files.is_deleted(&from.join(file.name)))
-            {
-                return Ok(true);
+            // Two packages can each have a `service.proto`, so the copy must repeat a type that stays.
+            for file in sources {
+                let [kept, copied] =
+                    [from, to].map(|directory| self.new_names(&directory.join(file.name)));
+                if !kept?.is_disjoint(&copied?) {
+                    return Ok(true);
+                }
             }
         }
         Ok(false)
+    }
+
+    fn new_names(&self, file: &Path) -> Result<BTreeSet<String>> {
+        let text = read_for_scan(self.context, &self.scope.diff.roots.new.join(file))?;
+        Ok(BTreeSet::from_iter(
+            self.language.scan_movable_names(file, &text),
+        ))
     }
 
     /// Returns the paths under which the changed files are probably imported, or `None` if a file may have
@@ -341,6 +352,17 @@ impl CopySearch<'_> {
         }
         Ok(versions)
     }
+}
+
+/// Whether the names of their directories suggest that `copy` was saved or generated from `source`.
+pub fn is_named_like_copy(copy: &Path, source: &Path) -> bool {
+    let [copy, source] = [copy, source]
+        .map(|file| ReleaseEvidence::of(&with_slashes(file), &HashSet::default()).counts);
+    copy != source
+        && source
+            .iter()
+            .zip(&copy)
+            .all(|(in_source, in_copy)| in_source <= in_copy)
 }
 
 /// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.

@@ -5,7 +5,6 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -14,15 +13,14 @@ use itertools::Itertools;
 
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
-use super::uploads::{is_upload_at, may_be_upload};
+use super::uploads::{self, is_upload_at, may_be_upload};
 use crate::lang::avro::{is_json_avro, may_hold_avro};
 use crate::lang::{Language, is_schema};
 use crate::model::rules::file_skipped;
 use crate::model::{
-    Diagnostics, FileViolation, Ledger, Obligation, Origin, Result, SourceFile, is_for_tests,
-    is_test_or_third_party, with_slashes,
+    Diagnostics, FileViolation, Ledger, Obligation, OldNew, Origin, Result, SourceFile, file_name,
+    is_for_tests, is_test_or_third_party, with_slashes,
 };
-use crate::source::arguments::Inputs;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, origin_of, path_below,
@@ -124,6 +122,8 @@ impl Plan {
             }
             if is_allowed(&file.origin()) {
                 outside.allowed.push(file.origin());
+            } else if file.change == FileChange::Deleted && Self::lives_on(&file, &claims)? {
+                // The subject's check covers its types.
             } else if !file.is_exempt(project) {
                 checked.push(file.location);
                 continue;
@@ -155,31 +155,55 @@ impl Plan {
         let above_taken: HashSet<_> = taken.flat_map(Path::ancestors).collect();
         let is_free = |path: &&Path| path.starts_with(project) && !above_taken.contains(path);
         for file in &checked {
-            let outermost = file.ancestors().take_while(is_free).last();
-            outside
-                .checked
-                .insert(relative_to_here(outermost.unwrap_or(file)));
+            let outermost = file.ancestors().take_while(is_free).last().unwrap_or(file);
+            // One Avro file cannot be checked once it is gone. Its new name is, and so are the schemas that used it.
+            let is_gone = file
+                .strip_prefix(diff.roots.new.location())
+                .is_ok_and(|path| diff.files.is_deleted(path));
+            if outermost != file || !is_gone || Language::of(file) == Some(Language::Protobuf) {
+                outside.checked.insert(relative_to_here(outermost));
+            }
         }
         Ok(outside)
+    }
+
+    /// Whether a `deleted` file was a copy, such as an export: a subject has its types in a file of the same name.
+    fn lives_on(deleted: &ChangedSchema<'_>, claims: &Claims<'_>) -> Result<bool> {
+        let OldNew { old, new } = &deleted.diff.roots;
+        let names = |file: TreePath| {
+            let text = file.read(MaxSize::default()).unwrap_or_default();
+            BTreeSet::from_iter(
+                Language::of_schema(&file.path).scan_movable_names(&file.path, &text),
+            )
+        };
+        let declared = names(old.join(deleted.path));
+        let index = new.tree.index(&new.path)?.files;
+        let root = new.location();
+        let name = with_slashes(deleted.path);
+        Ok(index.matches(file_name(&name)).map(Path::new).any(|path| {
+            let namesake = ChangedSchema::new(deleted.diff, &root, path, FileChange::Edited);
+            matches!(claims.status(&namesake), Some(FileStatus::Checked(_)))
+                && declared.is_subset(&names(new.join(path)))
+        }))
     }
 
     /// Reports changed upload files (the JSON that `pulsar-admin schemas upload` takes) that no job
     /// compares.
     ///
-    /// A comparison with git gives each a job of its own, but one of two directories does not.
+    /// A comparison with git gives each a job of its own, unless git does not see that it moved. A comparison of two
+    /// directories does not.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
-        let mut uploads = Vec::new();
-        for subject in &self.subjects {
-            let inputs = &subject.inputs;
-            for scope in &subject.changes {
-                let files = ChangedSchema::list(&scope.diff, Some(&scope.checked), may_be_upload);
-                uploads.extend(claims.uncompared_uploads(files).map(|file| (file, inputs)));
-            }
-        }
-
-        let uploads = uploads.iter().unique_by(|(file, _)| &file.location);
+        let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
+        let uploads = scopes.flat_map(|scope| {
+            claims.uncompared_uploads(ChangedSchema::list(
+                &scope.diff,
+                Some(&scope.checked),
+                may_be_upload,
+            ))
+        });
         uploads
-            .map(|(file, inputs)| file.report_as_upload(inputs))
+            .unique_by(|file| file.location.clone())
+            .map(|file| file.report_as_upload())
             .collect()
     }
 
@@ -270,41 +294,29 @@ impl<'p> ChangedSchema<'p> {
         [&self.diff.roots.new, &self.diff.roots.old].map(|root| root.join(self.path))
     }
 
-    fn report_as_upload(&self, inputs: &Inputs) -> FileViolation {
+    fn report_as_upload(&self) -> FileViolation {
         let inside = self
             .checked
             .and_then(|top| self.path.strip_prefix(top).ok());
         let name = with_slashes(inside.unwrap_or(self.path));
-        let violation = if self.change == FileChange::Deleted {
-            file_skipped::deleted_upload(&self.origin())
-        } else {
-            let pattern = shell_quote(&format!("./{}", globset::escape(&name)));
-            file_skipped::changed_upload(&self.origin(), &self.check_command(inputs), &pattern)
+        let violation = match uploads::successor(self.diff, self.path) {
+            Some(new) => {
+                let [new, old] = [
+                    self.diff.roots.new.join(new),
+                    self.diff.roots.old.join(self.path),
+                ]
+                .map(|file| file.origin());
+                let command = format!(
+                    "protoward check {} --against {}",
+                    shell_quote(&new.operand()),
+                    shell_quote(&old.argument())
+                );
+                let pattern = shell_quote(&format!("./{}", globset::escape(&name)));
+                file_skipped::changed_upload(&self.origin(), &command, &pattern)
+            }
+            None => file_skipped::deleted_upload(&self.origin()),
         };
         violation.affecting([SourceFile::new(name, "")])
-    }
-
-    /// Returns a command that checks just this file against the same baseline.
-    fn check_command(&self, inputs: &Inputs) -> String {
-        let old = self.diff.roots.old.join(self.path).origin();
-        let baselines = if old.is_in_git() {
-            let revisions = inputs
-                .against
-                .iter()
-                .filter(|source| source.bare_revision().is_some());
-            revisions.map(ToString::to_string).collect()
-        } else {
-            vec![old.operand()]
-        };
-
-        let mut command = vec![
-            "protoward check".to_owned(),
-            shell_quote(&self.origin().operand()),
-        ];
-        for baseline in baselines {
-            command.extend(["--against".to_owned(), shell_quote(&baseline)]);
-        }
-        command.join(" ")
     }
 
     fn origin(&self) -> Origin {

@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::directories::layout::VersionName;
 use super::existing::BaselinePlanner;
 use super::git::checked_commit::BaselinePath;
 use super::job::{Against, Job, PlannedVersion, VersionRole, VersionSource};
@@ -118,7 +119,13 @@ impl Branch {
                 sources.push(baseline.clone());
                 continue;
             };
-            let path = with_deleted_siblings(&self.diff, &saved.path, baselines.len());
+            let is_new_version = VersionName::of_path(&saved.path).is_some()
+                && self.start.contains(&saved.path) == Ok(false);
+            let path = if baselines.len() > 1 || is_new_version {
+                with_deleted_siblings(&self.diff, &saved.path)
+            } else {
+                &saved.path
+            };
             paths.push(path.to_owned());
             if self.start.contains(path) == Ok(true) {
                 sources.push(Source::Git {
@@ -203,15 +210,15 @@ fn locate_in_checked_commit(
     (is_head && path.is_proposed_in(&head) == Ok(false)).then_some(tracked)
 }
 
-/// Returns the directory around `version` if the branch deletes an input there, and the baseline has several
-/// versions. The shell has expanded `history/*` without the deleted one.
-fn with_deleted_siblings<'p>(diff: &TreeDiff, version: &'p Path, count: usize) -> &'p Path {
+/// Returns the directory around `version` if the branch deletes an input there. The shell may have expanded
+/// `history/*` without the deleted one.
+fn with_deleted_siblings<'p>(diff: &TreeDiff, version: &'p Path) -> &'p Path {
     let has_deletion = |directory: &&Path| {
         let mut files = diff.files.below(directory);
         files.any(|(file, change)| change == FileChange::Deleted && is_input_name(file))
     };
     let directory = version
         .parent()
-        .filter(|parent| count > 1 && !parent.as_os_str().is_empty());
+        .filter(|parent| !parent.as_os_str().is_empty());
     directory.filter(has_deletion).unwrap_or(version)
 }

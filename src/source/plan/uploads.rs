@@ -6,22 +6,43 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use serde_json::Value;
+
 use super::job::{ChangeScope, Job};
 use crate::model::{is_test_or_third_party, with_slashes};
+use crate::registry::pulsar::envelope::to_utf8;
 use crate::source::context::LoadContext;
 use crate::source::formats::is_upload;
-use crate::vfs::{FileChange, MaxSize, TreePath, is_file_of_type};
+use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
 pub(super) fn may_be_upload(file: &Path) -> bool {
     is_file_of_type(file, ".json") || is_file_of_type(file, ".avsc")
 }
 
-/// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files.
+/// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files. Neither does a
+/// `schema` that is no string, as in many a configuration with `"type": "JSON"`.
 pub(super) fn is_upload_at(file: &TreePath) -> bool {
+    let has_text = |text: &[u8]| {
+        serde_json::from_slice::<Value>(&to_utf8(text)).is_ok_and(|json| json["schema"].is_string())
+    };
     may_be_upload(&file.path)
         && file
             .read(MaxSize::default())
-            .is_ok_and(|text| is_upload(&text))
+            .is_ok_and(|text| is_upload(&text) && has_text(&text))
+}
+
+/// Returns the path that the upload at `old` has after the change. It can have moved with an edit, which git does not
+/// recognize as a rename, because the whole schema is on one line.
+pub(super) fn successor<'d>(diff: &'d TreeDiff, old: &'d Path) -> Option<&'d Path> {
+    if !diff.files.is_deleted(old) {
+        return Some(old);
+    }
+    let added = diff.files.all().filter(|&(path, change)| {
+        change == FileChange::Added && path.file_name() == old.file_name()
+    });
+    added
+        .map(|(path, _)| path)
+        .find(|path| is_upload_at(&diff.roots.new.join(path)))
 }
 
 /// The uploads that a change adds or edits.

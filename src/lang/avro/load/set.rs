@@ -147,9 +147,20 @@ impl SetContents for AvroSet {
     }
 
     fn dependencies(&self) -> Vec<Dependency<'_>> {
-        self.files()
-            .map(|files| dependencies(files.index(), &files.checked))
-            .unwrap_or_default()
+        match self {
+            Self::Schema(document) => {
+                let missing = |_| Dependency {
+                    path: None,
+                    is_missing: true,
+                    is_common_library: false,
+                    is_from_tests: false,
+                };
+                document.unresolved_names().map(missing).collect()
+            }
+            Self::Collection(_, files) | Self::Directory(files) => {
+                dependencies(files.index(), &files.checked)
+            }
+        }
     }
 
     fn resolutions(&self) -> Vec<Resolution> {

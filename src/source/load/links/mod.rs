@@ -26,10 +26,11 @@ use crate::source::plan::ChangeScope;
 use crate::vfs::{FileChange, TreePath, shell_quote};
 use crate::wording;
 
-/// Reports the links among `changes` that may affect the `loaded` version.
+/// Reports the links among `changes` that may affect the `loaded` version, or that its `baseline` may have used.
 pub(super) fn uncompared(
     context: &LoadContext<'_>,
     changes: &ChangeScope,
+    baseline: Option<&LoadedVersion>,
     loaded: &LoadedVersion,
 ) -> Result<Vec<FileViolation>> {
     let Some(found) = ChangedLinks::find(context, changes)? else {
@@ -38,9 +39,23 @@ pub(super) fn uncompared(
     let symlinks = found.new.symlink_paths()?;
     let schemas = loaded.schemas().cloned().unwrap_or_default();
 
+    let old_schemas = baseline.and_then(LoadedVersion::schemas);
+
     let mut violations = Vec::new();
     for link in &found.links {
-        if let Some(violation) = found.report(link, &symlinks, &schemas) {
+        // The import of a submodule that was copied into the repository now resolves, so only the baseline lacks it.
+        let was_imported = link.change == LinkChange::RemovedSubmodule
+            && old_schemas.is_some_and(|old| {
+                link.incoming_imports(&symlinks, old)
+                    .iter()
+                    .any(|import| import.is_missing && !import.is_from_tests)
+            });
+        let violation = if was_imported {
+            Some(undecided(link))
+        } else {
+            found.report(link, &symlinks, &schemas)
+        };
+        if let Some(violation) = violation {
             let origin = found.new.tracked.repository.origin_on_disk(&link.path);
             violations.push(
                 violation

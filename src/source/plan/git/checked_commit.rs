@@ -7,16 +7,17 @@ use std::borrow::Cow;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::lang::is_schema;
+use crate::lang::{Language, is_schema};
 use crate::model::rules::not_compared;
 use crate::model::{
-    Cause, FileViolation, InputError, Result, is_test_or_third_party, with_slashes,
+    Cause, FileViolation, InputError, OldNew, Result, is_test_or_third_party, with_slashes,
 };
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Against;
 use crate::vfs::{
-    BaseCommit, CheckedPath, FileChange, NamedCommits, Revision, Snapshot, TrackedPath, shell_quote,
+    BaseCommit, CheckedPath, FileChange, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
+    shell_quote,
 };
 
 /// The path at which the commits of a named baseline are read.
@@ -83,9 +84,19 @@ impl BaselinePath<'_> {
         };
         let diff = checked.diff_since(commit)?;
         let mut files = diff.differing_below(&checked.path);
-        // The build may write its output among the sources.
-        Ok(!files
-            .any(|(file, change)| is_checked(file) && !(is_built && change == FileChange::Added)))
+        // A build may unpack its tools among the sources, or format them. Neither makes the commit an old version.
+        let declarations = |root: &TreePath, file: &Path| {
+            let text = root.join(file).read(self.context.inputs.max_size).ok()?;
+            Some(Language::of(file)?.scan_fingerprint(file, &text))
+        };
+        let is_reformatted = |file: &Path| {
+            let OldNew { old, new } = diff.roots.as_ref().map(|root| declarations(root, file));
+            old.is_some() && old == new
+        };
+        let is_ci = self.context.inputs.environment.is_ci();
+        Ok(!files.any(|(file, change)| {
+            is_checked(file) && !(is_ci && (change == FileChange::Added || is_reformatted(file)))
+        }))
     }
 
     /// Whether CI compares an input that git does not track with source files, as opposed to a saved
