@@ -18,6 +18,7 @@ use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, SavedVersion, VersionSource};
+use crate::vfs::TreePath;
 use crate::vfs::{Snapshot, TrackedPath, absolute_path, origin_of, relative_to_here};
 use crate::wording;
 
@@ -192,7 +193,7 @@ impl Borrower<'_> {
             .flatten()
             .filter(|project| project.tree.is_disk_or_index())
         else {
-            self.take_missing_from(history.versions.last());
+            self.take_missing_from(last, history.versions.last())?;
             return Ok(self.without_repository(context, job));
         };
 
@@ -270,15 +271,33 @@ impl Borrower<'_> {
         Ok(false)
     }
 
-    /// Gives each import that the version cannot find the file that the `proposed` one has for it.
-    fn take_missing_from(&mut self, proposed: Option<&LoadedVersion>) {
+    /// Gives each import that the version cannot find the file that the `proposed` one, at `place`, has for it.
+    fn take_missing_from(
+        &mut self,
+        place: Option<&TreePath>,
+        proposed: Option<&LoadedVersion>,
+    ) -> Result<()> {
         let found = proposed.into_iter().flat_map(LoadedVersion::resolutions);
         let found: HashMap<_, _> = found
             .filter_map(|resolution| Some((resolution.import, resolution.file?)))
             .collect();
+        // An import that stays among the version's own files has no resolution.
+        let own = match place {
+            Some(place) if place.is_dir()? => Some(place.tree.index(&place.path)?),
+            _ => None,
+        };
         for Resolution { import, file, .. } in &mut self.borrowed {
-            *file = file.take().or_else(|| found.get(import).cloned());
+            let own_file = || {
+                let index = own.as_ref()?;
+                let path = index.files.matches(&import.to_string()).next()?;
+                Some(index.top.join(path).location())
+            };
+            *file = file
+                .take()
+                .or_else(|| found.get(import).cloned())
+                .or_else(own_file);
         }
+        Ok(())
     }
 
     /// Reports a version in a history that shares one of the project's files with the proposed sources. Versions

@@ -67,6 +67,8 @@ pub struct SubjectPlan {
     pub base: Option<Snapshot>,
     /// The changes that the jobs must account for.
     pub(super) changes: Vec<ChangeScope>,
+    /// The possible upload files of two compared directories. In a repository, their diff only lists schema sources.
+    pub(super) uploads: Vec<ChangeScope>,
     /// The locations of files and directories that are left out on purpose.
     pub(super) skipped: Vec<(PathBuf, SkipReason)>,
 }
@@ -315,6 +317,12 @@ impl Planner<'_> {
         whole.with_unedited_baseline = unedited.map(Box::new);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
+        if let Some(directories) = &whole.directory_diff {
+            self.plan.uploads.push(ChangeScope {
+                diff: TreeDiff::of_matching(directories.roots.clone(), uploads::may_be_upload)?,
+                checked: PathBuf::new(),
+            });
+        }
         if is_unknown_to_git(&whole, changes.as_ref()) {
             let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
             if !histories.jobs.is_empty() {

@@ -249,7 +249,7 @@ impl CopySearch<'_> {
             sources.retain(|file| self.language.owns(file.name));
             let is_copied =
                 |name| files.contains(&to.join(name)) && !files.is_deleted(&to.join(name));
-            if !sources.iter().all(|file| is_copied(file.name)) {
+            if from == to || !sources.iter().all(|file| is_copied(file.name)) {
                 break;
             }
             // Two packages can each have a `service.proto`, so the copy must repeat a type that stays.

@@ -193,7 +193,10 @@ impl Plan {
     /// A comparison with git gives each a job of its own, unless git does not see that it moved. A comparison of two
     /// directories does not.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
-        let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
+        let scopes = self
+            .subjects
+            .iter()
+            .flat_map(|subject| subject.changes.iter().chain(&subject.uploads));
         let uploads = scopes.flat_map(|scope| {
             claims.uncompared_uploads(ChangedSchema::list(
                 &scope.diff,
