@@ -146,9 +146,13 @@ impl Guess<'_> {
         let Some(taken) = &self.taken else {
             return false;
         };
-        let shared = taken.iter().zip(file).take_while(|(a, b)| a == b).count();
-        let own: PathBuf = taken.iter().take(shared + 1).collect();
-        let is_sibling = self.importer.starts_with(own)
+        let shared = taken
+            .iter()
+            .zip(file)
+            .take_while(|(ours, theirs)| ours == theirs)
+            .count();
+        let service: PathBuf = taken.iter().take(shared + 1).collect();
+        let is_sibling = self.importer.starts_with(service)
             && taken
                 .iter()
                 .skip(shared + 1)

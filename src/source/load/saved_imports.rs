@@ -282,13 +282,13 @@ impl Borrower<'_> {
             .filter_map(|resolution| Some((resolution.import, resolution.file?)))
             .collect();
         // An import that stays among the version's own files has no resolution.
-        let own = match place {
+        let index = match place {
             Some(place) if place.is_dir()? => Some(place.tree.index(&place.path)?),
             _ => None,
         };
         for Resolution { import, file, .. } in &mut self.borrowed {
             let own_file = || {
-                let index = own.as_ref()?;
+                let index = index.as_ref()?;
                 let path = index.files.matches(&import.to_string()).next()?;
                 Some(index.top.join(path).location())
             };

@@ -463,7 +463,7 @@ impl<'a> Indexer<'a> {
         let needed = &self.index.files.get(importer)?.text.outline().names.missing;
         let distance = |file: &str| {
             let parts = Path::new(file).iter().zip(from_top);
-            Reverse(parts.take_while(|(a, b)| a == b).count())
+            Reverse(parts.take_while(|(ours, theirs)| ours == theirs).count())
         };
         let files = files.iter().copied().sorted_by_key(|file| distance(file));
         let texts = files.take(MAX_CANDIDATES).filter_map(|file| {
