@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::hash_map::Entry;
 use std::ptr;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use crate::lang::{AnyViolation, ComparisonResult, Language};
@@ -35,7 +35,6 @@ pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<V
             }
         }
     }
-    omit_redundant_reuses(&mut violations);
     violations.sort_by_key(LeveledViolation::priority);
 
     let mut groups: Vec<ViolationGroup<'_>> = Vec::new();
@@ -50,24 +49,6 @@ pub fn merge<'a>(levels: &LevelPolicy, results: &'a [ComparisonResult]) -> Vec<V
         }
     }
     groups
-}
-
-/// Drops a `NUMBER_REUSED` break if another break already fails the same element.
-///
-/// If `int32 total = 4` is removed and `string note = 4` is added later, a transitive strategy finds both
-/// a changed type and a reused number. That is one mistake, and should be one finding.
-fn omit_redundant_reuses(violations: &mut Vec<LeveledViolation<'_>>) {
-    let failing: HashSet<&str> = violations
-        .iter()
-        .filter(|leveled| leveled.level == Level::Error)
-        .filter(|leveled| leveled.violation.rule.class == RuleClass::Break)
-        .map(|leveled| leveled.violation.element.as_str())
-        .collect();
-    violations.retain(|LeveledViolation { violation, .. }| {
-        // Only `NUMBER_REUSED` fails transitively. Its class is about reading when it is raised to a break.
-        let is_reuse = violation.rule.fails_transitively && violation.class.is_about_reading();
-        !is_reuse || !failing.contains(violation.element.as_str())
-    });
 }
 
 /// Violations with the same key belong to one finding.

@@ -6,9 +6,11 @@ use std::sync::Arc;
 use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
+use crate::model::Result;
 use crate::model::{
     Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
 };
+use crate::vfs::Archive;
 use crate::vfs::{FileTree, MaxSize};
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
@@ -115,6 +117,20 @@ impl EngineOptions {
     /// other, but only to find the one that introduced a break, which needs neither fixes nor a search of git.
     pub fn is_proposed(&self, index: usize) -> bool {
         self.mode == Mode::Check && index + 1 == self.versions.len()
+    }
+
+    /// Opens the git history of the old version, if it is a commit or a saved baseline. A version in a history
+    /// directory has its past beside it.
+    pub fn archive(&self, indices: OldNew<usize>) -> Result<Option<Archive>> {
+        let trees = self.trees_of(indices);
+        let old = &self.versions[indices.old];
+        let is_alone = indices.old == 0 && old.number.is_none();
+        match trees.old {
+            Some(tree) if is_alone && tree.is_disk_or_index() => {
+                tree.archive_of_saved(old.origin.path().as_ref())
+            }
+            _ => Ok(FileTree::archive(trees)),
+        }
     }
 
     pub fn trees_of(&self, indices: OldNew<usize>) -> OldNew<Option<&FileTree>> {

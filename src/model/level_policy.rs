@@ -1,6 +1,8 @@
 //! Resolves the level of a violation from the profile and the settings.
 
-use super::{Direction, Impact, Level, Profile, Rule, Violation};
+use super::{
+    Direction, Impact, Incomplete, IncompleteCause, Level, Profile, Rule, RuleClass, Violation,
+};
 
 /// The settings that determine levels.
 #[derive(Clone, Debug)]
@@ -59,8 +61,7 @@ impl LevelPolicy {
 
     /// Returns the level of a rule's own class, with the user's settings applied.
     ///
-    /// A single violation can have another class, and so a higher level, as `NUMBER_REUSED` does under a
-    /// transitive strategy.
+    /// A single violation can have another class, and so a higher level, such as one that shows harm.
     pub fn level_of_class(&self, rule: &Rule) -> Level {
         self.apply_settings(rule, rule.class.in_profile(self.profile))
     }
@@ -72,6 +73,14 @@ impl LevelPolicy {
     pub fn enforces(&self, rule: &Rule) -> bool {
         let in_profile = rule.class.in_profile(self.profile);
         self.level_of(rule).unwrap_or(in_profile) == Level::Error
+    }
+
+    /// Whether a `missing` past leaves a check undecided, because `rule` could have found an error there. Fetching does
+    /// not lift a limit of the search, which would thus block every later addition to a type.
+    pub fn needs_past(&self, rule: &Rule, missing: &Incomplete) -> bool {
+        let in_profile = RuleClass::Loss.in_profile(self.profile);
+        missing.why != IncompleteCause::SearchLimit
+            && self.level_of(rule).unwrap_or(in_profile) == Level::Error
     }
 
     fn level_in_profile<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {

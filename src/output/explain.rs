@@ -13,48 +13,26 @@ use crate::rules;
 const MAX_WIDTH: usize = 100;
 const CODE_FENCE: &str = "```";
 
-/// A section of the list of rules.
-struct RuleSection {
-    title: &'static str,
-    /// The level of the section's rules in the default profile.
-    level: Level,
-    /// Whether the section's rules report incomplete comparisons.
-    is_undecided: bool,
-}
-
-impl RuleSection {
-    fn contains(&self, rule: &Rule) -> bool {
-        let is_undecided = rule.class == RuleClass::Undecided;
-        rule.class.in_profile(Profile::default()) == self.level && is_undecided == self.is_undecided
+/// Returns the title of the section of the list that has `rule`.
+fn section_of(rule: &Rule) -> &'static str {
+    let [errors, harm, undecided, warnings, info, json] = SECTIONS;
+    match rule.class.in_profile(Profile::default()) {
+        _ if rule.class == RuleClass::Undecided => undecided,
+        _ if rule.can_show_harm => harm,
+        Level::Error => errors,
+        Level::Warning => warnings,
+        Level::Info => info,
+        Level::Off => json,
     }
 }
 
-const SECTIONS: [RuleSection; 5] = [
-    RuleSection {
-        title: "errors: fail the check",
-        level: Level::Error,
-        is_undecided: false,
-    },
-    RuleSection {
-        title: "undecided: fail the check, because something cannot be compared",
-        level: Level::Error,
-        is_undecided: true,
-    },
-    RuleSection {
-        title: "warnings: fail the check with --deny, and most with --profile api",
-        level: Level::Warning,
-        is_undecided: false,
-    },
-    RuleSection {
-        title: "info: counted, and listed with --verbose",
-        level: Level::Info,
-        is_undecided: false,
-    },
-    RuleSection {
-        title: "JSON: fail the check behind an HTTP route, or with --profile json or api",
-        level: Level::Off,
-        is_undecided: false,
-    },
+const SECTIONS: [&str; 6] = [
+    "errors: fail the check",
+    "errors if a value or a call is harmed, and otherwise warnings",
+    "undecided: fail the check, because something cannot be compared",
+    "warnings: fail the check with --deny, and most with --profile api",
+    "info: counted, and listed with --verbose",
+    "JSON: fail the check behind an HTTP route, or with --profile json or api",
 ];
 
 /// Lists all rules with their summaries, grouped by level in the default profile.
@@ -64,9 +42,9 @@ pub fn list(style: Style) -> String {
     let id_width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
 
     style.render(|out| {
-        for section in &SECTIONS {
-            out.paint(Color::Bold, section.title).end_paragraph();
-            for rule in rules::all().filter(|rule| section.contains(rule)) {
+        for section in SECTIONS {
+            out.paint(Color::Bold, section).end_paragraph();
+            for rule in rules::all().filter(|rule| section_of(rule) == section) {
                 let id_column = format!("  {:id_width$}  ", rule.id);
                 print_prose(out, &id_column, rule.summary);
             }
@@ -113,12 +91,11 @@ pub fn document(markdown: &str, style: Style) -> String {
 /// Describes a rule's level in a profile, including any exception: `off, but an error behind an
 /// HTTP route`.
 fn describe_level(rule: &Rule, profile: Profile) -> String {
+    let level = rule.class.in_profile(profile);
+    if rule.can_show_harm && level < RuleClass::Loss.in_profile(profile) {
+        return format!("error if a value or a call is harmed, and otherwise {level}");
+    }
     let exception = match (rule.class, profile) {
-        (_, Profile::Wire | Profile::Standard | Profile::Json | Profile::Confluent)
-            if rule.fails_transitively =>
-        {
-            ", but an error under a transitive strategy if a compared version is misread"
-        }
         (RuleClass::Break, Profile::Wire) => ", but info if no value or call is affected",
         (RuleClass::Break, Profile::Pulsar) => {
             ", but a warning for a topic if the broker accepts the change"
@@ -133,7 +110,7 @@ fn describe_level(rule: &Rule, profile: Profile) -> String {
         ) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{exception}", rule.class.in_profile(profile))
+    format!("{level}{exception}")
 }
 
 /// Formats Markdown for a terminal. Supports only the syntax used in rule pages: headings,

@@ -6,6 +6,7 @@ use itertools::{Itertools, chain};
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
+use crate::model::rules::number_reused;
 use crate::model::{
     Cause, CheckReport, Comparison, Finding, Origin, Profile, SubjectResult, operand,
 };
@@ -223,7 +224,7 @@ fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
     // With a reused number, `--profile wire` would drop `TYPE_CHANGED`, and `NUMBER_REUSED` would fail in
     // its place.
     let mut rules = subject.findings.iter().map(|finding| finding.rule);
-    let has_reuse = rules.any(|rule| rule.fails_transitively);
+    let has_reuse = rules.any(|rule| *rule == number_reused::RULE);
     subject.profile == Profile::Standard
         && !subject.blocks_deployment()
         && !(has_reuse && subject.strategy.is_transitive())

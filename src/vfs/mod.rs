@@ -36,7 +36,7 @@ mod tree;
 pub mod buf;
 
 pub use baseline::{
-    BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, OtherBranches, name_or_head,
+    BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, name_or_head,
 };
 pub use cache::{Cache, cached, memoized};
 pub use changed_files::FileChange;

@@ -2,6 +2,7 @@
 //! broker rejects.
 
 use crate::check::context::CheckContext;
+use crate::model::rules::number_reused;
 use crate::model::{Finding, Matrix, Origin, RejectedClients, operand};
 
 /// Returns the `protoward accept` command for the latest break. `None` if there is no break, or if its
@@ -29,7 +30,7 @@ pub fn accept_command(context: &CheckContext<'_>, findings: &[Finding]) -> Optio
     // Also pass the version just before `new`. If `v2` removes a field of `v1` and `v3` reuses its
     // number, a comparison of `v3` with `v1` alone would take the reuse for a rename.
     let mut baselines = vec![operand(old)];
-    if latest.rule.fails_transitively {
+    if *latest.rule == number_reused::RULE {
         let origins = context
             .options
             .versions

@@ -9,9 +9,7 @@ use crate::check::context::CheckContext;
 use crate::check::merge::{GroupKey, ViolationGroup};
 use crate::lang::{AnyViolation, ComparisonResult, Removals, Rollout, Usage};
 use crate::model::rules::generated_code_changed;
-use crate::model::{
-    ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile, RuleClass,
-};
+use crate::model::{ChangeKind, Direction, Impact, Level, LevelPolicy, Operation, Profile};
 
 /// Ends the help for steps that keep data readable, but still fail as `GENERATED_CODE_CHANGED`.
 const THEN_ACCEPT: &str = "; then accept the change to generated code";
@@ -217,10 +215,8 @@ fn breaks_calls(levels: &LevelPolicy, violations: &[&AnyViolation], requests: Di
 }
 
 fn has_removal(violation: &AnyViolation) -> bool {
-    // A removed Avro symbol that is read as the default only warns, so no suggested order accounts for it.
-    let is_mere_risk = violation.direction.is_some() && violation.class == RuleClass::Risk;
     let mut changes = violation.changes.iter();
-    !is_mere_risk && changes.any(|change| change.kind() == ChangeKind::Removal)
+    changes.any(|change| change.kind() == ChangeKind::Removal)
 }
 
 fn is_only_in_responses(violation: &AnyViolation) -> bool {

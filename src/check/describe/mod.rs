@@ -13,6 +13,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use advice::Advice;
+use foldhash::HashSet;
 use itertools::Itertools;
 use past_breaks::PastBreaks;
 use set_sources::SetSources;
@@ -23,6 +24,7 @@ use super::context::CheckContext;
 use super::merge::{LeveledViolation, ShownViolation, ViolationGroup};
 use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
+use crate::model::rules::number_reused;
 use crate::model::{
     Description, ElementKind, Finding, Fix, FixEffect, Help, Level, Location, Occurrence, Origin,
     RuleClass, Signature, Status, UsedBy,
@@ -94,6 +96,8 @@ impl<'a> Describer<'a> {
             };
             findings.push(self.finding(group, usage.as_ref(), alternative));
         }
+
+        omit_redundant_reuses(&mut findings);
 
         // Only whole files have a size, and a version without any schemas counts as whole files, too.
         if size.is_some() || context.history.versions[proposed].is_empty() {
@@ -355,6 +359,25 @@ impl<'a> Describer<'a> {
             // Naming an excluded file, as `check proto/*` can, allows reading it, but not editing it.
             .find(|fix| !self.context.is_protected_from_fixes(&fix.location.file))
     }
+}
+
+/// Drops a reuse of a number if the same element has another break, which must be fixed or has been accepted.
+///
+/// If `int32 total = 4` is removed and `string note = 4` is added later, a transitive strategy finds both
+/// a changed type and a reused number. That is one mistake, and should be one finding. But an `[[allow]]` entry
+/// for all changes of type says nothing about this number.
+fn omit_redundant_reuses(findings: &mut Vec<Finding>) {
+    let mut broken = HashSet::default();
+    for finding in &*findings {
+        let is_allowed =
+            matches!(&finding.status, Status::Accepted(acceptance) if acceptance.file.is_none());
+        if finding.level == Level::Error && finding.rule.class == RuleClass::Break && !is_allowed {
+            broken.insert(finding.element.clone());
+        }
+    }
+    findings.retain(|finding| {
+        *finding.rule != number_reused::RULE || !broken.contains(&finding.element)
+    });
 }
 
 /// Returns the other files in which the main violation's rule reports an error or warning against the same

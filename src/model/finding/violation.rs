@@ -16,8 +16,8 @@ use crate::model::{BrokerFacts, Cause, Direction, Rule, RuleClass};
 pub struct Violation<S> {
     /// The rule that reported the violation.
     pub rule: &'static Rule,
-    /// Determines the level in each profile. This is the rule's class, except that JSON rules
-    /// are raised when a method with an HTTP route uses the element.
+    /// Determines the level in each profile. This is usually the rule's class. It is raised by
+    /// [`Self::with_impact`], and for JSON rules if a method with an HTTP route uses the element.
     pub class: RuleClass,
     /// The full name of the edited declaration, taken from the proposed schema unless it was
     /// removed.
@@ -89,6 +89,18 @@ impl<S> Violation<S> {
     #[must_use]
     pub fn caused_by(mut self, cause: Cause) -> Self {
         self.cause = Some(cause);
+        self
+    }
+
+    /// Records what happens to a value or a call. If it is harmed, the violation is no mere risk: whatever its
+    /// rule, it fails in every profile but `pulsar`.
+    #[must_use]
+    pub fn with_impact(mut self, impact: Option<Impact>) -> Self {
+        self.impact = impact;
+        if impact > Some(Impact::None) && matches!(self.class, RuleClass::Risk | RuleClass::Warning)
+        {
+            self.class = RuleClass::Loss;
+        }
         self
     }
 

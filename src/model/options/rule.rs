@@ -14,21 +14,26 @@ pub struct Rule {
     pub page: &'static str,
     /// Determines the rule's level in each profile.
     pub class: RuleClass,
-    /// Whether a transitive strategy makes this warning an error. The mistake takes two steps, such as
-    /// removing a field and reusing its number, so it only breaks a version before the previous one.
-    pub(crate) fails_transitively: bool,
+    /// Whether some violations of this warning show harm, and so [are errors](crate::model::Violation::with_impact).
+    pub(crate) can_show_harm: bool,
 }
 
 /// Creates a [`Rule`] from its id, [`RuleClass`] and summary. The documentation is read from `ID.md`,
-/// next to the calling file.
+/// next to the calling file. `Risk | Loss` declares a rule whose violations can show harm.
 macro_rules! rule {
+    ($id:ident, $class:ident | Loss, $summary:literal) => {
+        $crate::model::Rule {
+            can_show_harm: true,
+            ..rule!($id, $class, $summary)
+        }
+    };
     ($id:ident, $class:ident, $summary:literal) => {
         $crate::model::Rule {
             id: stringify!($id),
             summary: $summary,
             page: include_str!(concat!(stringify!($id), ".md")),
             class: $crate::model::RuleClass::$class,
-            fails_transitively: false,
+            can_show_harm: false,
         }
     };
 }

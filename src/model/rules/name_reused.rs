@@ -8,6 +8,6 @@ use crate::model::options::rule::{Rule, rule};
 
 pub static RULE: Rule = rule!(
     NAME_REUSED,
-    Risk,
+    Risk | Loss,
     "a removed name is reused with a different number or type"
 );

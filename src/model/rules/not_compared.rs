@@ -1,9 +1,9 @@
 //! The rule for changes that cannot be compared, such as an updated submodule.
 
-use crate::model::Cause;
 use crate::model::finding::described::Description;
 use crate::model::finding::file_level::FileViolation;
 use crate::model::options::rule::{Rule, rule};
+use crate::model::{Cause, Incomplete};
 
 pub static RULE: Rule = rule!(
     NOT_COMPARED,
@@ -19,4 +19,16 @@ pub fn change(
     help: impl Into<String>,
 ) -> FileViolation {
     FileViolation::file_level(&RULE, element, Description::new(message, help)).caused_by(cause)
+}
+
+/// Describes a type whose new members may reuse the numbers or names of a past that the clone lacks. `rule` would
+/// report that.
+pub fn describe_hidden_past(element: &str, missing: &Incomplete, rule: &Rule) -> Description {
+    let message = format!("`{element}` has new members, but {}", missing.message());
+    let setting = format!(
+        "`{} = \"warning\"` under `[rules]` in protoward.toml",
+        rule.id
+    );
+    Description::new(message, missing.help())
+        .or(format!("if old data does not matter, set {setting}"))
 }

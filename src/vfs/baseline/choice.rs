@@ -125,6 +125,7 @@ impl BaseCommit {
 }
 
 /// Diverged branches that the change will eventually be merged with.
+#[derive(Default)]
 pub struct OtherBranches {
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,

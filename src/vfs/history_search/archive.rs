@@ -5,7 +5,9 @@
 
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Result};
+use crate::model::{
+    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
+};
 use crate::vfs::baseline::{CheckedRevision, OtherBranches};
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
@@ -43,6 +45,8 @@ pub struct Archive {
     pub base: Arc<str>,
     /// The full ID of the checked commit, or `None` for uncommitted files.
     checked: Option<Arc<str>>,
+    /// Whether the baseline is a saved copy in `base`, from which no branch starts.
+    is_saved: bool,
     missing_from_clone: Option<Incomplete>,
     has_reached_limit: bool,
     log_count: usize,
@@ -60,6 +64,7 @@ impl Archive {
             repository,
             base,
             checked,
+            is_saved: false,
             missing_from_clone: None,
             has_reached_limit: false,
             log_count: 0,
@@ -68,8 +73,34 @@ impl Archive {
         }
     }
 
+    pub(in crate::vfs) fn of_saved(repository: Arc<Repository>, head: Arc<str>) -> Self {
+        Self {
+            is_saved: true,
+            ..Self::new(repository, head, None)
+        }
+    }
+
+    /// Returns the path of a file of the baseline relative to the repository root, if it is in the repository.
+    pub fn path_of(&self, file: &Origin) -> Option<String> {
+        match file {
+            _ if file.is_in_git() => Some(file.path().to_owned()),
+            Origin::Path(path) if self.is_saved => {
+                Some(with_slashes(&self.repository.path_from_top(path.as_ref())?))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the checked commit, or the one that the checked files are based on.
+    pub fn checked_commit(&self) -> &str {
+        self.checked.as_deref().unwrap_or("HEAD")
+    }
+
     /// Returns the diverged branches that the change will be merged with.
     pub fn other_branches(&self) -> Result<OtherBranches> {
+        if self.is_saved {
+            return Ok(OtherBranches::default());
+        }
         OtherBranches::find(&self.repository, self.checked(), &self.base)
     }
 

@@ -80,20 +80,21 @@ impl<D> Followed<D> {
 }
 
 impl Archive {
-    /// Passes the earlier versions of each declaration's file to `trace`, newest first.
+    /// Passes the versions of each declaration's file that precede `commits` to `trace`, newest first. `commits` is a
+    /// commit, which stands for its whole history, or a range.
     pub fn walk<T: Trace>(
         &mut self,
+        commits: &str,
         trace: &mut T,
         declarations: impl IntoIterator<Item = Followed<T::Declaration>>,
     ) -> Result<()> {
-        let base = Arc::clone(&self.base);
         let mut walk = CommitWalk {
             archive: self,
             trace,
             pending: Vec::new(),
         };
         for followed in declarations {
-            walk.queue(&base, followed);
+            walk.queue(commits, followed);
         }
         while let Some(query) = walk.pending.pop() {
             walk.run(query)?;

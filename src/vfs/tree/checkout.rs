@@ -345,6 +345,16 @@ impl FileTree {
         Some(Archive::new(repository, old.commit()?, checked))
     }
 
+    /// Like [`Self::archive`], for a saved baseline at `path` on disk or in the index. Its past is what git has for the
+    /// files that each release overwrote.
+    pub fn archive_of_saved(&self, path: &Path) -> Result<Option<Archive>> {
+        let Some(TrackedPath { repository, .. }) = self.track(path)? else {
+            return Ok(None);
+        };
+        let head = repository.commit_id("HEAD")?;
+        Ok(head.map(|head| Archive::of_saved(repository, head.into())))
+    }
+
     /// Returns the commit where two trees diverged, if the old one is a commit on another branch.
     pub fn fork_point(trees: OldNew<Option<&Self>>) -> Result<Option<Self>> {
         let (Some(old), Some(archive)) = (trees.old, Self::archive(trees)) else {

@@ -19,16 +19,19 @@ use crate::model::OldNew;
 /// The defaults that Avro for Java rejects in both versions are removed. A registry would report those too,
 /// but the change is not to blame for them.
 pub(super) fn if_newly_invalid(versions: OldNew<TopLevelSchema>) -> Option<OldNew<TopLevelSchema>> {
-    // Only the portable criterion checks enum symbols. But it rejects all values of a union's later
-    // members, so only the strict one shows that such a value no longer fits. Neither notices if a later
-    // member loses a symbol.
-    let [strict, portable] =
-        [DefaultCriterion::Strict, DefaultCriterion::Portable].map(|criterion| {
-            versions
-                .as_ref()
-                .map(|side| invalid_defaults(&side.schema, criterion))
-        });
+    // Each criterion notices something that the others miss, if a default already failed those.
+    let [strict, fitting, portable] = [
+        DefaultCriterion::Strict,
+        DefaultCriterion::Fitting,
+        DefaultCriterion::Portable,
+    ]
+    .map(|criterion| {
+        versions
+            .as_ref()
+            .map(|side| invalid_defaults(&side.schema, criterion))
+    });
     if strict.new.is_subset(&strict.old)
+        && fitting.new.is_subset(&fitting.old)
         && portable.new.is_subset(&portable.old)
         && !alias_breaks_default(&versions, &strict.old)
     {

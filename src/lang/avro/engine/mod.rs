@@ -407,8 +407,11 @@ impl Comparer<'_> {
             // Only report guessed renames against the latest version. Older versions differ too much
             // for the guess to be reliable.
             let is_plausible = request.is_latest() || !violation.node.is_guess();
-            if violation.class.is_about_reading()
-                || (is_avro_data && is_plausible && request.is_wanted(violation.rule))
+            let shows_harm = violation.class.is_about_reading();
+            if violation.rule.class.is_about_reading()
+                || (is_avro_data
+                    && is_plausible
+                    && (shows_harm || request.is_wanted(violation.rule)))
             {
                 if is_avro_data {
                     violation.pulsar_rejection = (self.checker)(&violation);

@@ -124,6 +124,8 @@ pub(in crate::lang::avro) enum ProblemKind {
     AliasedField,
     /// The reader's type cannot represent every written value exactly.
     Inexact,
+    /// The reader expects a UUID, and the writer can write any string.
+    NotUuid,
 }
 
 /// Why Avro cannot resolve a type. All but `Endless` arise while it applies aliases, and end the comparison.

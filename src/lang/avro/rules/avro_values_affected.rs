@@ -3,11 +3,11 @@
 //! See `AVRO_VALUES_AFFECTED.md` for the user documentation.
 
 use crate::lang::avro::readability::{Problem, ProblemKind};
-use crate::model::{Description, OldNew, Rule, rule};
+use crate::model::{Description, Direction, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
     AVRO_VALUES_AFFECTED,
-    Risk,
+    Risk | Loss,
     "readers accept an Avro schema change but see different values"
 );
 
@@ -31,6 +31,18 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
         .in_changelog(format!(
             "replaces `{old}`: if it was renamed, its values are lost"
         )),
+        ProblemKind::NotUuid => {
+            let (change, readers) = match problem.direction {
+                Direction::Backward => ("now", "new"),
+                Direction::Forward => ("no longer", "old"),
+            };
+            Description::new(
+                format!(
+                    "`{element}` is {change} a `uuid`, so {readers} readers fail on any other text"
+                ),
+                "keep the type, or accept the change if all values are UUIDs",
+            )
+        }
         // The only remaining case is a lossy promotion.
         _ => Description::new(
             format!(

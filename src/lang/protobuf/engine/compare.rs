@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::history_search::{ForkPoints, VersionedDeclaration, search_history};
+use super::history_search::{ForkPoints, SearchResult, VersionedDeclaration, search_history};
 use super::node::EngineNode;
 use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
@@ -11,6 +11,7 @@ use crate::lang::node::AnyViolation;
 use crate::lang::protobuf::compare::diff::{Diff, Earlier};
 use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
 use crate::lang::protobuf::load::files::FileSet;
+use crate::lang::protobuf::rules::number_reused;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
@@ -95,7 +96,7 @@ impl ProtobufEngine {
     ) -> ComparisonResult {
         let diff = Diff::new(matching);
         let mut diagnostics = Diagnostics::default();
-        let earlier_in_git = self.search_git(request, &diff, &mut diagnostics);
+        let (earlier_in_git, hidden_pasts) = self.search_git(request, &diff, &mut diagnostics);
 
         // A brief report only shows the number of additions, so no violations are built for them.
         let counts_additions =
@@ -114,7 +115,8 @@ impl ProtobufEngine {
             find_reuse: &|types, member| self.find_reuse(request, types, member),
             routed_types: &self.routed_types[request.indices.old],
         };
-        let compared = checker(&diff, options);
+        let mut compared = checker(&diff, options);
+        compared.violations.extend(hidden_pasts);
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result.work = compared.work;
@@ -160,33 +162,41 @@ impl ProtobufEngine {
 
     /// Searches other commits for versions of the changed types. This only runs for the proposed version of a
     /// check, starting from the latest existing version. A consumer does not edit the schema, so it needs no
-    /// search.
+    /// search. Also returns a violation for each type whose past the clone hides.
     fn search_git(
         &self,
         request: &ComparisonRequest<'_>,
         diff: &Diff<'_>,
         diagnostics: &mut Diagnostics,
-    ) -> &[Earlier] {
+    ) -> (&[Earlier], Vec<ProtobufViolation>) {
         let is_needed = self.options.is_proposed(request.indices.new)
             && request.is_latest()
             && request.applies_edit_rules;
-        if !is_needed {
-            return &[];
-        }
-        let Some(old) = self.sources(request.indices.old) else {
-            return &[];
+        let search = match self.sources(request.indices.old) {
+            Some(old) if is_needed => search_history(&self.options, request.indices, old, diff),
+            _ => return (&[], Vec::new()),
         };
+        let SearchResult {
+            earlier,
+            missing_branch,
+            missing_past,
+        } = search.unwrap_or_else(|error| {
+            diagnostics.push(error);
+            SearchResult::default()
+        });
 
-        match search_history(&self.options, request.indices, old, diff) {
-            Ok(search) => {
-                diagnostics.extend(search.incomplete);
-                self.earlier_in_git.get_or_init(|| search.earlier)
+        let is_undecided = missing_past
+            .as_ref()
+            .is_some_and(|past| request.levels.needs_past(&number_reused::RULE, past));
+        let mut violations = Vec::new();
+        // Fetching a branch also fetches the older commits.
+        match missing_branch.or(missing_past) {
+            Some(missing) if is_undecided => {
+                violations = number_reused::with_hidden_past(diff, &missing)
             }
-            Err(error) => {
-                diagnostics.push(error);
-                &[]
-            }
+            missing => diagnostics.extend(missing),
         }
+        (self.earlier_in_git.get_or_init(|| earlier), violations)
     }
 
     /// Returns the members that the fix for `node` should reserve, excluding any added by another

@@ -12,7 +12,7 @@ use crate::compiler::descriptor::options::{Behavior, Behaviors};
 
 pub static RULE: Rule = rule!(
     FIELD_BEHAVIOR_CHANGED,
-    Risk,
+    Risk | Loss,
     "a field has a behavior that old clients do not expect"
 );
 
@@ -58,9 +58,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             }
         };
         for edit in &types.edits {
-            if let Some(violation) = check_edit(diff, edit, role) {
-                violations.add(violation);
-            }
+            check_edit(diff, edit, role, violations);
         }
     }
 }
@@ -85,27 +83,41 @@ fn check_edit(
     diff: &Diff<'_>,
     edit: &Edit,
     role: impl Fn() -> MessageRole,
-) -> Option<ProtobufViolation> {
+    violations: &mut Collector<'_>,
+) {
     let members = diff.members_of(edit);
     let behaviors = members.map(|member| Some(member?.field?.behaviors));
     let change = || Change::optional(Property::option(Behaviors::OPTION_NAME), behaviors);
+    let is_required =
+        |field: Behaviors| field.has(Behavior::Required) && role() == MessageRole::Requests;
 
     match (behaviors.old, behaviors.new) {
         (Some(old), Some(new)) if old != new => {
             let Some(broken) = broken_expectation(old, new, role()) else {
-                return Some(edited::violation(diff, edit, &change()));
+                return violations.add(edited::violation(diff, edit, &change()));
             };
             let describe = move |context: &mut Context<'_, '_>| broken.describe(context);
-            Some(diff.violation(&RULE, edit, &change(), describe))
+            violations.add(diff.violation(&RULE, edit, &change(), describe));
         }
-        (None, Some(new)) if new.has(Behavior::Required) && role() == MessageRole::Requests => {
-            Some(diff.violation(&RULE, edit, &change(), describe_added))
+        (None, Some(new)) if is_required(new) => {
+            let violation = || diff.violation(&RULE, edit, &change(), describe_added);
+            violations.add_with_harm(violation, harm_of_requiring(new));
         }
-        (Some(old), None) if old.has(Behavior::Required) && role() == MessageRole::Requests => {
+        (Some(old), None) if is_required(old) => {
             let violation = diff.violation(&RULE, edit, &change(), describe_removed);
-            Some(violation.rejected_by_old_readers())
+            violations.add(violation.rejected_by_old_readers());
         }
-        _ => None,
+        _ => {}
+    }
+}
+
+/// Returns what happens to old calls if a request requires a new field with these `behaviors`. A server sets an
+/// `OUTPUT_ONLY` field itself.
+pub(super) fn harm_of_requiring(behaviors: Behaviors) -> &'static [(Direction, Impact)] {
+    if behaviors.has(Behavior::OutputOnly) {
+        &[]
+    } else {
+        &[(Direction::Backward, Impact::Refused)]
     }
 }
 

@@ -13,7 +13,7 @@ use crate::wording;
 
 pub static RULE: Rule = rule!(
     HTTP_ROUTE_SHADOWED,
-    Warning,
+    Warning | Loss,
     "a route shadows another method's route"
 );
 
@@ -68,12 +68,25 @@ fn shadowing_violation(
     shadowing: Shadowing,
 ) -> ProtobufViolation {
     let change = Change::added(Property::option(http::OPTION), &shadowing.route);
+    let hosts =
+        [shadowing.method, shadowing.shadowed_method].map(|method| default_host(pools.new, method));
+    let have_other_hosts = matches!(&hosts, [Some(new), Some(old)] if new != old);
+    // Whatever the gateway, only one of two identical routes can be reached.
+    let is_unreachable = shadowing.is_identical && !have_other_hosts;
     let violation = Violation::about(&RULE, pools, node, vec![change], move |context| {
         describe(context, &shadowing)
-    });
+    })
+    .with_impact(is_unreachable.then_some(Impact::Refused));
     // Use a dedicated deduplication key, because the method may also have lost a route, which is a
     // separate finding.
     violation.with_dedup_key(DedupKey::Rule(RULE.id))
+}
+
+/// Returns the host that the service of `method` names, if any.
+fn default_host(pool: &Pool, method: ElementId) -> Option<String> {
+    let options = pool.options(pool.enclosing(method)?).read();
+    let host = options.get("(google.api.default_host)");
+    host.is_set().then(|| host.to_string())
 }
 
 fn reordering_violation(pools: OldNew<&Pool>, reordering: Reordering) -> ProtobufViolation {

@@ -29,9 +29,9 @@ mod prelude {
 
 // A rule may only depend on rules declared above it. The following rules come first because other
 // rules use them.
+pub mod field_removed;
 pub mod name_reused;
 
-pub mod field_removed;
 pub mod field_renamed;
 pub mod json_name_changed;
 pub mod message_removed;
@@ -146,7 +146,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     if violations.wants(&number_reused::RULE) || violations.wants(&name_reused::RULE) {
         let used_members = UsedMembers::new(diff, violations.options().earlier);
         number_reused::check(diff, &used_members, violations);
-        name_reused::check(diff, &used_members, violations);
+        name_reused::check(diff, &used_members, is_json, violations);
     }
     http_route_shadowed::check(diff, violations);
     field_removed::check(diff, is_json, violations);

@@ -3,6 +3,7 @@
 //!
 //! This rule is shared by all languages. See `model/rules/NAME_REUSED.md`.
 
+use super::field_removed::IsJson;
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;
@@ -12,20 +13,31 @@ struct NameConflict {
     /// The text that follows "but its name" in the finding's message.
     reason: String,
     help: String,
+    /// Whether another member had the name, as opposed to this one in a past that no version shows.
+    is_harmful: bool,
 }
 
 /// Reports added fields and enum values whose name is reserved or numbered differently in another
 /// version.
-pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mut Collector<'_>) {
+pub(super) fn check(
+    diff: &Diff<'_>,
+    used_members: &UsedMembers,
+    is_json: IsJson<'_>,
+    violations: &mut Collector<'_>,
+) {
     for types in &diff.types {
         for (edit, member) in diff.added_members(types) {
             if let Some(conflict) = find_conflict(&types.members, member, used_members) {
                 let changes = edit.changes_among(&[Property::Number, Property::Name]);
                 let number = member.number;
-                let violation =
+                // Binary data has no names.
+                let is_misread = conflict.is_harmful && is_json(types.ids.old);
+                let mut violation =
                     Violation::about(&RULE, diff.pools, edit.node, changes, move |context| {
                         describe(context, number, &conflict)
-                    });
+                    })
+                    .with_impact(is_misread.then_some(Impact::Misread));
+                violation.only_affects_json = is_misread;
                 // This violation also covers the removal of the name's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
@@ -61,7 +73,13 @@ fn conflict_with_past(
 
     let statement = members.new.reserving(&[], &[member.name]).concat();
     let help = format!("use a new name and add `{statement}`");
-    Some(NameConflict { reason, help })
+    let is_harmful =
+        used_members.of_name(&member).is_some() || !members.old.reserved.has_number(member.number);
+    Some(NameConflict {
+        reason,
+        help,
+        is_harmful,
+    })
 }
 
 /// Checks whether another branch reserves an added member's name or uses it with a different
@@ -82,12 +100,14 @@ fn conflict_with_branch(
             return Some(NameConflict {
                 reason: format!("has number {number} on {branch}"),
                 help: format!("use number {number} if it means the same, otherwise rename it"),
+                is_harmful: true,
             });
         }
         if precedent.reserves_name && !was_reserved {
             return Some(NameConflict {
                 reason: format!("is reserved on {branch}"),
                 help: "use a new name".to_owned(),
+                is_harmful: true,
             });
         }
     }
@@ -95,7 +115,7 @@ fn conflict_with_branch(
 }
 
 fn describe(context: &Context<'_, '_>, number: i32, conflict: &NameConflict) -> Description {
-    let NameConflict { reason, help } = conflict;
+    let NameConflict { reason, help, .. } = conflict;
     let subject = context.subject();
     let message = format!("{subject} has number {number}, but its name {reason}");
     Description::new(message, help.clone())

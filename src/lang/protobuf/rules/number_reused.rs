@@ -6,8 +6,9 @@ use super::prelude::*;
 use crate::lang::InheritedReuse;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, TypeDiff, UsedMembers};
 use crate::lang::protobuf::rules::violation::Reuse;
-use crate::model::RuleClass;
+use crate::model::rules::not_compared;
 pub use crate::model::rules::number_reused::RULE;
+use crate::model::{Cause, Incomplete, RuleClass};
 
 /// The reason an added member's number is unavailable.
 struct NumberConflict {
@@ -15,6 +16,8 @@ struct NumberConflict {
     reason: String,
     /// A suffix for the help text: either empty or ``, and add `reserved 3;` ``.
     further_help: String,
+    /// Whether another member had the number, as opposed to this one in another form.
+    is_harmful: bool,
 }
 
 /// Reports added fields and enum values whose number another version reserves or assigns to a
@@ -26,8 +29,10 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                 find_conflict(diff.pools.new, &types.members, member, used_members)
             {
                 let changes = edit.changes_among(&[Property::Number]);
+                let impact = conflict.is_harmful.then_some(Impact::Misread);
                 let describe = describer(types, member, used_members, conflict);
-                let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe);
+                let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe)
+                    .with_impact(impact);
                 // This violation also covers the removal of the number's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
@@ -37,7 +42,7 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
 
 /// Reports the members that read the values of another one, which the old version had at their number.
 ///
-/// This is a break between the two versions, unlike the warnings of [`check`], which compares with the
+/// This is a break between the two versions, unlike those of [`check`], which compares with the
 /// version that left the number free.
 pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     for types in diff.all_type_diffs() {
@@ -66,6 +71,40 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
             }
         }
     }
+}
+
+/// Reports each type that has a new number, although its past is `missing`.
+pub fn with_hidden_past(diff: &Diff<'_>, missing: &Incomplete) -> Vec<ProtobufViolation> {
+    let mut violations = Vec::new();
+    for types in &diff.types {
+        let mut changes = Vec::new();
+        for (edit, member) in diff.added_members(types) {
+            if types.members.old.numbered(member.number).is_none() {
+                changes.push(
+                    Change::added(Property::Number, member.number)
+                        .inside(edit.node.element(diff.pools)),
+                );
+            }
+        }
+        if changes.is_empty() {
+            continue;
+        }
+        let node = NodePair::of(types.members.as_ref().map(|members| members.owner));
+        let missing = missing.clone();
+        let violation = Violation::about(
+            &not_compared::RULE,
+            diff.pools,
+            node,
+            changes,
+            move |context| not_compared::describe_hidden_past(context.element, &missing, &RULE),
+        );
+        violations.push(
+            violation
+                .caused_by(Cause::MissingHistory)
+                .with_dedup_key(DedupKey::Rule(RULE.id)),
+        );
+    }
+    violations
 }
 
 fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> ProtobufViolation {
@@ -168,12 +207,16 @@ fn conflict_with_past(
 ) -> Option<NumberConflict> {
     let number = member.number;
     let past = used_members.of_number(&member);
-    let reason = match past {
+    let (reason, is_harmful) = match past {
         Some(past) => {
             let other = name_if_different(&past.member, member, new_pool)?;
-            format!("was {other} {}", past.when)
+            (format!("was {other} {}", past.when), !past.is_restored)
         }
-        None if members.old.reserved.has_number(number) => "was reserved".to_owned(),
+        // If the name was reserved too, the member is probably back from a past that no version shows.
+        None if members.old.reserved.has_number(number) => (
+            "was reserved".to_owned(),
+            !members.old.reserved.has_name(member.name),
+        ),
         None => return None,
     };
 
@@ -185,6 +228,7 @@ fn conflict_with_past(
     Some(NumberConflict {
         reason,
         further_help: format!(", and add `{}`", statements.join(" ")),
+        is_harmful,
     })
 }
 
@@ -213,6 +257,7 @@ fn conflict_with_branch(
         return Some(NumberConflict {
             reason,
             further_help: String::new(),
+            is_harmful: !used_members.was_on_both_branches(&member),
         });
     }
     None

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use super::edited;
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::LocatedChange;
 use crate::model::RuleClass;
@@ -29,8 +30,26 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 
             let explained = edits.iter().flat_map(|edit| changes_due_to_rename(edit));
             violations.add_explaining(violation.named(rename.new.to_owned()), explained);
+            for edit in edits {
+                if let Some(ElementId::Message(_)) = edit.node.declarations.new {
+                    violations.add(renamed_message(diff, edit));
+                }
+            }
         }
     }
+}
+
+/// Names one of the messages, so that a reader can tell whether it travels in an `Any`.
+fn renamed_message(diff: &Diff<'_>, edit: &Edit) -> ProtobufViolation {
+    let changes = edit.changes_among(&[Property::Package]);
+    Violation::about(&edited::RULE, diff.pools, edit.node, changes, |context| {
+        let old = context.values().old;
+        Description::new(
+            format!("{} moved from package `{old}`", context.subject()),
+            "",
+        )
+        .in_changelog(format!("moved from package `{old}`"))
+    })
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

@@ -2,6 +2,8 @@
 //!
 //! See `TYPE_REPLACED.md` for the user documentation.
 
+use std::cell::LazyCell;
+
 use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed::message_forms;
@@ -12,7 +14,7 @@ use crate::wording;
 
 pub static RULE: Rule = rule!(
     TYPE_REPLACED,
-    Risk,
+    Risk | Loss,
     "a field or method switched to a type that lacks some members"
 );
 
@@ -32,6 +34,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     // Cache the missing members for each pair of types, because many fields can share the same
     // large types.
     let mut lacking_by_types = HashMap::default();
+    let declared = LazyCell::new(|| diff.pools.map(|pool| pool.type_names().collect()));
 
     for switch in &diff.switches {
         let types = switch.types;
@@ -40,9 +43,56 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             .or_insert_with(|| first_lacking_members(diff.pools, types));
 
         if !lacking.is_empty() || has_other_meaning(diff.pools, types) {
-            violations.add(violation(diff.pools, switch, lacking.clone()));
+            let harm = harm(diff.pools, switch, lacking, &declared);
+            violations.add_with_harm(|| violation(diff.pools, switch, lacking.clone()), harm);
         }
     }
+}
+
+/// Returns what happens to the values of a switch that the rule reports, as far as the schemas tell.
+fn harm(
+    pools: OldNew<&Pool>,
+    switch: &Switch,
+    lacking: &[LackingMember],
+    declared: &OldNew<HashSet<&str>>,
+) -> &'static [(Direction, Impact)] {
+    const MISREAD: &[(Direction, Impact)] = &[
+        (Direction::Backward, Impact::Misread),
+        (Direction::Forward, Impact::Misread),
+    ];
+    let Some(names) = pools.type_names(switch.types) else {
+        return &[];
+    };
+    if lacking.is_empty() {
+        // The type has another meaning.
+        return MISREAD;
+    }
+
+    let drops_response =
+        switch.change.property == Property::Response && names.new == "google.protobuf.Empty";
+    if is_rename(names, declared) || drops_response {
+        return &[];
+    }
+    let successors = Members::of(pools.new, switch.types.new);
+    let has_successor = |member: &LackingMember| {
+        successors
+            .as_ref()
+            .is_some_and(|new| new.numbered(member.number).is_some())
+    };
+    if lacking.iter().any(has_successor) {
+        MISREAD
+    } else {
+        &[(Direction::Backward, Impact::Lost)]
+    }
+}
+
+/// Whether the old one of two types is gone and the new one is new, given the `declared` names of each version.
+fn is_rename(names: OldNew<&str>, declared: &OldNew<HashSet<&str>>) -> bool {
+    // Every version has the well-known types, whether or not it imports them.
+    let has = |declared: &HashSet<&str>, name: &str| {
+        name.starts_with("google.protobuf.") || declared.contains(name)
+    };
+    !has(&declared.new, names.old) && !has(&declared.old, names.new)
 }
 
 /// Reports a switch. The `lacking` members are recorded as changes, so that accepting it does

@@ -7,8 +7,10 @@ use std::cell::OnceCell;
 
 use foldhash::{HashMap, HashSet};
 
+use super::field_behavior_changed::harm_of_requiring;
 use super::option_changed;
 use super::prelude::*;
+use crate::compiler::descriptor::options::Behaviors;
 use crate::lang::protobuf::annotations::options::OptionMeaning;
 use crate::lang::protobuf::annotations::validation::{self, Proof, Strictness, Validator};
 use crate::lang::protobuf::compare::diff::TypeDiff;
@@ -17,7 +19,7 @@ use crate::wording;
 
 pub static RULE: Rule = rule!(
     VALIDATION_TIGHTENED,
-    Risk,
+    Risk | Loss,
     "validation rejects previously valid values"
 );
 
@@ -69,7 +71,15 @@ impl ValidationCheck<'_, '_, '_> {
                 self.validator.field(OldNew { old, new })
             }
             (None, Some(new @ ElementId::Field(..))) => {
-                self.validator.added_field(messages.old, new)
+                let strictness = self.validator.added_field(messages.old, new);
+                let behaviors = pools.new.field(new).map(|field| field.behaviors);
+                return self.report_addition(
+                    messages.old,
+                    edit.node,
+                    Some(edit),
+                    strictness,
+                    behaviors.unwrap_or_default(),
+                );
             }
             (Some(old @ ElementId::Field(..)), None) => {
                 return self.check_removed_field(types.ids.old, edit, old);
@@ -82,9 +92,7 @@ impl ValidationCheck<'_, '_, '_> {
     /// Checks whether old servers require a removed request field, which new clients no longer
     /// send.
     fn check_removed_field(&mut self, owner: Target, edit: &Edit, field: ElementId) {
-        let old = self.diff.pools.old;
-        let in_requests = self.in_requests.get_or_init(|| old.types_in_requests());
-        if !in_requests.contains(&owner) {
+        if !self.is_in_request(owner) {
             return;
         }
         let strictness = self.validator.removed_field(field);
@@ -117,7 +125,14 @@ impl ValidationCheck<'_, '_, '_> {
                 None => NodePair::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
             };
             let strictness = self.validator.oneof(messages, index);
-            self.report(node, edit, strictness);
+            let mut fields = self.diff.pools.new[messages.new].fields.iter();
+            if fields.any(|field| {
+                field.oneof == Some(index) && types.members.old.numbered(field.number).is_some()
+            }) {
+                self.report(node, edit, strictness);
+            } else {
+                self.report_addition(messages.old, node, edit, strictness, Behaviors::default());
+            }
         }
     }
 
@@ -148,6 +163,34 @@ impl ValidationCheck<'_, '_, '_> {
                 }
             }
         }
+    }
+
+    /// Reports a new field, or a oneof of new fields, in the `old` message. If that is part of a request, and no
+    /// longer valid without the addition, every old call fails.
+    fn report_addition(
+        &mut self,
+        old: MessageId,
+        node: NodePair,
+        edit: Option<&Edit>,
+        strictness: Strictness,
+        behaviors: Behaviors,
+    ) {
+        let pools = self.diff.pools;
+        match strictness {
+            Strictness::Tighter(proof) if self.is_in_request(Target::Message(old)) => {
+                let violation = || tighter_violation(pools, node, edit, proof.clone());
+                self.violations
+                    .add_with_harm(violation, harm_of_requiring(behaviors));
+            }
+            _ => self.report(node, edit, strictness),
+        }
+    }
+
+    fn is_in_request(&self, old: Target) -> bool {
+        let in_requests = self
+            .in_requests
+            .get_or_init(|| self.diff.pools.old.types_in_requests());
+        in_requests.contains(&old)
     }
 
     fn report(&mut self, node: NodePair, edit: Option<&Edit>, strictness: Strictness) {

@@ -54,6 +54,8 @@ pub struct AvroFieldRename {
     pub names: OldNew<String>,
     /// The old type, if the type also changed.
     pub old_type: Option<String>,
+    /// Whether neither an alias, a name, a `doc` nor a named type supports the guess.
+    pub only_shares_position: bool,
 }
 
 impl AvroFieldRename {
@@ -158,7 +160,8 @@ impl AvroDiffer<'_> {
                     old: edit,
                     new: edit,
                 };
-                self.add_rename(pair.ids, field_pair.indices, edits);
+                let rename = self.rename(pair.ids, field_pair.indices, edits);
+                self.diff.renamed_fields.push(rename);
             }
         }
     }
@@ -177,7 +180,8 @@ impl AvroDiffer<'_> {
         };
         let additions = self.list_added_fields(pair.ids, &unpaired.new);
 
-        for OldNew { old, new } in self.rename_guesser.guess(fields, &unpaired, self.budget) {
+        for guess in self.rename_guesser.guess(fields, &unpaired, self.budget) {
+            let OldNew { old, new } = guess.positions;
             let indices = OldNew {
                 old: unpaired.old[old].index,
                 new: unpaired.new[new].index,
@@ -186,7 +190,11 @@ impl AvroDiffer<'_> {
                 old: removals[old],
                 new: additions[new],
             };
-            self.add_rename(pair.ids, indices, edits);
+            let rename = AvroFieldRename {
+                only_shares_position: guess.only_shares_position,
+                ..self.rename(pair.ids, indices, edits)
+            };
+            self.diff.renamed_fields.push(rename);
         }
     }
 
@@ -307,7 +315,12 @@ impl AvroDiffer<'_> {
     }
 
     /// Records a rename between the fields at `indices` in the records `ids`.
-    fn add_rename(&mut self, ids: OldNew<TypeId>, indices: OldNew<usize>, edits: OldNew<usize>) {
+    fn rename(
+        &mut self,
+        ids: OldNew<TypeId>,
+        indices: OldNew<usize>,
+        edits: OldNew<usize>,
+    ) -> AvroFieldRename {
         let fields = fields_at(self.matching.schemas.types(ids), indices);
         let types = self
             .matching
@@ -315,12 +328,13 @@ impl AvroDiffer<'_> {
             .zip(fields)
             .map(|(schema, field)| schema.describe(field.type_id));
         self.budget.spend_bytes(types.old.len() + types.new.len());
-        self.diff.renamed_fields.push(AvroFieldRename {
+        AvroFieldRename {
             edits,
             fields: field_declarations(ids, indices),
             names: fields.map(|field| field.name.to_string()),
             old_type: (types.old != types.new).then(|| shorten(types.old)),
-        });
+            only_shares_position: false,
+        }
     }
 }
 

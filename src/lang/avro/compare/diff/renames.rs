@@ -72,6 +72,13 @@ enum FieldRenameEvidence {
     Resemblance,
 }
 
+/// A removed field and an added one that seem to be the same.
+pub(super) struct RenameGuess {
+    /// Indices into the lists of [`unpaired_fields`].
+    pub(super) positions: OldNew<usize>,
+    pub(super) only_shares_position: bool,
+}
+
 /// An unpaired field, prepared for comparison.
 struct RenameCandidate<'a> {
     field: &'a AvroField,
@@ -134,13 +141,13 @@ impl<'a> AvroRenameGuesser<'a> {
     }
 
     /// Pairs removed fields with added fields, trying the strongest evidence first. Ties are broken
-    /// by declaration order. Returns positions in `unpaired`.
+    /// by declaration order.
     pub(super) fn guess(
         &self,
         fields: OldNew<&[AvroField]>,
         unpaired: &OldNew<Vec<UnpairedField>>,
         budget: &mut AvroBudget,
-    ) -> Vec<OldNew<usize>> {
+    ) -> Vec<RenameGuess> {
         if unpaired.old.is_empty() || unpaired.new.is_empty() {
             return Vec::new();
         }
@@ -160,10 +167,17 @@ impl<'a> AvroRenameGuesser<'a> {
             FieldRenameEvidence::Position,
             FieldRenameEvidence::Resemblance,
         ] {
-            for guess in self.pair_by(evidence, &left, budget) {
-                left.old.remove(&guess.old);
-                left.new.remove(&guess.new);
-                guesses.push(guess);
+            for positions in self.pair_by(evidence, &left, budget) {
+                let pair = left
+                    .old
+                    .remove(&positions.old)
+                    .zip(left.new.remove(&positions.new));
+                let only_shares_position = matches!(evidence, FieldRenameEvidence::Position)
+                    && !pair.is_some_and(|(removed, added)| removed.resembles(&added));
+                guesses.push(RenameGuess {
+                    positions,
+                    only_shares_position,
+                });
             }
         }
         guesses

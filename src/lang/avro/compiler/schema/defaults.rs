@@ -26,6 +26,8 @@ pub enum DefaultCriterion {
     /// The value's JSON type matches its Avro type. Required for registration and for applying
     /// aliases.
     Strict,
+    /// The value is one of the type. In addition to being strict, an enum default must be a known symbol.
+    Fitting,
     /// All common libraries accept the value. In addition to being strict, an enum default must be
     /// a known symbol, and a union default must match the first member.
     Portable,
@@ -88,6 +90,7 @@ impl<'a> DefaultChecker<'a> {
         let is_valid = match self.criterion {
             DefaultCriterion::CanBeWritten => self.can_be_written(default, type_id),
             DefaultCriterion::Strict => self.is_strict(default, type_id),
+            DefaultCriterion::Fitting => self.is_fitting(default, type_id),
             DefaultCriterion::Portable => self.is_portable(default, type_id),
         };
         self.depth -= 1;
@@ -176,14 +179,20 @@ impl<'a> DefaultChecker<'a> {
         !self.found_unfinished_record && self.are_fields_valid(default, record)
     }
 
+    fn is_fitting(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
+        match &self.schema.types[type_id].kind {
+            AvroKind::Enum { symbols, .. } => self.is_symbol(&default.value, symbols),
+            _ => self.is_strict(default, type_id),
+        }
+    }
+
     /// Returns whether all common libraries accept `default` for the type.
     fn is_portable(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         match &self.schema.types[type_id].kind {
-            AvroKind::Enum { symbols, .. } => self.is_symbol(&default.value, symbols),
             AvroKind::Union(members) => members
                 .first()
                 .is_some_and(|&first| self.is_valid(default, first)),
-            _ => self.is_strict(default, type_id),
+            _ => self.is_fitting(default, type_id),
         }
     }
 

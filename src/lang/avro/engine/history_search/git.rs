@@ -12,7 +12,7 @@ use crate::lang::avro::compiler::{
     AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
 };
 use crate::lang::avro::load::is_avro;
-use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
+use crate::model::{Incomplete, OldNew, Result, shared_parts};
 use crate::vfs::{Archive, ArchivedText, ChangedFile, Followed, Presence, ReadPurpose, Trace};
 use crate::wording::simple_name;
 
@@ -23,10 +23,12 @@ pub(super) fn search(
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
     let followed = records.into_iter().filter_map(|record| {
-        let origin = record.origin().filter(Origin::is_in_git)?;
-        Some(Followed::new(record, origin.path()))
+        let path = archive.path_of(&record.origin()?)?;
+        Some(Followed::new(record, &path))
     });
-    archive.walk(&mut Past { reused }, followed)?;
+    let followed: Vec<_> = followed.collect();
+    let base = Arc::clone(&archive.base);
+    archive.walk(&base, &mut Past { reused }, followed)?;
     Ok(archive.into_incomplete())
 }
 

@@ -21,7 +21,6 @@ use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::model::Diagnostics;
 use crate::model::rules::name_reused;
-use crate::vfs::FileTree;
 
 #[derive(Default)]
 pub(super) struct SearchResult {
@@ -36,14 +35,8 @@ pub(super) fn find_reused_names(
     plan: &AvroPlan,
 ) -> SearchResult {
     let options = &engine.options;
-    let archive = if options.is_proposed(request.indices.new) {
-        FileTree::archive(options.trees_of(request.indices))
-    } else {
-        None
-    };
     // The search covers everything before the latest existing version, so it only runs for that version.
-    let has_history = archive.is_some() || request.indices.old > 0;
-    if !has_history || !request.is_latest() || !request.is_wanted(&name_reused::RULE) {
+    if !request.is_latest() || !request.is_wanted(&name_reused::RULE) {
         return SearchResult::default();
     }
 
@@ -59,9 +52,22 @@ pub(super) fn find_reused_names(
     }
 
     let mut diagnostics = Diagnostics::default();
-    if let Some(archive) = archive {
-        match git::search(archive, records, &mut reused) {
-            Ok(incomplete) => diagnostics.extend(incomplete),
+    if options.is_proposed(request.indices.new) && !records.is_empty() {
+        let search = options
+            .archive(request.indices)
+            .and_then(|archive| match archive {
+                Some(archive) => git::search(archive, records.clone(), &mut reused),
+                None => Ok(None),
+            });
+        match search {
+            Ok(Some(missing)) if request.levels.needs_past(&name_reused::RULE, &missing) => {
+                reused.violations.extend(
+                    records
+                        .iter()
+                        .map(|record| record.with_hidden_past(&missing)),
+                );
+            }
+            Ok(missing) => diagnostics.extend(missing),
             Err(error) => diagnostics.push(error),
         }
     }

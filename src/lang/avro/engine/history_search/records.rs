@@ -15,13 +15,14 @@ use crate::lang::avro::rules::avro_value_not_readable;
 use crate::lang::avro::rules::violation::AvroNode;
 use crate::lang::avro::stack::on_large_stack;
 use crate::lang::node::AnyViolation;
-use crate::model::rules::name_reused;
+use crate::model::rules::{name_reused, not_compared};
 use crate::model::{
-    Change, DedupKey, Description, Direction, Incomplete, IncompleteCause, MissingData, OldNew,
-    Origin, Property, Violation,
+    Cause, Change, DedupKey, Description, Direction, Impact, Incomplete, IncompleteCause,
+    MissingData, OldNew, Origin, Property, Violation,
 };
 
 /// A record with new field names.
+#[derive(Clone)]
 pub(super) struct TrackedRecord<'a> {
     pair: &'a Arc<SchemaPair>,
     pub types: OldNew<&'a AvroType>,
@@ -77,24 +78,57 @@ impl<'a> TrackedRecord<'a> {
         Some(self.pair.old.as_ref()?.locate(self.types.old.offset)?.file)
     }
 
-    fn violation(&self, field: &AvroField, change: Change, when: &str) -> AnyViolation {
+    /// Reports that the new fields may have been used in a past that is `missing`.
+    pub fn with_hidden_past(&self, missing: &Incomplete) -> AnyViolation {
+        let element = self.types.new.label();
+        let names = self.pending.keys().sorted();
+        let changes = names
+            .map(|name| Change::added(Property::Name, name).inside(format!("{element}.{name}")));
+        let description = not_compared::describe_hidden_past(element, missing, &name_reused::RULE);
+        let node = AvroNode::described(self.types.map(|record| Some(record.offset)), description);
+        let mut violation = Violation::new(
+            &not_compared::RULE,
+            element.to_owned(),
+            changes.collect(),
+            node,
+        );
+        violation.dedup_key = DedupKey::Rule(name_reused::RULE.id);
+        self.pair.attach(violation.caused_by(Cause::MissingHistory))
+    }
+
+    fn violation(
+        &self,
+        field: &AvroField,
+        change: Change,
+        direction: Direction,
+        when: &str,
+    ) -> AnyViolation {
         let element = format!("{}.{}", self.types.new.label(), field.name);
         let old = change.texts().old;
         // A transitive strategy also reports the break. The same key makes the two one finding.
-        let (problem, dedup_key) = if change.property == Property::Type {
-            let problem = "cannot read old values: the name had type";
-            (problem, DedupKey::Property(Property::Type))
+        let (impact, dedup_key) = if change.property == Property::Type {
+            (Impact::Refused, DedupKey::Property(Property::Type))
         } else {
-            let problem = "misreads old values: they were written as";
-            (problem, DedupKey::Rule(avro_value_not_readable::RULE.id))
+            (
+                Impact::Misread,
+                DedupKey::Rule(avro_value_not_readable::RULE.id),
+            )
+        };
+        let problem = match (direction, impact) {
+            (Direction::Backward, Impact::Refused) => "cannot read old values: the name had type",
+            (Direction::Backward, _) => "misreads old values: they were written as",
+            (Direction::Forward, Impact::Refused) => {
+                "has values that older readers cannot read: the name had type"
+            }
+            (Direction::Forward, _) => "has values that older readers misread: they expect",
         };
         let message = format!("new field `{element}` {problem} {old} {when}");
         let description = Description::new(message, "use a new name, or restore the old type");
         let node = AvroNode::described(OldNew::only_new(field.offset), description);
-        self.pair.attach(Violation {
-            dedup_key,
-            ..Violation::new(&name_reused::RULE, element, vec![change], node)
-        })
+        let mut violation = Violation::new(&name_reused::RULE, element, vec![change], node);
+        violation.dedup_key = dedup_key;
+        self.pair
+            .attach(violation.in_direction(direction).with_impact(Some(impact)))
     }
 }
 
@@ -184,16 +218,23 @@ impl ReusedNames {
                 old: &writer,
                 new: &reader,
             };
-            if let Some(change) = self.breaking_change(types) {
-                let violation = record.violation(field, change, &earlier.when);
-                self.violations.push(violation);
+            for direction in Direction::BOTH {
+                if let Some(change) = self.breaking_change(types, direction) {
+                    let violation = record.violation(field, change, direction, &earlier.when);
+                    self.violations.push(violation);
+                }
             }
         }
     }
 
-    /// Returns the change of type, unit or scale that keeps the new type from reading old values, if any.
-    fn breaking_change(&mut self, types: OldNew<&AvroSchema>) -> Option<Change> {
-        let mismatches = incompatibilities(types, Direction::Backward);
+    /// Returns the change of type, unit or scale that keeps the reader in `direction` from reading the other
+    /// type's values, if any.
+    fn breaking_change(
+        &mut self,
+        types: OldNew<&AvroSchema>,
+        direction: Direction,
+    ) -> Option<Change> {
+        let mismatches = incompatibilities(types, direction);
         self.has_reached_limit |= mismatches.is_none();
         if !mismatches?.is_empty() {
             return Some(types.type_change(types.map(|schema| Some(schema.root))));
@@ -204,8 +245,7 @@ impl ReusedNames {
         if parts.all(|part| part.logical_type().is_none()) {
             return None;
         }
-        let reading =
-            on_large_stack(|| AvroReading::new(types, Direction::Backward, AvroEncoding::Binary));
+        let reading = on_large_stack(|| AvroReading::new(types, direction, AvroEncoding::Binary));
         self.has_reached_limit |= reading.as_ref().is_none_or(|reading| reading.is_incomplete);
         let mut problems = reading?.problems.into_iter();
         let misread = problems.find(|problem| problem.kind == ProblemKind::Scale)?;

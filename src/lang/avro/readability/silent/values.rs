@@ -43,6 +43,10 @@ fn changed_value(
     let types = resolution.schemas.types(leaf.ids);
     let (kind, change, value) = if let Some(change) = changed_unit(types, direction) {
         (ProblemKind::Scale, change, TriggerValue::Of(leaf.ids))
+    } else if needs_uuid(types) {
+        let logical_types = types.map(AvroType::logical_type).versions(direction);
+        let change = Change::optional(Property::option("logicalType"), logical_types);
+        (ProblemKind::NotUuid, change, TriggerValue::Of(leaf.ids))
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
         let value = TriggerValue::Inexact(leaf.ids);
         (ProblemKind::Inexact, type_change(), value)
@@ -75,7 +79,7 @@ fn changed_value(
 /// Returns the changes to `declaration` that can cause this kind of problem.
 fn causes(kind: ProblemKind, declaration: AvroDeclaration) -> Vec<ChangeKey> {
     let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
-    if kind == ProblemKind::Scale {
+    if matches!(kind, ProblemKind::Scale | ProblemKind::NotUuid) {
         for key in ["logicalType", "precision", "scale"] {
             causes.push(ChangeKey::new(declaration, Property::option(key)));
         }
@@ -128,6 +132,13 @@ fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Directio
         }
         None => schema.describe(schema.root),
     }
+}
+
+/// Whether only the reader takes a string for a UUID. Avro for Java then throws on any other text.
+fn needs_uuid(types: WriterReader<&AvroType>) -> bool {
+    let is_string = |side: &AvroType| matches!(side.kind, AvroKind::Primitive(Primitive::String));
+    let is_uuid = types.map(|side| side.logical_type() == Some("uuid"));
+    is_string(types.writer) && is_string(types.reader) && is_uuid.reader && !is_uuid.writer
 }
 
 /// Returns whether promoting the writer's type to the reader's changes some values.

@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use super::node::{AvroCause, AvroNode};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::{AvroField, AvroSchema, AvroType};
-use crate::model::{Change, DedupKey, Impact, OldNew, Property, Violation};
+use crate::model::{Change, DedupKey, Direction, Impact, OldNew, Property, Violation};
 
 type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;
 
@@ -59,8 +59,10 @@ fn violation(
     );
     // Merge with the missing default finding for this field, if there is one.
     violation.dedup_key = DedupKey::Identity;
-    violation.impact = Some(Impact::Lost);
+    // Aliases only act in the reader's schema.
     violation
+        .in_direction(Direction::Backward)
+        .with_impact(Some(Impact::Lost))
 }
 
 fn aliases_of_each_type(schema: &AvroSchema) -> Vec<FieldsByAlias<'_>> {

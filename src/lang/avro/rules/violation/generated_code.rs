@@ -93,7 +93,7 @@ fn changed_attributes(types: OldNew<&AvroType>) -> Vec<Property> {
     let mut keys = Vec::from(CLASS_ATTRIBUTES);
     keys.retain(|key| old.property(key) != new.property(key));
     if standard_logical_type(old) != standard_logical_type(new) {
-        keys.push("logicalType");
+        keys.extend(["logicalType", "precision"]);
     }
     keys.into_iter().map(Property::option).collect()
 }
@@ -105,7 +105,7 @@ fn changed_attributes(types: OldNew<&AvroType>) -> Vec<Property> {
 fn standard_logical_type(avro_type: &AvroType) -> Option<&str> {
     let name = avro_type.logical_type()?;
     let underlying: &[&str] = match name {
-        "decimal" => &["bytes", "fixed"],
+        "decimal" if avro_type.property("precision").is_some() => &["bytes", "fixed"],
         "big-decimal" => &["bytes"],
         "uuid" => &["string", "fixed"],
         "duration" => &["fixed"],

@@ -241,9 +241,14 @@ impl Problem {
         let mut violation = AvroCause::Reading(Box::new(self)).violation(element, changes, offsets);
         violation.dedup_key = dedup_key_for(kind, violation.rule);
         violation.direction = Some(direction);
-        violation.impact = impact_for(kind);
         violation.node.rename = rename.cloned().map(Box::new);
-        violation
+        // Two unrelated fields can take each other's place.
+        if kind == ProblemKind::RenamedField
+            && rename.is_some_and(|rename| rename.only_shares_position)
+        {
+            return violation;
+        }
+        violation.with_impact(impact_for(kind))
     }
 }
 

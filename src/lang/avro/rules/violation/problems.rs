@@ -37,12 +37,13 @@ pub(super) fn rule_for(kind: ProblemKind) -> ProblemRule {
             rule: &avro_value_not_readable::RULE,
             describe: avro_value_not_readable::describe,
         },
-        ProblemKind::ReplacedSymbol | ProblemKind::RenamedField | ProblemKind::Inexact => {
-            ProblemRule {
-                rule: &avro_values_affected::RULE,
-                describe: avro_values_affected::describe,
-            }
-        }
+        ProblemKind::ReplacedSymbol
+        | ProblemKind::RenamedField
+        | ProblemKind::Inexact
+        | ProblemKind::NotUuid => ProblemRule {
+            rule: &avro_values_affected::RULE,
+            describe: avro_values_affected::describe,
+        },
         ProblemKind::RenamedNamespace => ProblemRule {
             rule: &package_renamed::RULE,
             describe: describe_renamed_namespace,
@@ -59,7 +60,9 @@ pub(super) fn dedup_key_for(kind: ProblemKind, rule: &Rule) -> DedupKey {
         | ProblemKind::Unresolvable(_)
         | ProblemKind::UnionMember
         | ProblemKind::Inexact => DedupKey::Property(Property::Type),
-        ProblemKind::Scale | ProblemKind::RenamedNamespace => DedupKey::Rule(rule.id),
+        ProblemKind::Scale | ProblemKind::NotUuid | ProblemKind::RenamedNamespace => {
+            DedupKey::Rule(rule.id)
+        }
         _ => DedupKey::Identity,
     }
 }

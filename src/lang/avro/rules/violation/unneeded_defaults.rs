@@ -4,13 +4,14 @@
 //! symbol or its record gains a field.
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::node::{AvroCause, AvroNode};
 use crate::lang::avro::compiler::{
     AvroDeclaration, AvroField, AvroSchema, DefaultChecker, DefaultCriterion,
 };
 use crate::lang::avro::readability::ChangeKey;
-use crate::model::{DedupKey, OldNew, Property, Violation};
+use crate::model::{DedupKey, Impact, OldNew, Property, Violation};
 use crate::wording::simple_name;
 
 /// A field whose default does not match its type or first union member.
@@ -48,27 +49,46 @@ impl UnusableField<'_> {
 }
 
 /// Returns a violation for each unusable default in the new version, unless the field's default was
-/// already unusable. Each is paired with the key of the change it explains.
+/// already that unusable. Each is paired with the key of the change it explains.
 pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<(ChangeKey, Violation<AvroNode>)> {
-    let new_fields = unusable_fields(schemas.new);
-    if new_fields.is_empty() {
-        return Vec::new();
+    // Avro for Java takes a value of a union's later member, but refuses a schema with a default that fits none.
+    let criteria = [
+        (DefaultCriterion::Fitting, Some(Impact::Refused)),
+        (DefaultCriterion::Portable, None),
+    ];
+    let mut violations = Vec::new();
+    for (criterion, impact) in criteria {
+        for unusable in newly_unusable(schemas, criterion) {
+            violations.push((
+                unusable.key_of_default(),
+                unusable.violation().with_impact(impact),
+            ));
+        }
     }
-    let old_fields = unusable_fields(schemas.old);
-    let old_names: HashSet<String> = old_fields
-        .iter()
-        .map(UnusableField::name_without_namespace)
-        .collect();
-
-    new_fields
-        .iter()
-        .filter(|unusable| !old_names.contains(&unusable.name_without_namespace()))
-        .map(|unusable| (unusable.key_of_default(), unusable.violation()))
+    violations
+        .into_iter()
+        .unique_by(|(key, _)| key.clone())
         .collect()
 }
 
-fn unusable_fields(schema: &AvroSchema) -> Vec<UnusableField<'_>> {
-    let mut checker = DefaultChecker::new(schema, DefaultCriterion::Portable);
+fn newly_unusable(
+    schemas: OldNew<&AvroSchema>,
+    criterion: DefaultCriterion,
+) -> Vec<UnusableField<'_>> {
+    let mut fields = unusable_fields(schemas.new, criterion);
+    if !fields.is_empty() {
+        let old_fields = unusable_fields(schemas.old, criterion);
+        let old_names: HashSet<String> = old_fields
+            .iter()
+            .map(UnusableField::name_without_namespace)
+            .collect();
+        fields.retain(|unusable| !old_names.contains(&unusable.name_without_namespace()));
+    }
+    fields
+}
+
+fn unusable_fields(schema: &AvroSchema, criterion: DefaultCriterion) -> Vec<UnusableField<'_>> {
+    let mut checker = DefaultChecker::new(schema, criterion);
     let mut unusable = Vec::new();
     for (record, avro_type) in schema.types.iter().enumerate() {
         for (index, field) in avro_type.kind.fields().iter().enumerate() {

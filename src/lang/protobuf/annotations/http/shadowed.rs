@@ -43,6 +43,8 @@ pub struct Shadowing {
     pub shadowed_route: String,
     /// A request that matches both routes: `GET /v1/orders/abc/total`.
     pub request: String,
+    /// Whether the two routes match the same requests.
+    pub is_identical: bool,
 }
 
 /// Finds new or widened routes that start to shadow an existing route of another method in the same
@@ -250,11 +252,13 @@ impl<'p> ShadowSearch<'p> {
             if !is_new_or_wider {
                 continue;
             }
-            let covered = self.allowance.covered_by(&route, served)?;
+            let mut covered = self.allowance.covered_by(&route, served)?;
             if is_inherited(pools, method, &route, &covered) {
                 continue;
             }
 
+            // An identical route is the one to name.
+            covered.sort_by_cached_key(|other| !other.route.covers(&route));
             for other in covered {
                 // Skip the method's own routes and any routes that it already shadowed.
                 if has_same_name(pools, other.old_method, method)
@@ -271,6 +275,7 @@ impl<'p> ShadowSearch<'p> {
                     shadowed_method,
                     shadowed_route: other.route.to_string(),
                     request: other.route.request(other.route.path.example()),
+                    is_identical: other.route.covers(&route),
                 });
                 break;
             }

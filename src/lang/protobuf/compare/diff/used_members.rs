@@ -6,10 +6,10 @@
 
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{Diff, Edit, TypeDiff};
-use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::compiler::schema::{ElementId, Kind, Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::Property;
@@ -31,6 +31,17 @@ pub enum Occasion {
     Past(Arc<str>),
     /// At the tip of the named branch, which does not contain the new version yet.
     Branch(Arc<str>),
+    /// After the old version, on the way to the tip of another branch.
+    BeforeTip,
+    /// After the old version, on the way to the new one.
+    BeforeNew,
+}
+
+impl Occasion {
+    /// Just before `commit`, which is in the past of the old version.
+    pub fn until(commit: &str) -> Self {
+        Self::Past(format!("until commit {commit:.7}").into())
+    }
 }
 
 /// A field or enum value of an [`Earlier`] version.
@@ -41,6 +52,24 @@ pub struct FormerMember {
     pub name: String,
     /// See [`Member::simple_type`].
     pub simple_type: String,
+    /// Whether it is a field of a message or enum type.
+    has_named_type: bool,
+}
+
+impl FormerMember {
+    /// Whether `member` has the same name, and a type that can be the same. A message may have been renamed while no
+    /// field used it.
+    fn may_be(&self, member: Member<'_>, pool: &Pool) -> bool {
+        self.name == member.name
+            && (self.simple_type == member.simple_type(pool)
+                || (self.has_named_type && has_named_type(member)))
+    }
+}
+
+fn has_named_type(member: Member<'_>) -> bool {
+    member
+        .field
+        .is_some_and(|field| field.kind.is_message() || field.kind == Kind::Enum)
 }
 
 /// How another version uses the number and name of an added member.
@@ -60,6 +89,10 @@ pub struct PastMember {
     pub member: FormerMember,
     /// See [`Occasion::Past`].
     pub when: Arc<str>,
+    /// Whether the added member is this one: it had the same name at some point since it took the number.
+    pub is_restored: bool,
+    /// Whether the search has gone back to a version in which the number was still free.
+    has_reached_start: bool,
 }
 
 /// How another branch uses the number and name of an added member.
@@ -75,8 +108,16 @@ pub struct UsedMembers {
     by_number: HashMap<ElementId, PastMember>,
     by_name: HashMap<ElementId, PastMember>,
     on_branches: HashMap<ElementId, Vec<BranchPrecedent>>,
+    /// The names that each added member's number has had since the old version, on other branches and on this one.
+    recent_names: HashMap<ElementId, RecentNames>,
     /// For each old type, the highest number used or reserved in any other version.
     highest_numbers: HashMap<Target, i32>,
+}
+
+#[derive(Debug, Default)]
+struct RecentNames {
+    on_other_branches: HashSet<String>,
+    on_this_branch: HashSet<String>,
 }
 
 impl UsedMembers {
@@ -136,29 +177,63 @@ impl UsedMembers {
 
         for (_, added_member) in diff.added_members(types) {
             let precedent = Precedent::find(added_member, &former, &version.pool);
+            let name = precedent
+                .with_number
+                .as_ref()
+                .map(|member| member.name.clone());
+            let recent = self.recent_names.entry(added_member.id).or_default();
             match &version.occasion {
-                Occasion::Past(when) => self.add_past(added_member.id, precedent, when),
+                Occasion::Past(when) => {
+                    self.add_past(added_member, diff.pools.new, precedent, when)
+                }
                 Occasion::Branch(branch) => {
+                    recent.on_other_branches.extend(name);
                     let branch = Arc::clone(branch);
                     let known = self.on_branches.entry(added_member.id).or_default();
                     known.push(BranchPrecedent { branch, precedent });
                 }
+                Occasion::BeforeTip => recent.on_other_branches.extend(name),
+                Occasion::BeforeNew => recent.on_this_branch.extend(name),
             }
         }
     }
 
     /// Records members from a past version, unless a more recent use is already known.
-    fn add_past(&mut self, added_member: ElementId, precedent: Precedent, when: &Arc<str>) {
+    fn add_past(
+        &mut self,
+        added: Member<'_>,
+        new_pool: &Pool,
+        precedent: Precedent,
+        when: &Arc<str>,
+    ) {
+        let past = |member| PastMember {
+            member,
+            when: Arc::clone(when),
+            is_restored: false,
+            has_reached_start: false,
+        };
         if let Some(member) = precedent.with_number {
-            let when = Arc::clone(when);
-            let entry = self.by_number.entry(added_member);
-            entry.or_insert(PastMember { member, when });
+            let is_same = member.may_be(added, new_pool);
+            let latest = self
+                .by_number
+                .entry(added.id)
+                .or_insert_with(|| past(member));
+            latest.is_restored |= is_same && !latest.has_reached_start;
+        } else if let Some(latest) = self.by_number.get_mut(&added.id) {
+            latest.has_reached_start = true;
         }
         if let Some(member) = precedent.with_name {
-            let when = Arc::clone(when);
-            let entry = self.by_name.entry(added_member);
-            entry.or_insert(PastMember { member, when });
+            self.by_name.entry(added.id).or_insert_with(|| past(member));
         }
+    }
+
+    /// Whether another branch has, or had, `member` at its number, under any name that this branch has given it.
+    /// It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
+    pub fn was_on_both_branches(&self, member: &Member<'_>) -> bool {
+        self.recent_names.get(&member.id).is_some_and(|names| {
+            let theirs = &names.on_other_branches;
+            theirs.contains(member.name) || !theirs.is_disjoint(&names.on_this_branch)
+        })
     }
 
     /// Returns the most recent past member with the same number as `member`.
@@ -190,6 +265,7 @@ impl Precedent {
             number: member.number,
             name: member.name.to_owned(),
             simple_type: member.simple_type(pool),
+            has_named_type: has_named_type(member),
         };
 
         // With aliases, a number has several names. Prefer the name being restored.

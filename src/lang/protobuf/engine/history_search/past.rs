@@ -18,13 +18,17 @@ use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{FullName, OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, Followed, Presence, Trace};
 
-/// Returns the versions of `tracked_types` before the baseline, newest first for each type.
-pub(super) fn search(archive: &mut Archive, tracked_types: &[TrackedType]) -> Result<Vec<Earlier>> {
+/// Returns the versions of `tracked_types` before each of `commits`, newest first for each type.
+pub(super) fn search(
+    archive: &mut Archive,
+    commits: &str,
+    tracked_types: &[TrackedType],
+) -> Result<Vec<Earlier>> {
     let followed = tracked_types
         .iter()
         .map(|tracked| Followed::new(tracked.clone(), &tracked.place.file));
     let mut past = Past::default();
-    archive.walk(&mut past, followed)?;
+    archive.walk(commits, &mut past, followed)?;
     Ok(past.earlier)
 }
 
@@ -128,7 +132,7 @@ impl Past {
         }
 
         if !types.is_empty() {
-            let occasion = Occasion::Past(format!("until commit {commit:.7}").into());
+            let occasion = Occasion::until(commit);
             self.earlier.push(Earlier {
                 pool: Arc::clone(pool),
                 types,

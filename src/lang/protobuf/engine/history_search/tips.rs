@@ -9,7 +9,7 @@ use super::texts::{TrackedType, link_texts};
 use crate::compiler::schema::Pool;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{OldNew, Result};
-use crate::vfs::{Archive, BranchTip, ReadPurpose};
+use crate::vfs::{Archive, ReadPurpose};
 
 /// The state of a file at the tip of a branch.
 enum FileAtTip {
@@ -21,18 +21,19 @@ enum FileAtTip {
 /// Returns the counterparts at `tip` of types from the baseline.
 pub(super) fn search(
     archive: &mut Archive,
-    tip: &BranchTip,
+    tip: &str,
+    occasion: &Occasion,
     tracked_types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
     let base = Arc::clone(&archive.base);
     let commits = OldNew {
         old: &*base,
-        new: &tip.id,
+        new: tip,
     };
     let on_branch = |pool, types| Earlier {
         pool,
         types,
-        occasion: Occasion::Branch(tip.name.as_str().into()),
+        occasion: occasion.clone(),
     };
 
     let mut by_path: BTreeMap<&str, Vec<&TrackedType>> = BTreeMap::new();

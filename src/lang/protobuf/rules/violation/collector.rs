@@ -11,7 +11,7 @@ use crate::lang::InheritedReuse;
 use crate::lang::protobuf::annotations::http::RoutedTypes;
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
 use crate::lang::protobuf::compare::matching::Member;
-use crate::model::{Change, Direction, OldNew, Property, Rule, RuleClass};
+use crate::model::{Change, Direction, Impact, OldNew, Property, Rule, RuleClass};
 
 /// The parameters of a comparison.
 #[derive(Clone, Copy)]
@@ -103,6 +103,23 @@ impl<'r> Collector<'r> {
     /// Adds a violation and marks its changes as handled.
     pub fn add(&mut self, violation: ProtobufViolation) {
         self.add_explaining(violation, []);
+    }
+
+    /// Adds a violation that is a risk under any strategy, and does `harm` in some directions. Merging keeps the worst
+    /// of those that the strategy asks for.
+    pub fn add_with_harm(
+        &mut self,
+        violation: impl Fn() -> ProtobufViolation,
+        harm: &[(Direction, Impact)],
+    ) {
+        for &(direction, impact) in harm {
+            self.add(
+                violation()
+                    .in_direction(direction)
+                    .with_impact(Some(impact)),
+            );
+        }
+        self.add(violation());
     }
 
     /// Adds a violation and also marks the `explained` changes as handled, so that later rules do

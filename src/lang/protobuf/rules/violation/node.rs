@@ -79,11 +79,8 @@ impl ProtobufViolation {
     /// Marks the violation as affecting only old readers, which reject data from new writers.
     #[must_use]
     pub fn rejected_by_old_readers(self) -> Self {
-        Self {
-            direction: Some(Direction::Forward),
-            impact: Some(Impact::Refused),
-            ..self
-        }
+        self.in_direction(Direction::Forward)
+            .with_impact(Some(Impact::Refused))
     }
 
     pub fn is_about_json(&self) -> bool {

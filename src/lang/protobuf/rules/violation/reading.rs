@@ -77,7 +77,7 @@ impl<'a> Reading<'a> {
             ProtobufViolation::about(rule, self.matching.pools, node, changes, describe);
         violation.direction = Some(self.direction);
         if self.impacts.is_complete() {
-            violation.impact = impact;
+            return violation.with_impact(impact);
         }
         violation
     }
