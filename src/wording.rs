@@ -263,7 +263,7 @@ pub fn shorten_value(value: String) -> String {
 }
 
 /// Returns the first 16 hex digits of the SHA-256 hash of `text`.
-pub fn short_hash(text: &str) -> String {
+pub fn short_hash(text: impl AsRef<[u8]>) -> String {
     let digest = Sha256::digest(text);
     let mut start = [0; 8];
     start.copy_from_slice(&digest[..8]);

@@ -11,7 +11,7 @@
 //! | validate | `validate`, `coverage` | reports the parts that could not be compared, and the gaps in the ledger |
 //! | doubt | `readings` | adds the breaks of other plausible readings of the inputs |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
-//! | suppress | `suppress` | decides which breaks are accepted or allowed |
+//! | suppress | `suppress`, `spent_breaks`, `reviewed_content` | decides which breaks are accepted or allowed |
 //! | describe | `describe` | builds the findings |
 //! | summarize | `summary` | chooses the last line of a passing report |
 //!
@@ -27,6 +27,8 @@ mod violation_key;
 mod old_breaks;
 mod old_reuse;
 mod found_versions;
+mod spent_breaks;
+mod reviewed_content;
 mod suppress;
 mod describe;
 mod audit;

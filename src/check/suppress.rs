@@ -10,6 +10,8 @@ use itertools::Itertools;
 use super::allowed_paths::AllowedPaths;
 use super::context::CheckContext;
 use super::merge::{LeveledViolation, ViolationGroup};
+use super::reviewed_content;
+use super::spent_breaks::SpentBreaks;
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
 use crate::lang::{AnyViolation, ComparisonResult};
@@ -17,6 +19,7 @@ use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
     ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, Status, SuppressionKey,
+    file_name,
 };
 use crate::source::Source;
 use crate::vfs::buf::is_enforced_by_buf;
@@ -34,6 +37,7 @@ pub struct Suppressor<'a> {
     allowed_paths: &'a AllowedPaths,
     /// The indices of the allow entries that match each file seen so far.
     entries_by_file: HashMap<Origin, HashSet<usize>>,
+    spent: SpentBreaks<'a>,
     /// Lazily built index of accepted breaks for each existing version.
     breaks: HashMap<Option<usize>, BreaksByElement<'a>>,
 }
@@ -48,32 +52,41 @@ pub struct SuppressionStatus<'g> {
 }
 
 impl<'a> Suppressor<'a> {
-    pub fn new(context: &CheckContext<'a>, allowed_paths: &'a AllowedPaths) -> Self {
+    pub fn new(context: &'a CheckContext<'a>, allowed_paths: &'a AllowedPaths) -> Self {
         Self {
             subject: context.subject,
             history: context.history,
             accept_files: context.accept_files,
             allowed_paths,
             entries_by_file: HashMap::default(),
+            spent: SpentBreaks::new(context),
             breaks: HashMap::default(),
         }
     }
 
     /// Returns the key that an accepted break must match.
-    pub fn suppression_key(&self, group: &ViolationGroup<'_>) -> SuppressionKey {
+    pub fn suppression_key(&mut self, group: &ViolationGroup<'_>) -> SuppressionKey {
         if group.level() < Level::Warning {
             return SuppressionKey::default();
         }
         let violations = || std::iter::once(group.main()).chain(group.errors_and_warnings());
 
-        let fields = if self.subject.is_for_accept {
-            fields_to_list(group)
-        } else {
-            Vec::new()
-        };
+        let mut conditions = Vec::new();
+        let mut repeats = 0;
+        if self.subject.is_for_accept {
+            conditions = fields_to_list(group);
+            conditions.extend(reviewed_content::of(self.history, group.main()));
+            for leveled in violations() {
+                let breaks = self.matching_breaks(leveled, group);
+                repeats = repeats.max(
+                    self.spent_count(leveled, &breaks)
+                        .saturating_sub(breaks.len()),
+                );
+            }
+        }
         let changes = violations()
             .flat_map(|leveled| &leveled.violation.changes)
-            .chain(&fields)
+            .chain(&conditions)
             .unique_by(|change| (&change.property, &change.values.new));
         // Copies of a declaration with the same change share one finding.
         let files = violations()
@@ -81,6 +94,7 @@ impl<'a> Suppressor<'a> {
         SuppressionKey {
             changes: changes.cloned().collect(),
             files: files.unique().collect(),
+            repeats,
         }
     }
 
@@ -203,9 +217,19 @@ impl<'a> Suppressor<'a> {
         for change in &leveled.violation.changes {
             covering = breaks.iter().find(|(_, known)| known.covers(change))?;
         }
-        unlisted_fields(leveled.violation, &breaks)
-            .is_empty()
-            .then_some(covering.0)
+        let applies = unlisted_fields(leveled.violation, &breaks).is_empty()
+            && self.spent_count(leveled, &breaks) < breaks.len();
+        applies.then_some(covering.0)
+    }
+
+    /// Returns how many of the `breaks` that match a violation were needed for existing versions.
+    fn spent_count(
+        &mut self,
+        leveled: LeveledViolation<'_>,
+        breaks: &[(&'a AcceptFile, &AcceptedBreak)],
+    ) -> usize {
+        let files = breaks.iter().map(|(accept_file, _)| &*accept_file.file);
+        self.spent.count(leveled, files.collect())
     }
 
     /// Returns the accepted breaks that cover a violation, at least for some of the fields that cause it.
@@ -226,6 +250,9 @@ impl<'a> Suppressor<'a> {
                 && changes
                     .all(|change| node.can_accept_separately(change) || accepted.covers(change))
                 && self.is_same_copy(leveled, accept_file, accepted)
+                && (!accepted.names_content()
+                    || reviewed_content::of(self.history, leveled)
+                        .is_none_or(|content| accepted.covers(&content)))
         });
         breaks
     }
@@ -294,17 +321,44 @@ impl<'a> Suppressor<'a> {
             return true;
         }
 
-        // In a history directory, a break that was accepted for `v2/a.proto` shows up again when `v3` is
-        // compared with `v1`. So also match a file in any version between the two.
         let ComparisonResult {
             existing, proposed, ..
         } = *leveled.result;
+        if self.is_saved_copy(proposed, &paths, file) {
+            return true;
+        }
+
+        // In a history directory, a break that was accepted for `v2/a.proto` shows up again when `v3` is
+        // compared with `v1`. So also match a file in any version between the two.
         let since = existing.map_or(proposed, |existing| existing + 1);
         let between = self.history.versions[since..proposed].iter();
         between
             .filter(|version| version.commit.is_none())
             .filter_map(|version| path_from_directory(directory, &version.version.origin))
             .any(|version| Path::new(file).starts_with(version))
+    }
+
+    /// Whether one of the `paths` in the version at `index` is where a release saved the `source` file. A version that is
+    /// one file can have any name.
+    fn is_saved_copy(&self, index: usize, paths: &[String], source: &str) -> bool {
+        let loaded = &self.history.versions[index];
+        let Some(place) = loaded.place().filter(|_| loaded.version.number.is_some()) else {
+            return false;
+        };
+        let history = place
+            .location()
+            .parent()
+            .map(Path::to_owned)
+            .unwrap_or_default();
+        let is_saved = |path: &str| {
+            absolute_path(&self.subject.inputs.project_directory.join(path))
+                .is_some_and(|path| path.starts_with(&history))
+        };
+        !is_saved(source)
+            && (place.is_dir() != Ok(true)
+                || paths
+                    .iter()
+                    .any(|path| file_name(path) == file_name(source)))
     }
 
     /// Returns the first allow entry that matches `group`.

@@ -27,14 +27,20 @@ impl AcceptFiles {
     /// Returns the accept files that apply when comparing against the version at index `existing`,
     /// or against the baseline if `existing` is `None`.
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {
-        let commit = match existing {
-            Some(index) if index + 1 < history.versions.len() => &history.versions[index].commit,
-            _ => &history.provenance.base,
-        };
-        let list = match commit {
+        let list = match history.commit_of(existing) {
             Some(commit) => self.since_commit.get(commit),
             None => self.all.as_ref(),
         };
         list.map_or(&[], |list| list)
+    }
+}
+
+impl History {
+    /// Returns the commit whose accept files the version at index `existing` includes, if it is one.
+    pub fn commit_of(&self, existing: Option<usize>) -> Option<&Snapshot> {
+        match existing {
+            Some(index) if index + 1 < self.versions.len() => self.versions[index].commit.as_ref(),
+            _ => self.provenance.base.as_ref(),
+        }
     }
 }

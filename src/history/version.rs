@@ -12,6 +12,7 @@ use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::registry::confluent;
 use crate::registry::pulsar::StoredSchema;
+use crate::vfs::TreePath;
 use crate::vfs::{FileTree, Snapshot};
 
 /// One version of a schema. Cheap to clone.
@@ -85,6 +86,11 @@ impl LoadedVersion {
     fn unnumbered(origin: Origin, content: Result<Content, Vec<InputError>>) -> Self {
         let number = None;
         Self::new(Arc::new(Version::new(origin, number)), content)
+    }
+
+    /// Returns the file or directory that the version was read from, if any.
+    pub fn place(&self) -> Option<TreePath> {
+        Some(self.tree.as_ref()?.at(self.version.origin.path()))
     }
 
     /// Whether this is a placeholder for a path without schemas.

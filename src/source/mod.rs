@@ -17,6 +17,7 @@ mod context;
 mod formats;
 mod project;
 mod sets;
+mod overwritten;
 mod plan;
 mod load;
 
@@ -25,6 +26,7 @@ pub use arguments::{
 };
 pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
+pub use overwritten::overwritten_releases;
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
     in_version_order, is_saved_history,

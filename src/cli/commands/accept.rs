@@ -210,18 +210,26 @@ fn chosen_breaks(
     let mut breaks = Vec::new();
     for finding in report.findings() {
         if is_chosen(finding, elements) && !finding.blocks_deployment {
-            breaks.extend(breaks_of(finding, directory));
+            let times = finding.suppression_key.repeats + 1;
+            breaks.extend(
+                breaks_of(finding, directory)
+                    .into_iter()
+                    .map(|entry| (entry, times)),
+            );
         }
     }
 
     // Several subjects may have found the same break.
-    breaks.into_iter().unique().collect()
+    let breaks = breaks.into_iter().unique();
+    breaks
+        .flat_map(|(entry, times)| vec![entry; times])
+        .collect()
 }
 
 /// Returns the entries that accept exactly `finding`: one per affected file, or a single entry if
 /// the finding is not tied to a file.
 fn breaks_of(finding: &Finding, directory: &Path) -> Vec<AcceptedBreak> {
-    let SuppressionKey { changes, files } = &finding.suppression_key;
+    let SuppressionKey { changes, files, .. } = &finding.suppression_key;
     let without_file = AcceptedBreak {
         rule: finding.rule,
         element: finding.element.clone(),

@@ -75,6 +75,9 @@ pub struct SuppressionKey {
     pub changes: Vec<Change>,
     /// The source file of each copy of the declaration. Empty for descriptors.
     pub files: Vec<Origin>,
+    /// How many existing versions made the same change without an accepted break. Each would take a new entry for its
+    /// own, so the entry must be repeated.
+    pub repeats: usize,
 }
 
 /// A single accepted change to one declaration.
@@ -92,6 +95,13 @@ pub struct AcceptedBreak {
 }
 
 impl AcceptedBreak {
+    /// Whether the break is only accepted for a certain text. Without that, it also covers any other.
+    pub fn names_content(&self) -> bool {
+        self.changes
+            .iter()
+            .any(|change| change.property == Property::Content.to_string())
+    }
+
     /// Whether `change` is one of the accepted changes.
     pub fn covers(&self, change: &Change) -> bool {
         let (property, to) = (change.property.to_string(), change.values.new.as_deref());

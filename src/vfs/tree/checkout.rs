@@ -376,6 +376,14 @@ impl FileTree {
             .path_from_top(file.path().as_ref())
     }
 
+    /// Whether this is the commit `HEAD`.
+    pub fn is_checked_out_commit(&self) -> bool {
+        let head = self
+            .snapshot()
+            .and_then(|snapshot| snapshot.repository.commit_id("HEAD").ok()?);
+        head.is_some() && head.as_deref() == self.commit().as_deref()
+    }
+
     fn commit(&self) -> Option<Arc<str>> {
         self.snapshot()?.commit.clone()
     }

@@ -32,6 +32,7 @@ use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::{ComparisonResult, Removals, Rollout};
 use crate::lang::schemas::Schemas;
+use crate::model::Direction;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::{added, schema_reconstruction_failed};
 use crate::model::{
@@ -375,8 +376,17 @@ impl Comparer<'_> {
         let levels = self.request.levels;
         let exclusive_names = &self.plan.exclusive_names;
         let shared_types = LazyLock::new(|| pair.shared_types());
+        let is_returned = pair
+            .users
+            .as_ref()
+            .zip(schemas.old.name())
+            .is_some_and(|(users, name)| users.is_returned(name));
         let options = AvroOptions {
-            directions: self.request.directions(),
+            directions: if is_returned {
+                &Direction::BOTH
+            } else {
+                self.request.directions()
+            },
             encoding: old.encoding,
             is_enforced: &|rule| levels.enforces(rule),
             is_in_both_versions: &|name| match exclusive_names {
@@ -384,7 +394,11 @@ impl Comparer<'_> {
                 None => shared_types.contains(name),
             },
         };
-        compare(schemas, &options)
+        let mut violations = compare(schemas, &options);
+        for violation in &mut violations {
+            violation.is_in_response = is_returned;
+        }
+        violations
     }
 
     /// Attaches violations to their schemas, and marks those that a broker rejects. Violations about

@@ -22,6 +22,8 @@ pub struct TypeUsers {
     index: Arc<AvroIndex>,
     /// The direct users of each type, built lazily from the file outlines.
     direct: OnceLock<UsersByType>,
+    /// The types that the messages of protocols return or throw, directly or not.
+    returned: OnceLock<HashSet<String>>,
     steps: AtomicUsize,
 }
 
@@ -30,12 +32,20 @@ impl TypeUsers {
         Arc::new(Self {
             index: Arc::clone(files.index()),
             direct: OnceLock::new(),
+            returned: OnceLock::new(),
             steps: AtomicUsize::new(0),
         })
     }
 
     pub fn defines(&self, name: &str) -> bool {
         self.index.defines(name)
+    }
+
+    /// Whether the clients of a protocol read the type, which they do whoever is upgraded first.
+    pub fn is_returned(&self, name: &str) -> bool {
+        self.returned
+            .get_or_init(|| returned_types(&self.index))
+            .contains(name)
     }
 
     /// Returns the direct and indirect users of the type that `origin` defines, outermost records
@@ -107,4 +117,23 @@ fn direct_users(index: &AvroIndex) -> UsersByType {
         }
     }
     users
+}
+
+fn returned_types(index: &AvroIndex) -> HashSet<String> {
+    let collections = index.files.keys().filter(|file| index.is_collection(file));
+    let protocols = collections.filter_map(|file| index.outline(file).header.as_ref()?.protocol());
+    let messages = protocols.flat_map(|protocol| protocol.messages.values());
+    let mut pending: Vec<&String> = messages.flat_map(|message| &message.returned).collect();
+
+    let mut returned = HashSet::default();
+    while let Some(name) = pending.pop() {
+        if returned.insert(name.clone()) {
+            let shapes = index
+                .defining(name)
+                .iter()
+                .filter_map(|file| index.outline(file).types.get(name));
+            pending.extend(shapes.flat_map(|shape| &shape.uses));
+        }
+    }
+    returned
 }

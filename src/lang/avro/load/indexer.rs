@@ -447,11 +447,11 @@ impl<'a> Indexer<'a> {
         ))
     }
 
-    /// Returns the nearest of the `files` below `top`, preferably of those that define a type that `importer` needs.
+    /// Returns the nearest of the `files` below `top`, among those that define the most types that `importer` needs.
     /// Two modules can each have a `common.avdl`. `from_top` is the importer's path below `top`.
     ///
-    /// A tie between different texts has no winner. Picking one for each import would mix the releases of a library,
-    /// which then define a type twice.
+    /// A tie between the releases of a library has no winner. Picking one for each import would mix them, and they would
+    /// define a type twice.
     fn best_match<'f>(
         &self,
         importer: &Path,
@@ -473,14 +473,19 @@ impl<'a> Indexer<'a> {
             ))
         });
         let best = texts.min_set_by_key(|(file, text)| {
-            let is_unrelated = !needed
+            let undefined = needed
                 .iter()
-                .any(|name| text.outline().types.contains_key(name));
-            (is_unrelated, distance(file))
+                .filter(|name| !text.outline().types.contains_key(*name));
+            (undefined.count(), distance(file))
         });
-        let (first, _) = best.first()?;
-        let is_same = |(file, _): &(&str, _)| !top.join(file).differs_from(&top.join(first));
-        best.iter().all(is_same).then_some(first)
+        let mut pairs = best.iter().map(|(file, _)| *file).array_combinations();
+        let has_releases = pairs.any(|[one, other]| {
+            are_numbered_siblings(one, other) && top.join(one).differs_from(&top.join(other))
+        });
+        if has_releases {
+            return None;
+        }
+        Some(best.first()?.0)
     }
 
     /// Returns the index path for an imported file. A file outside the indexed directory is
@@ -511,4 +516,10 @@ impl<'a> Indexer<'a> {
 fn confined_path(import: &str, importer: &Path) -> Option<PathBuf> {
     let path = without_dots(&importer.with_file_name("").join(import));
     path.filter(|path| !path.has_root() && !is_in_git_directory(path))
+}
+
+/// Whether two paths only differ in their digits, as `lib/1.0/a.avdl` and `lib/1.10/a.avdl` do.
+fn are_numbered_siblings(one: &str, other: &str) -> bool {
+    let without_digits = |path: &str| path.replace(|symbol: char| symbol.is_ascii_digit(), "");
+    without_digits(one) == without_digits(other)
 }

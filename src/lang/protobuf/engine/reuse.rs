@@ -15,9 +15,10 @@ use crate::lang::found::{FoundTypes, TypeAddress};
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::rules::violation::Reuse;
 use crate::lang::request::ComparisonRequest;
-use crate::model::OldNew;
+use crate::model::rules::number_reused;
+use crate::model::{Level, OldNew};
 use crate::parallel::lock;
-use crate::vfs::memoized;
+use crate::vfs::{FileTree, memoized};
 use crate::wording::simple_name;
 
 /// The field or enum value that took a number, as declared in the first version since which the number
@@ -57,11 +58,21 @@ impl ProtobufEngine {
         if !predates_reuse || !self.is_certainly_same_type(request.indices, types) {
             return None;
         }
-        Some(if is_check && earlier.end < new {
-            Reuse::Inherited
-        } else {
-            Reuse::Break
-        })
+        Some(
+            if is_check && earlier.end < new && !self.blames_inherited_reuse(request) {
+                Reuse::Inherited
+            } else {
+                Reuse::Break
+            },
+        )
+    }
+
+    /// Whether a check also fails for a number that an existing version took. The user can ask for that. And a range of
+    /// commits that ends at the checked one includes the change itself.
+    fn blames_inherited_reuse(&self, request: &ComparisonRequest<'_>) -> bool {
+        let latest = &self.options.trees[request.indices.new - 1];
+        request.levels.level_of(&number_reused::RULE) == Some(Level::Error)
+            || latest.as_ref().is_some_and(FileTree::is_checked_out_commit)
     }
 
     /// Returns the versions of a type in which the number of a `member` of version `new` was free, or

@@ -51,6 +51,7 @@ pub mod enum_value_renumbered;
 pub mod field_behavior_changed;
 pub mod field_number_changed;
 pub mod generated_code_changed;
+mod java_names;
 pub mod http_route_changed;
 pub mod http_route_shadowed;
 pub mod json_enum_value_renamed;
@@ -153,6 +154,7 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     enum_value_removed::check(diff, is_json, violations);
     enum_removed::check(diff, violations);
     generated_code_changed::check(diff, violations);
+    java_names::check(diff, violations);
     deprecated::check(diff, violations);
 
     // Fallback rules for changes that are still unhandled.

@@ -129,7 +129,7 @@ fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> Protobu
 
     // If the wire types differ, the rules about types know what happens to a value.
     let wire_types = members.map(|member| member.field.map(|field| field.kind.wire_type()));
-    let changes = edit.changes_among(&[Property::Number, Property::Name]);
+    let changes = edit.changes_among(&[Property::Number]);
     Violation {
         class: RuleClass::Loss,
         impact: (wire_types.old == wire_types.new).then_some(Impact::Misread),

@@ -58,4 +58,6 @@ pub struct AvroMessage {
     pub signature: String,
     /// The `doc` of the message and its parameters.
     pub docs: String,
+    /// The full names of the types in its response and errors.
+    pub returned: Vec<String>,
 }

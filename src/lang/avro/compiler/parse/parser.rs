@@ -573,6 +573,7 @@ impl AvroParser {
         let response_json = self.schema.type_to_json(response);
         let mut signature = vec![format!("({}) -> {response_json}", parameters.join(", "))];
         if !errors.is_empty() {
+            let mut errors = errors.iter().map(|&error| self.schema.type_to_json(error));
             signature.push(format!("throws {}", errors.join(", ")));
         }
         if is_one_way {
@@ -580,25 +581,28 @@ impl AvroParser {
         }
         signature.extend(object.into_properties().iter().map(ToString::to_string));
 
+        let returned = errors
+            .into_iter()
+            .chain([response])
+            .flat_map(|id| self.schema.named_types_in(id));
         Ok(AvroMessage {
+            returned: returned
+                .map(|id| self.schema.types[id].label().to_owned())
+                .collect(),
             offset: node.offset,
             signature: signature.join(" "),
             docs: docs.iter().join(", "),
         })
     }
 
-    /// Takes a message's `errors` and returns each as JSON.
+    /// Takes a message's `errors`.
     fn parse_errors(
         &mut self,
         message: &mut SchemaObject,
         namespace: &str,
-    ) -> Result<Vec<String>, ParseError> {
-        let mut errors = Vec::new();
-        for node in message.take_optional_array("errors")? {
-            let error = self.parse_type(node, namespace)?;
-            errors.push(self.schema.type_to_json(error));
-        }
-        Ok(errors)
+    ) -> Result<Vec<TypeId>, ParseError> {
+        let nodes = message.take_optional_array("errors")?.into_iter();
+        nodes.map(|node| self.parse_type(node, namespace)).collect()
     }
 }
 

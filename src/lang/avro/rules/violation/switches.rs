@@ -4,16 +4,19 @@
 //! two records differ. Switching `Order.tax` as well yields the very same violations. Only the fields tell the
 //! two breaks apart.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::lang::avro::compiler::{AvroSchema, AvroType, TypeId};
 use crate::lang::avro::readability::FieldUse;
 use crate::model::{Change, OldNew, Property};
+use crate::wording::short_hash;
 
 /// The maximum number of fields that are listed for one violation. Without a limit, an accept file
-/// would grow with the number of fields times the number of violations.
+/// would grow with the number of fields times the number of violations. One hash stands for the rest.
 const MAX_FIELDS: usize = 100;
 
 /// The fields in which two types with different names meet, keyed by those types.
@@ -33,22 +36,41 @@ impl SwitchedFields {
     /// `v2.Price` contains `v2.Money`, that includes the fields that switched to `v2.Price`.
     pub fn changes(&self, schemas: OldNew<&AvroSchema>) -> Vec<OldNew<Change>> {
         let mut changes = Vec::new();
+        let mut unlisted = OldNew::<BTreeSet<_>>::default();
         let mut seen = HashSet::from_iter([self.types]);
         let mut pending = vec![self.types];
         while let Some(types) = pending.pop() {
             let names = schemas.types(types).map(AvroType::label);
-            let fields = self.fields.get(&types).into_iter().flatten();
-            for field in fields.take(MAX_FIELDS - changes.len()) {
+            for field in self.fields.get(&types).into_iter().flatten() {
                 let sides = schemas.types(field.records).zip(field.indices);
-                changes.push(sides.map(|(record, index)| {
-                    let name = &record.kind.fields()[index].name;
-                    let element = format!("{}.{name}", record.label());
-                    Change::new(Property::UsedType, names).inside(element)
-                }));
+                let elements = sides.map(|(record, index)| {
+                    [record.label(), &record.kind.fields()[index].name].join(".")
+                });
+                if changes.len() < MAX_FIELDS {
+                    changes.push(
+                        elements
+                            .map(|element| Change::new(Property::UsedType, names).inside(element)),
+                    );
+                } else {
+                    unlisted.old.insert(elements.old);
+                    unlisted.new.insert(elements.new);
+                }
                 if seen.insert(field.records) {
                     pending.push(field.records);
                 }
             }
+        }
+
+        if !unlisted.new.is_empty() {
+            let names = schemas.types(self.types).map(AvroType::label);
+            changes.push(unlisted.map(|fields| {
+                let element = format!(
+                    "{} more ({})",
+                    fields.len(),
+                    short_hash(fields.iter().join(" "))
+                );
+                Change::new(Property::UsedType, names).inside(element)
+            }));
         }
         changes
     }

@@ -1,0 +1,210 @@
+//! Finds the Java names that protoc changes to avoid a clash with a new declaration, or restores once that is gone.
+//!
+//! This is part of `GENERATED_CODE_CHANGED`. Only files with a `java_` option count, because nothing shows that Java is
+//! generated for the others. See <https://protobuf.dev/reference/java/java-generated/>.
+
+use std::collections::BTreeSet;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::prelude::*;
+use crate::compiler::descriptor::features::EDITION_2024;
+use crate::compiler::schema::{File, FileId};
+use crate::model::file_name;
+use crate::model::rules::generated_code_changed::{RULE, description};
+use crate::wording::simple_name;
+
+pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    // Unlike the rule's other changes, these are no edits of their own that a changelog would miss.
+    if (violations.options().is_enforced)(&RULE) {
+        check_outer_classes(diff, violations);
+        check_accessors(diff, violations);
+    }
+}
+
+fn check_outer_classes(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    let clashing = diff.pools.map(files_with_namesake);
+    for &ids in &diff.matching.files {
+        let has_clash = clashing
+            .as_ref()
+            .zip(ids)
+            .map(|(files, id)| files.contains(&id));
+        let names = diff.pools.get(ids).map(default_outer_class);
+        if let Some(names) = names.both().filter(|_| has_clash.old != has_clash.new) {
+            let classes = names
+                .zip(has_clash)
+                .map(|(name, has_clash)| if has_clash { name + "OuterClass" } else { name });
+            let node = NodePair::of(ids.map(ElementId::File));
+            let change = Change::new(Property::option("java_outer_classname"), classes);
+            violations.add(Violation::about(
+                &RULE,
+                diff.pools,
+                node,
+                vec![change],
+                describe_outer_class,
+            ));
+        }
+    }
+}
+
+/// Returns the files that declare something with the name of their outer class, at any depth.
+fn files_with_namesake(pool: &Pool) -> HashSet<FileId> {
+    let messages = pool
+        .messages
+        .iter()
+        .map(|message| (message.file, &message.name));
+    let enums = pool
+        .enums
+        .iter()
+        .map(|enumeration| (enumeration.file, &enumeration.name));
+    let services = pool
+        .services
+        .iter()
+        .map(|service| (service.file, &service.name));
+
+    let mut classes = HashMap::default();
+    let mut files = HashSet::default();
+    for (file, name) in messages.chain(enums).chain(services) {
+        let class = classes
+            .entry(file)
+            .or_insert_with(|| default_outer_class(&pool[file]));
+        if class.as_deref() == Some(simple_name(name)) {
+            files.insert(file);
+        }
+    }
+    files
+}
+
+/// Returns the name that a file's outer class has unless it clashes. `None` if a clash cannot change it.
+fn default_outer_class(file: &File) -> Option<String> {
+    if !is_for_java(file)
+        || file.options.contains("java_outer_classname")
+        || file.edition >= EDITION_2024
+    {
+        return None;
+    }
+    let name = file_name(&file.name);
+    Some(upper_camel_case(
+        name.strip_suffix(".proto").unwrap_or(name),
+    ))
+}
+
+fn check_accessors(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+    for types in &diff.types {
+        let Some(ids) = types.ids.map(Target::message).both() else {
+            continue;
+        };
+        let messages = diff.pools.get(ids);
+        if !is_for_java(&diff.pools.old[messages.old.file]) {
+            continue;
+        }
+
+        let clashing = messages.map(clashing_fields);
+        for &number in clashing.old.symmetric_difference(&clashing.new) {
+            let members = types
+                .members
+                .as_ref()
+                .map(|members| members.numbered(number));
+            let Some(members) = members
+                .both()
+                .filter(|members| members.old.name == members.new.name)
+            else {
+                continue;
+            };
+            let name = upper_camel_case(members.new.name);
+            let names = clashing.as_ref().map(|numbers| {
+                if numbers.contains(&number) {
+                    format!("{name}{number}")
+                } else {
+                    name.clone()
+                }
+            });
+            let node = NodePair::of(members.map(|member| member.id));
+            let change = Change::new(Property::option("java accessors"), names);
+            violations.add(Violation::about(
+                &RULE,
+                diff.pools,
+                node,
+                vec![change],
+                describe_accessors,
+            ));
+        }
+    }
+}
+
+/// Returns the numbers of the fields that share an accessor with another. protoc appends the number to their names.
+fn clashing_fields(message: &Message) -> BTreeSet<i32> {
+    let fields = message.fields.iter().filter(|field| !field.is_extension());
+    let by_name = fields.into_group_map_by(|field| upper_camel_case(&field.name));
+
+    let mut numbers = BTreeSet::new();
+    for (name, namesakes) in &by_name {
+        for field in namesakes {
+            let rivals = |suffix: &str| {
+                by_name
+                    .get(&format!("{name}{suffix}"))
+                    .into_iter()
+                    .flatten()
+            };
+            let mut others = rivals("")
+                .filter(|other| other.number != field.number)
+                .collect_vec();
+            if field.is_repeated {
+                others.extend(
+                    rivals("Count")
+                        .chain(rivals("List"))
+                        .filter(|other| !other.is_repeated),
+                );
+            }
+            if field.kind == Kind::Enum {
+                others.extend(rivals("Value").filter(|other| other.kind != Kind::Enum));
+            }
+            numbers.extend(others.iter().flat_map(|other| [field.number, other.number]));
+        }
+    }
+    numbers
+}
+
+fn is_for_java(file: &File) -> bool {
+    [
+        "java_package",
+        "java_multiple_files",
+        "java_outer_classname",
+    ]
+    .iter()
+    .any(|option| file.options.contains(option))
+}
+
+/// Converts `my_ferry2x` to `MyFerry2X`, as protoc does.
+fn upper_camel_case(name: &str) -> String {
+    let mut converted = String::new();
+    let mut starts_word = true;
+    for symbol in name.chars() {
+        if symbol.is_ascii_alphanumeric() {
+            converted.push(if starts_word {
+                symbol.to_ascii_uppercase()
+            } else {
+                symbol
+            });
+        }
+        starts_word = !symbol.is_ascii_alphabetic();
+    }
+    converted
+}
+
+fn describe_outer_class(context: &mut Context<'_, '_>) -> Description {
+    let (subject, OldNew { old, new }) = (context.subject(), context.values());
+    description(format!(
+        "Java's outer class for {subject} changed from `{old}` to `{new}`, because it must differ from every name in the file"
+    ))
+    .with_only_help("choose a name that does not clash with the file's, or keep the declaration that did")
+}
+
+fn describe_accessors(context: &mut Context<'_, '_>) -> Description {
+    let (subject, OldNew { old, new }) = (context.subject(), context.values());
+    description(format!(
+        "Java's accessors for {subject} changed from `get{old}…` to `get{new}…`, because they must differ from those of other fields"
+    ))
+    .with_only_help("choose a name that does not clash with these accessors, or keep the field that did")
+}
