@@ -14,14 +14,13 @@ use super::reviewed_content;
 use super::spent_breaks::SpentBreaks;
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
-use crate::lang::{AnyViolation, ComparisonResult};
+use crate::lang::{AnyViolation, ComparisonResult, is_schema};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
     ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, Status, SuppressionKey,
-    file_name,
 };
-use crate::source::Source;
+use crate::source::{Source, is_named_like_version};
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
@@ -345,20 +344,30 @@ impl<'a> Suppressor<'a> {
         let Some(place) = loaded.place().filter(|_| loaded.version.number.is_some()) else {
             return false;
         };
-        let history = place
-            .location()
-            .parent()
-            .map(Path::to_owned)
-            .unwrap_or_default();
-        let is_saved = |path: &str| {
-            absolute_path(&self.subject.inputs.project_directory.join(path))
-                .is_some_and(|path| path.starts_with(&history))
-        };
-        !is_saved(source)
-            && (place.is_dir() != Ok(true)
-                || paths
+        let source = Path::new(source);
+        let root = if place.is_dir() == Ok(true) {
+            let saved = paths
+                .iter()
+                .map(Path::new)
+                .find(|path| path.file_name() == source.file_name());
+            let shared = |saved: &Path| {
+                saved
                     .iter()
-                    .any(|path| file_name(path) == file_name(source)))
+                    .rev()
+                    .zip(source.iter().rev())
+                    .take_while(|(ours, theirs)| ours == theirs)
+                    .count()
+            };
+            saved.and_then(|saved| source.ancestors().nth(shared(saved)))
+        } else {
+            is_schema(&place.path).then_some(source)
+        };
+        // Two histories can declare the same name, and a break that was accepted for one says nothing about the other.
+        let is_other_version = |root: &Path| {
+            is_named_like_version(root)
+                || source.starts_with(root.join(place.path.file_name().unwrap_or_default()))
+        };
+        root.is_some_and(|root| !is_other_version(root))
     }
 
     /// Returns the first allow entry that matches `group`.

@@ -280,7 +280,9 @@ impl ComparisonResult {
         self.violations
             .iter()
             .filter(|violation| violation.direction.is_some() || violation.class.is_about_reading())
-            .filter(move |violation| violation.counts_for(direction))
+            .filter(move |violation| {
+                !violation.harms_other_version && violation.counts_for(direction)
+            })
     }
 
     /// Returns the work units that the broker's checker spends in `direction`, if it ran to

@@ -6,9 +6,9 @@ use itertools::{Itertools, chain};
 
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
-use crate::model::rules::number_reused;
 use crate::model::{
-    Cause, CheckReport, Comparison, Finding, Origin, Profile, SubjectResult, operand,
+    Cause, ChangeKind, CheckReport, Comparison, Finding, Origin, Profile, Property, SubjectResult,
+    operand,
 };
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection, WarningForm};
@@ -223,11 +223,12 @@ fn passes_after_fix(subject: &SubjectResult) -> bool {
 fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
     // With a reused number, `--profile wire` would drop `TYPE_CHANGED`, and `NUMBER_REUSED` would fail in
     // its place.
-    let mut rules = subject.findings.iter().map(|finding| finding.rule);
-    let has_reuse = rules.any(|rule| *rule == number_reused::RULE);
+    let mut changes = subject.findings.iter().flat_map(|finding| &finding.changes);
+    let may_have_reuse = changes
+        .any(|change| change.property == Property::Name && change.kind() == ChangeKind::Other);
     subject.profile == Profile::Standard
         && !subject.blocks_deployment()
-        && !(has_reuse && subject.strategy.is_transitive())
+        && !(may_have_reuse && subject.strategy.is_transitive())
         && subject.findings.iter().any(entry::is_policy)
 }
 

@@ -29,7 +29,7 @@ pub use load::{Loaded, load, load_all};
 pub use overwritten::overwritten_releases;
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
-    in_version_order, is_saved_history,
+    in_version_order, is_named_like_version, is_saved_history,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, place_of,

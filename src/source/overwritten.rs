@@ -22,6 +22,7 @@ pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<
         .filter_map(|file| repository.path_from_top(file));
     let files = files.map(|file| with_slashes(&file)).collect_vec();
     let saved = with_slashes(&path);
+    let is_directory = baseline.is_dir()?;
     let paths = files
         .iter()
         .chain([&saved])
@@ -44,7 +45,7 @@ pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<
         .map(|commit| Source::Git {
             revision: Revision::Commit(commit.id.clone()),
             path: Some(GitPath::OnDisk(repository.directory().join(&path))),
-            is_tree: true,
+            is_tree: is_directory,
         })
         .collect_vec();
     sources.reverse();

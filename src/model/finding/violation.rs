@@ -39,6 +39,9 @@ pub struct Violation<S> {
     /// Whether the element appears in a method's response. Responses travel in the opposite
     /// direction to requests, so the violation then applies in both directions.
     pub is_in_response: bool,
+    /// Whether the harm is to the data of a third version, such as the one that last used a number. The two compared
+    /// versions can still read each other.
+    pub harms_other_version: bool,
     /// The worst-case impact on values, if known.
     pub impact: Option<Impact>,
     /// Whether the impact only applies to JSON, and the binary format is not affected.
@@ -70,6 +73,7 @@ impl<S> Violation<S> {
             blames_existing: false,
             direction: None,
             is_in_response: false,
+            harms_other_version: false,
             impact: None,
             only_affects_json: rule.class == RuleClass::Json,
             pulsar_rejection: None,
@@ -124,6 +128,7 @@ impl<S> Violation<S> {
             blames_existing: self.blames_existing,
             direction: self.direction,
             is_in_response: self.is_in_response,
+            harms_other_version: self.harms_other_version,
             impact: self.impact,
             only_affects_json: self.only_affects_json,
             pulsar_rejection: self.pulsar_rejection,

@@ -3,7 +3,7 @@
 //! See `AVRO_VALUES_AFFECTED.md` for the user documentation.
 
 use crate::lang::avro::readability::{Problem, ProblemKind};
-use crate::model::{Description, Direction, OldNew, Rule, rule};
+use crate::model::{Description, Direction, Impact, OldNew, Rule, rule};
 
 pub static RULE: Rule = rule!(
     AVRO_VALUES_AFFECTED,
@@ -54,8 +54,21 @@ pub(in crate::lang::avro) fn describe(problem: &Problem) -> Description {
     }
 }
 
-/// Describes a default that common libraries cannot use, and that a reader may need later.
-pub(in crate::lang::avro) fn describe_unneeded_default(element: &str) -> Description {
+/// Describes a default that fits no member of its type or, without an `impact`, only a later member of a union.
+pub(in crate::lang::avro) fn describe_unneeded_default(
+    element: &str,
+    impact: Option<Impact>,
+) -> Description {
+    if impact.is_some() {
+        let message = format!("the default of `{element}` is no value of its type");
+        return Description::new(
+            message,
+            "use a default of that type (`null` must be unquoted)",
+        )
+        .consequence(
+            "a reader that needs the default fails, and Avro for Java may refuse the schema",
+        );
+    }
     Description::new(
         format!(
             "the default of `{element}` does not match its type (in a union, the first member)"

@@ -38,6 +38,7 @@ pub(super) fn check(
                     })
                     .with_impact(is_misread.then_some(Impact::Misread));
                 violation.only_affects_json = is_misread;
+                violation.harms_other_version = true;
                 // This violation also covers the removal of the name's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
@@ -117,6 +118,6 @@ fn conflict_with_branch(
 fn describe(context: &Context<'_, '_>, number: i32, conflict: &NameConflict) -> Description {
     let NameConflict { reason, help, .. } = conflict;
     let subject = context.subject();
-    let message = format!("{subject} has number {number}, but its name {reason}");
-    Description::new(message, help.clone())
+    let reuse = format!("has number {number}, but its name {reason}");
+    Description::new(format!("{subject} {reuse}"), help.clone()).in_changelog(reuse)
 }

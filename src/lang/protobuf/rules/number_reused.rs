@@ -31,8 +31,10 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                 let changes = edit.changes_among(&[Property::Number]);
                 let impact = conflict.is_harmful.then_some(Impact::Misread);
                 let describe = describer(types, member, used_members, conflict);
-                let violation = Violation::about(&RULE, diff.pools, edit.node, changes, describe)
-                    .with_impact(impact);
+                let mut violation =
+                    Violation::about(&RULE, diff.pools, edit.node, changes, describe)
+                        .with_impact(impact);
+                violation.harms_other_version = true;
                 // This violation also covers the removal of the number's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
@@ -147,6 +149,13 @@ fn find_conflict(
     if members.old.numbered(member.number).is_some() {
         return None;
     }
+    // The aliases of a restored enum value are only further names for it.
+    let named_again = used_members
+        .of_number(&member)
+        .and_then(|past| members.new.named(&past.member.name));
+    let member = named_again
+        .filter(|alias| alias.number == member.number)
+        .unwrap_or(member);
     conflict_with_past(new_pool, members, member, used_members)
         .or_else(|| conflict_with_branch(new_pool, members, member, used_members))
 }
@@ -176,10 +185,8 @@ fn describer(
             _ => format!("use {needs}{example}{}", conflict.further_help),
         };
         let subject = context.subject();
-        Description::new(
-            format!("{subject} uses number {number}, which {}", conflict.reason),
-            help,
-        )
+        let reuse = format!("uses number {number}, which {}", conflict.reason);
+        Description::new(format!("{subject} {reuse}"), help).in_changelog(reuse)
     }
 }
 

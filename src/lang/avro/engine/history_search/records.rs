@@ -127,6 +127,7 @@ impl<'a> TrackedRecord<'a> {
         let node = AvroNode::described(OldNew::only_new(field.offset), description);
         let mut violation = Violation::new(&name_reused::RULE, element, vec![change], node);
         violation.dedup_key = dedup_key;
+        violation.harms_other_version = true;
         self.pair
             .attach(violation.in_direction(direction).with_impact(Some(impact)))
     }

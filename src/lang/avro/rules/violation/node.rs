@@ -83,7 +83,9 @@ impl AvroNode {
                 }
                 _ => (rule_for(problem.kind).describe)(problem),
             },
-            AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
+            AvroCause::UnneededDefault => {
+                avro_values_affected::describe_unneeded_default(element, violation.impact)
+            }
             AvroCause::Displaced { taker } => {
                 avro_values_affected::describe_displaced(element, taker)
             }

@@ -20,3 +20,8 @@ pub use series::{
     Intent, NAMING_HELP, Series, declare_same_name, holds_histories, is_within, naming_error,
 };
 pub use version_name::VersionName;
+
+/// Whether the last part of `path` has a version number, as `v2` and `order-1.4.proto` do.
+pub fn is_named_like_version(path: &std::path::Path) -> bool {
+    VersionName::of_path(path).is_some()
+}
