@@ -95,6 +95,8 @@ impl LeveledViolation<'_> {
         // order. `NOT_COMPARED` is our own rule, and ranks below definite errors.
         let rank = match self.violation.class {
             RuleClass::Undecided if *self.violation.rule != not_compared::RULE => RuleClass::Break,
+            // An edit that is also a break in its own right keeps that rule.
+            _ if self.violation.rule.can_show_harm => self.violation.rule.class,
             class => class,
         };
         // Our own rules are more informative than a rejection by a Confluent registry.

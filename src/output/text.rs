@@ -7,8 +7,7 @@ use itertools::{Itertools, chain};
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
 use crate::model::{
-    Cause, ChangeKind, CheckReport, Comparison, Finding, Origin, Profile, Property, SubjectResult,
-    operand,
+    Cause, CheckReport, Comparison, Finding, Origin, Profile, SubjectResult, operand,
 };
 use crate::output::parts::entry::{self, Entry, Severity};
 use crate::output::parts::listing::{self, ReportSection, WarningForm};
@@ -221,15 +220,11 @@ fn passes_after_fix(subject: &SubjectResult) -> bool {
 }
 
 fn has_error_that_wire_passes(subject: &SubjectResult) -> bool {
-    // With a reused number, `--profile wire` would drop `TYPE_CHANGED`, and `NUMBER_REUSED` would fail in
-    // its place.
-    let mut changes = subject.findings.iter().flat_map(|finding| &finding.changes);
-    let may_have_reuse = changes
-        .any(|change| change.property == Property::Name && change.kind() == ChangeKind::Other);
+    // Against an older version, a changed type can hide a reused number, which `--profile wire` would fail instead.
+    let passes = |finding: &Finding| entry::is_policy(finding) && finding.newest().age == 0;
     subject.profile == Profile::Standard
         && !subject.blocks_deployment()
-        && !(may_have_reuse && subject.strategy.is_transitive())
-        && subject.findings.iter().any(entry::is_policy)
+        && subject.findings.iter().any(passes)
 }
 
 /// Whether the subject has an error that `protoward accept` can resolve.

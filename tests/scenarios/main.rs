@@ -10,6 +10,8 @@ mod support {
     pub(crate) mod server;
 }
 
+mod promise;
+
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::fs::{self, File};
@@ -124,7 +126,8 @@ struct Run {
 
 impl Run {
     fn needs_report(&self) -> bool {
-        self.reports.is_some() || !self.json.is_empty()
+        let may_break_promise = self.exit == 0 && is_thorough() && !self.args.contains("-h");
+        self.reports.is_some() || !self.json.is_empty() || may_break_promise
     }
 
     /// Whether the expectations are too weak: every error exits with 2, and most echo an argument.
@@ -329,6 +332,10 @@ impl Sandbox {
             fail!("{error}\n{}", printed_text(&outcome.output));
         }
 
+        if run.exit == 0 {
+            self.keep_promise(&outcome.report)?;
+        }
+
         // Always drain the requests, so that they do not leak into the next run.
         let requests = self.take_requests();
         if let Some(patterns) = &run.requests {
@@ -345,6 +352,19 @@ impl Sandbox {
         }
         if let Some(script) = &run.after {
             self.shell(script)?;
+        }
+        Ok(())
+    }
+
+    /// Fails if a passing `report` shows harm, unless the scenario's settings set the level of that rule.
+    fn keep_promise(&self, report: &Value) -> Result {
+        for rule in promise::harmful_rules(report) {
+            let mut settings = scenario_files(&self.work)
+                .into_iter()
+                .map(fs::read_to_string);
+            if !settings.any(|text| text.is_ok_and(|text| text.contains(&format!("{rule} =")))) {
+                fail!("passes, although `{rule}` shows harm");
+            }
         }
         Ok(())
     }

@@ -316,6 +316,7 @@ impl<'a> Describer<'a> {
             changes: violation.changes.clone(),
             impact: shown.worst.impact,
             only_affects_json: shown.worst.only_affects_json,
+            harms_other_version: violation.harms_other_version,
             evidence,
             fingerprint: context.fingerprint(result),
             facts: violation

@@ -327,6 +327,8 @@ pub struct Occurrence {
     pub impact: Option<Impact>,
     /// Whether the impact only applies to JSON.
     pub(crate) only_affects_json: bool,
+    /// Whether the impact is on the data of a third version, and not on that of the existing one.
+    pub(crate) harms_other_version: bool,
     /// The data that [`Self::example`] needs to demonstrate the impact.
     pub(crate) evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.

@@ -241,14 +241,18 @@ impl LatestProblem {
     /// Accepted breaks are included, since they still affect old programs.
     pub fn find(result: &AuditResult) -> Option<Self> {
         let positions = VersionPositions::new(&result.versions);
+        let conflict = Self::from_matrix(result);
+        // A reuse does not break the version that it was found against. The matrix knows which one it does.
+        let is_in_matrix =
+            |finding: &Finding| conflict.is_some() && finding.newest().harms_other_version;
         let errors = result
             .subject
             .findings
             .iter()
-            .filter(|finding| finding.level == Level::Error);
+            .filter(|finding| finding.level == Level::Error && !is_in_matrix(finding));
         errors
             .map(|finding| Self::from_finding(&positions, finding))
-            .chain(Self::from_matrix(result))
+            .chain(conflict)
             .max()
     }
 

@@ -164,7 +164,11 @@ impl<'a> TimelineStep<'a> {
         let conflict = describe_conflict(result, matrix, index);
         let has_conflict = conflict.is_some();
         let (shown_verdict, effect) = match conflict {
-            Some(conflict) if verdict == Verdict::Compatible => (Verdict::Incompatible, conflict),
+            Some(conflict)
+                if verdict == Verdict::Compatible || only_breaks_other_versions(findings) =>
+            {
+                (Verdict::Incompatible, conflict)
+            }
             _ => (verdict, effect),
         };
         let passing = PassingCounts::new(findings.iter().copied()).describe();
@@ -295,6 +299,15 @@ fn describe_conflict(result: &AuditResult, matrix: &Matrix, index: usize) -> Opt
     Some(format!("{still}{problem} {name}"))
 }
 
+/// Whether the errors are reuses, whose victims only the matrix knows.
+fn only_breaks_other_versions(findings: &[&Finding]) -> bool {
+    let errors = with_severity(findings, Severity::Error);
+    !errors.is_empty()
+        && errors
+            .iter()
+            .all(|finding| finding.newest().harms_other_version)
+}
+
 fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Finding> {
     findings
         .iter()
@@ -309,6 +322,7 @@ fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
     let affected: HashSet<_> = findings
         .iter()
         .flat_map(|finding| &finding.occurrences)
+        .filter(|occurrence| !occurrence.harms_other_version)
         .filter_map(|occurrence| occurrence.existing.as_ref())
         .collect();
 

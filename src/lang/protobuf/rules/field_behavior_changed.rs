@@ -105,7 +105,8 @@ fn check_edit(
         }
         (Some(old), None) if is_required(old) => {
             let violation = diff.violation(&RULE, edit, &change(), describe_removed);
-            violations.add(violation.rejected_by_old_readers());
+            // No old call fails, and servers are usually upgraded first, so this is only a risk.
+            violations.add(violation.in_direction(Direction::Forward));
         }
         _ => {}
     }

@@ -57,7 +57,11 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
             {
                 match (violations.options().find_reuse)(types.ids, member) {
                     Some(Reuse::Break) => {
-                        violations.add(misread(diff, edit, [former, member].into()));
+                        let rename = edit
+                            .change(&Property::Name)
+                            .map(|change| (edit.node, change));
+                        violations
+                            .add_explaining(misread(diff, edit, [former, member].into()), rename);
                     }
                     Some(Reuse::Inherited) => {
                         violations
@@ -131,7 +135,7 @@ fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> Protobu
 
     // If the wire types differ, the rules about types know what happens to a value.
     let wire_types = members.map(|member| member.field.map(|field| field.kind.wire_type()));
-    let changes = edit.changes_among(&[Property::Number]);
+    let changes = vec![Change::added(Property::Number, number)];
     Violation {
         class: RuleClass::Loss,
         impact: (wire_types.old == wire_types.new).then_some(Impact::Misread),
@@ -149,7 +153,10 @@ fn find_conflict(
     if members.old.numbered(member.number).is_some() {
         return None;
     }
-    // The aliases of a restored enum value are only further names for it.
+    // The aliases of an enum value count as one member, which is restored if any of them is.
+    if members.new.numbered(member.number)?.id != member.id {
+        return None;
+    }
     let named_again = used_members
         .of_number(&member)
         .and_then(|past| members.new.named(&past.member.name));
@@ -177,6 +184,7 @@ fn describer(
     };
     let past = used_members.of_number(&member);
     let former_name = past.map(|past| past.member.name.clone());
+    let was_reserved = types.members.old.reserved.has_number(number);
 
     move |context| {
         let example = context.example_number_above(highest);
@@ -186,7 +194,21 @@ fn describer(
         };
         let subject = context.subject();
         let reuse = format!("uses number {number}, which {}", conflict.reason);
-        Description::new(format!("{subject} {reuse}"), help).in_changelog(reuse)
+        let description = Description::new(format!("{subject} {reuse}"), help);
+        if !conflict.is_harmful {
+            return description;
+        }
+        let description = description.in_changelog(reuse);
+        match &former_name {
+            Some(former) => description.consequence(format!(
+                "`{former}` in older data reads as `{}`",
+                context.name()
+            )),
+            None if was_reserved => {
+                description.or("accept the change if the number was only reserved for future use")
+            }
+            None => description,
+        }
     }
 }
 

@@ -97,7 +97,8 @@ impl ValidationCheck<'_, '_, '_> {
         }
         let strictness = self.validator.removed_field(field);
         for violation in self.violations_for(edit.node, Some(edit), strictness) {
-            self.violations.add(violation.rejected_by_old_readers());
+            self.violations
+                .add(violation.in_direction(Direction::Forward));
         }
     }
 

@@ -123,7 +123,10 @@ impl<'a> TrackedRecord<'a> {
             (Direction::Forward, _) => "has values that older readers misread: they expect",
         };
         let message = format!("new field `{element}` {problem} {old} {when}");
-        let description = Description::new(message, "use a new name, or restore the old type");
+        let description = Description::new(message, "use a new name, or restore the old type")
+            .consequence(
+                "the data of versions with the old field is affected, and not that of the baseline",
+            );
         let node = AvroNode::described(OldNew::only_new(field.offset), description);
         let mut violation = Violation::new(&name_reused::RULE, element, vec![change], node);
         violation.dedup_key = dedup_key;

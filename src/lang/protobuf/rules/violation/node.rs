@@ -8,8 +8,7 @@ use crate::compiler::schema::{Pool, Reserved};
 use crate::lang::protobuf::compare::diff::{Diff, Edit, NodePair};
 use crate::lang::protobuf::explain::example::ProtobufEvidence;
 use crate::model::{
-    Change, DedupKey, Description, Direction, ElementKind, Impact, OldNew, Rule, RuleClass,
-    Violation,
+    Change, DedupKey, Description, ElementKind, OldNew, Rule, RuleClass, Violation,
 };
 
 /// A rule violation on a Protobuf declaration.
@@ -74,13 +73,6 @@ impl ProtobufViolation {
     pub fn with_evidence(mut self, evidence: Option<ProtobufEvidence>) -> Self {
         self.node.evidence = evidence.map(Box::new);
         self
-    }
-
-    /// Marks the violation as affecting only old readers, which reject data from new writers.
-    #[must_use]
-    pub fn rejected_by_old_readers(self) -> Self {
-        self.in_direction(Direction::Forward)
-            .with_impact(Some(Impact::Refused))
     }
 
     pub fn is_about_json(&self) -> bool {

@@ -13,6 +13,8 @@ mod entry;
 mod series;
 mod argument_order;
 
+use std::path::Path;
+
 pub use argument_order::{are_versions_of_one_schema, in_version_order};
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, is_hidden_or_document, is_packed};
@@ -22,6 +24,6 @@ pub use series::{
 pub use version_name::VersionName;
 
 /// Whether the last part of `path` has a version number, as `v2` and `order-1.4.proto` do.
-pub fn is_named_like_version(path: &std::path::Path) -> bool {
+pub fn is_named_like_version(path: &Path) -> bool {
     VersionName::of_path(path).is_some()
 }
