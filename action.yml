@@ -11,11 +11,24 @@ inputs:
     description: Whether to keep a comment with the report on the pull request. This needs the permission `pull-requests` to be `write`
     default: "false"
   token:
-    description: The token for the comment
+    description: The token for the comment, and for fetching the history of a shallow clone
     default: ${{ github.token }}
 runs:
   using: composite
   steps:
+    - name: Fetch the history
+      shell: bash
+      env:
+        TOKEN: ${{ inputs.token }}
+      run: |
+        # Only the history shows whether a new number was used before. The merge commit of a pull request is on no branch.
+        [[ $(git rev-parse --is-shallow-repository 2> /dev/null) = true ]] || exit 0
+        # shellcheck disable=SC2016
+        helper='!credentials() { echo username=x-access-token; echo "password=$TOKEN"; }; credentials'
+        git -c "credential.$GITHUB_SERVER_URL.helper=$helper" fetch --quiet --unshallow --tags --no-recurse-submodules \
+          origin '+refs/heads/*:refs/remotes/origin/*' "$(git rev-parse HEAD)" ||
+          echo "::warning title=protoward::Cannot fetch the history. Set 'fetch-depth: 0' in the checkout step."
+
     - name: Run protoward
       shell: bash
       env:

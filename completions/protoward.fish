@@ -37,7 +37,7 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print 
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: a revision, path or registry' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails. In Avro, a renamed optional field only warns'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
@@ -148,7 +148,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-up
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended, for reviewers' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: a revision, path or registry' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails. In Avro, a renamed optional field only warns'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
@@ -260,7 +260,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l format -d 'Output format' -r -f -a "text\t''
 markdown\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails. In Avro, a renamed optional field only warns'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'
@@ -351,7 +351,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l no-config -
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s q -l quiet -d 'Suppress notes'
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s v -l verbose -d 'List every declaration, without grouping'
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s h -l help -d 'Print help (see more with \'--help\')'
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails. In Avro, a renamed optional field only warns'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'wire, standard, json, api, pulsar or confluent' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also changes that conservative rules reject, such as int32 to int64 with BACKWARD'
 json\t'Also changes to JSON names or representations'
 api\t'Also changes that can affect generated code or the meaning of a number'

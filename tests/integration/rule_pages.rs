@@ -9,7 +9,9 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
-use protoward::{CheckReport, Finding, Level, Profile, Rule, Source, Strategy, Subject, check};
+use protoward::{
+    CheckReport, Finding, Impact, Level, Profile, Rule, Source, Strategy, Subject, check,
+};
 
 use crate::support::page::{Page, Section};
 use crate::support::scratch::Scratch;
@@ -279,10 +281,9 @@ fn examples_are_reported_by_their_rule_and_break_no_other() {
                 rule.id,
                 example.files
             );
-            let errors = (!is_warning_or_info(rule))
-                .then_some(rule.id)
-                .into_iter()
-                .collect();
+            let shows_harm = |finding: &Finding| finding.impact() > Some(Impact::None);
+            let is_error = !is_warning_or_info(rule) || ids(&report, shows_harm).contains(rule.id);
+            let errors = is_error.then_some(rule.id).into_iter().collect();
             assert_eq!(
                 ids(&report, Finding::fails),
                 errors,

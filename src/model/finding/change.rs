@@ -92,7 +92,7 @@ impl Change {
 
         if changes.len() > LISTED {
             let others = changes.split_off(LISTED);
-            let hash = wording::short_hash(&others.iter().join("\n"));
+            let hash = wording::short_hash(others.iter().join("\n"));
             let summary = format!("{} more changes ({hash})", others.len());
             changes.push(Self::added(Property::Content, summary));
         }

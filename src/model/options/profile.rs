@@ -38,7 +38,7 @@ parse_by_name!(Level);
 #[strum(serialize_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Profile {
-    /// A value is lost, misread or refused, or a call fails. In Avro, a renamed optional field only warns.
+    /// A value is lost, misread or refused, or a call fails.
     Wire,
     /// Also changes that conservative rules reject, such as int32 to int64 with BACKWARD.
     #[default]

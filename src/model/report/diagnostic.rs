@@ -2,8 +2,8 @@
 
 use itertools::Itertools;
 
-use super::incomplete::Incomplete;
 use crate::model::InputError;
+use crate::model::incomplete::Incomplete;
 
 /// An error or a note about a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

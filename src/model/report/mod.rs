@@ -1,6 +1,5 @@
 //! Report types. Start with `check` or `audit`.
 
-pub mod incomplete;
 pub mod diagnostic;
 pub mod verdict;
 pub mod input_log;

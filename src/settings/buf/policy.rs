@@ -15,7 +15,7 @@ use super::notes::TranslationNotes;
 use super::rules::{BufRule, Counterpart};
 
 use crate::lang::protobuf::rules::{
-    field_behavior_changed, http_route_changed, validation_tightened,
+    field_behavior_changed, http_route_changed, http_route_shadowed, validation_tightened,
 };
 use crate::model::rules::{name_reused, number_reused};
 use crate::model::{ChangeClass, Level, Profile, Rule, RuleClass};
@@ -26,9 +26,10 @@ use crate::wording;
 const DEFAULT_CATEGORY: &str = "FILE";
 
 /// Rules that check things buf does not: options and git history.
-static BEYOND_BUF: [&Rule; 5] = [
+static BEYOND_BUF: [&Rule; 6] = [
     &field_behavior_changed::RULE,
     &http_route_changed::RULE,
+    &http_route_shadowed::RULE,
     &name_reused::RULE,
     &number_reused::RULE,
     &validation_tightened::RULE,
@@ -122,6 +123,12 @@ impl Policy {
             && level != policy.level(&name_reused::RULE)
         {
             policy.levels.insert(&name_reused::RULE, level);
+        }
+        // buf does not read validation rules, and real projects add validated fields in changes that it passes.
+        if policy.level(&validation_tightened::RULE) == Level::Warning {
+            policy
+                .levels
+                .insert(&validation_tightened::RULE, Level::Warning);
         }
         policy.turn_off_excepted_rules(&by_counterpart);
 
@@ -256,7 +263,8 @@ impl Policy {
         notes: &mut TranslationNotes,
     ) {
         for rule in BEYOND_BUF {
-            if self.level(rule) == Level::Error {
+            let fails_harm = rule.can_show_harm && !self.levels.contains_key(rule);
+            if fails_harm || self.level(rule) == Level::Error {
                 notes.add_new_check(rule);
             }
         }

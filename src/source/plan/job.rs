@@ -15,6 +15,7 @@ use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Sa
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
+use crate::vfs::is_file_of_type;
 use crate::vfs::{BaseCommit, MaxSize, Snapshot, TreeDiff, TreePath, disk};
 use crate::wording;
 
@@ -49,6 +50,9 @@ pub struct Job {
     /// for an import, as `lib/money.proto` and a new `other/money.proto` do for `import "money.proto"`.
     /// Relative to the repository.
     pub move_candidates: Vec<PathBuf>,
+    /// Whether the branch adds or deletes a source file in the checked path. A version without any is then empty,
+    /// whatever other `.json` files it has.
+    pub adds_or_deletes_sources: bool,
     /// The Avro schemas that only their contents identify.
     pub json_schemas: JsonSchemas,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
@@ -207,7 +211,10 @@ impl Job {
     /// version, because its types may be in one of the candidates. A directory with
     /// [`Self::json_schemas`] has schemas, although its listing does not show them.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
-        let version = PlannedVersion::named_by(source, place);
+        let mut version = PlannedVersion::named_by(source, place);
+        if self.adds_or_deletes_sources && has_only_json(place) {
+            version.source = VersionSource::Unavailable(Box::new(no_sources(&place.origin())));
+        }
         // A `.proto` file stays a file. An Avro file would load as one schema, whose types cannot be
         // matched separately, so it is planned as a directory.
         let is_proto_file = matches!(version.source, VersionSource::File(_))
@@ -377,4 +384,15 @@ impl VersionSource {
             Self::Stdin | Self::Registry(_) | Self::Unavailable(_) => None,
         }
     }
+}
+
+fn has_only_json(directory: &TreePath) -> bool {
+    let files = directory
+        .tree
+        .files_below(&directory.path)
+        .unwrap_or_default();
+    directory.is_dir() == Ok(true)
+        && files
+            .iter()
+            .all(|file| is_file_of_type(file.name.as_ref(), ".json"))
 }

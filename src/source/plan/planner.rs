@@ -421,6 +421,7 @@ impl Planner<'_> {
         let mut job = Job::default();
         if let Some(followed) = followed {
             job.json_schemas = followed.json_schemas(context)?;
+            job.adds_or_deletes_sources = followed.adds_or_deletes_sources();
             if extent == Extent::Files {
                 job.scope = SearchScope::Repository;
                 job.move_candidates = followed.move_candidates(context, &job.json_schemas)?;

@@ -13,6 +13,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
 ACTION = yaml.safe_load((ROOT / "action.yml").read_text())
+FETCH, *STEPS = ACTION["runs"]["steps"]
 BREAKS = "check order.proto --against history --format github"
 PASSES = "check safe.proto --against history --format github"
 
@@ -79,7 +80,7 @@ class Action(unittest.TestCase):
             GITHUB_SERVER_URL="https://github.com", GITHUB_REPOSITORY="shop/schemas",
         )
         results = []
-        for step in ACTION["runs"]["steps"]:
+        for step in STEPS:
             if "if" in step and not all(values[it] for it in step["if"].strip("${ }").split(" && ")):
                 results.append(None)
                 continue
@@ -96,6 +97,30 @@ class Action(unittest.TestCase):
         self.assertEqual((check.returncode, comment), (1, None), check.stderr)
         self.assertIn("::error file=", check.stdout)
         self.assertRegex(summary, r"\(https://github.com/shop/schemas/blob/abc123/.*order.proto#L7\)")
+
+    def test_a_shallow_merge_commit_gets_its_history(self):
+        script = """
+            git init -qb main origin && cd origin
+            commit() { echo "syntax = 'proto3'; message Pot { $1 }" > pot.proto; git add -A; git commit -qm edit; }
+            commit 'int32 grams = 1;'; commit ''
+            git checkout -qb topic; commit 'int32 cents = 1;'
+            git checkout -q --detach main; git merge -q --no-ff --no-edit topic; git update-ref refs/pull/7/merge HEAD
+            git checkout -q main
+            git init -q ../job && cd ../job && git remote add origin "$(dirname "$PWD")/origin"
+            git fetch -q --depth 1 origin refs/pull/7/merge && git checkout -q FETCH_HEAD
+            bash -eo pipefail -c "$FETCH"
+            GITHUB_SHA=$(git rev-parse HEAD) protoward check
+        """
+        identity = {f"GIT_{role}_{part}": "a" for role in ("AUTHOR", "COMMITTER") for part in ("NAME", "EMAIL")}
+        env = identity | dict(
+            PATH=f"{self.tools}:{os.environ['PATH']}", FETCH=FETCH["run"], CI="true", GITHUB_BASE_REF="main",
+            GITHUB_REF="refs/pull/7/merge", GITHUB_SERVER_URL="https://github.com",
+        )
+        directory = self.enterContext(tempfile.TemporaryDirectory())
+        check = subprocess.run(["bash", "-ec", script], cwd=directory, env=env, capture_output=True, text=True)
+        self.assertEqual(check.returncode, 1, check.stderr)
+        self.assertIn("which was `grams`", check.stdout)
+        self.assertNotIn("shallow", check.stdout + check.stderr)
 
     def test_a_verified_release_is_not_built(self):
         check = self.run_action(args=PASSES)[0]

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use itertools::Itertools;
 use serde_json::{Value, json};
 
 use crate::support::random::{Random, repeat, sample};
@@ -70,6 +71,23 @@ fn random_layout(random: &mut Random) -> Vec<String> {
     layout
 }
 
+/// Whether a file has a single record in both layouts, but not the same. Such a file is the schema of a topic, so the
+/// two records are compared.
+fn replaces_top_level_record(old: &[String], new: &[String]) -> bool {
+    let only_record = |layout: &[String], path: &String| {
+        layout
+            .iter()
+            .positions(|other| other == path)
+            .exactly_one()
+            .ok()
+    };
+    old.iter().any(|path| {
+        only_record(old, path)
+            .zip(only_record(new, path))
+            .is_some_and(|(old, new)| old != new)
+    })
+}
+
 /// Returns the level, rule and element of each finding.
 fn findings(scratch: &Scratch, args: &[&str]) -> BTreeSet<String> {
     let output = scratch.run(".", &[args, &["--format=json"]].concat(), &[]);
@@ -113,7 +131,11 @@ fn the_files_of_avro_types_do_not_matter() {
         let expected = findings(&scratch, &["check", "new", "--against", "tree:old"]);
         assert!(!expected.is_empty());
 
-        let (old_layout, new_layout) = (random_layout(random), random_layout(random));
+        let old_layout = random_layout(random);
+        let mut new_layout = random_layout(random);
+        while replaces_top_level_record(&old_layout, &new_layout) {
+            new_layout = random_layout(random);
+        }
         write(&scratch, "old", &old, &old_layout);
         write(&scratch, "new", &new, &new_layout);
         write(&scratch, "repo/avro", &old, &old_layout);

@@ -192,7 +192,7 @@ impl ProtobufEngine {
         // Fetching a branch also fetches the older commits.
         match missing_branch.or(missing_past) {
             Some(missing) if is_undecided => {
-                violations = number_reused::with_hidden_past(diff, &missing)
+                violations = number_reused::with_hidden_past(diff, &missing);
             }
             missing => diagnostics.extend(missing),
         }

@@ -2,7 +2,7 @@
 //!
 //! This rule is shared by all languages. See `model/rules/ENUM_VALUE_REMOVED.md`.
 
-use super::field_removed::{self, IsJson};
+use super::field_removed;
 use super::prelude::*;
 pub use crate::model::rules::enum_value_removed::RULE;
 

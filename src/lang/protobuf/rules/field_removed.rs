@@ -9,9 +9,6 @@ use crate::model::rules::enum_value_removed;
 pub use crate::model::rules::field_removed::RULE;
 use crate::model::rules::field_removed::WHILE_USED;
 
-/// Returns whether the JSON rules apply to a type from the old version.
-pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
-
 pub(super) fn check(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Collector<'_>) {
     let is_wanted = violations.wants(&RULE);
     for (edit, change) in diff.changes_of(Property::Number) {

@@ -8,6 +8,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
+use super::violation::java_names;
 use crate::compiler::descriptor::Visibility;
 use crate::compiler::schema::FileId;
 use crate::lang::protobuf::annotations::options::{self, OptionMeaning};
@@ -26,6 +27,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     check_declarations(diff, violations);
     check_unknown_types(diff, violations);
     check_switches(diff, violations);
+    java_names::check(diff, violations);
 }
 
 /// Reports files that were split or merged, with one violation per file instead of one per moved

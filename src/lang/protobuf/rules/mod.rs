@@ -19,7 +19,7 @@ mod prelude {
     pub use crate::lang::protobuf::compare::diff::{Diff, Edit, NodePair};
     pub use crate::lang::protobuf::compare::matching::{Matching, Member, Members};
     pub use crate::lang::protobuf::rules::violation::{
-        Collector, Context, FieldPair, MessagePair, ProtobufViolation, Reading,
+        Collector, Context, FieldPair, IsJson, MessagePair, ProtobufViolation, Reading,
     };
     pub(crate) use crate::model::{
         Change, DedupKey, Description, Direction, Impact, OldNew, Property, Rule, Violation,
@@ -29,9 +29,9 @@ mod prelude {
 
 // A rule may only depend on rules declared above it. The following rules come first because other
 // rules use them.
-pub mod field_removed;
 pub mod name_reused;
 
+pub mod field_removed;
 pub mod field_renamed;
 pub mod json_name_changed;
 pub mod message_removed;
@@ -51,7 +51,6 @@ pub mod enum_value_renumbered;
 pub mod field_behavior_changed;
 pub mod field_number_changed;
 pub mod generated_code_changed;
-mod java_names;
 pub mod http_route_changed;
 pub mod http_route_shadowed;
 pub mod json_enum_value_renamed;
@@ -74,7 +73,7 @@ pub mod unsupported_feature;
 pub mod utf8_validation_added;
 pub mod validation_tightened;
 
-use field_removed::IsJson;
+use violation::IsJson;
 
 use super::compare::diff::{Diff, UsedMembers};
 use super::rules::violation::Collector;
@@ -154,7 +153,6 @@ pub fn handle_edits(diff: &Diff<'_>, is_json: IsJson<'_>, violations: &mut Colle
     enum_value_removed::check(diff, is_json, violations);
     enum_removed::check(diff, violations);
     generated_code_changed::check(diff, violations);
-    java_names::check(diff, violations);
     deprecated::check(diff, violations);
 
     // Fallback rules for changes that are still unhandled.

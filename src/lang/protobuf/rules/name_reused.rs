@@ -3,7 +3,6 @@
 //!
 //! This rule is shared by all languages. See `model/rules/NAME_REUSED.md`.
 
-use super::field_removed::IsJson;
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::{BranchPrecedent, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;

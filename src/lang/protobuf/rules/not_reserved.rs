@@ -2,7 +2,7 @@
 //!
 //! See `NOT_RESERVED.md` for the user documentation.
 
-use super::field_removed::{self, IsJson};
+use super::field_removed;
 use super::name_reused;
 use super::prelude::*;
 use crate::model::rules::field_removed::WHILE_USED;

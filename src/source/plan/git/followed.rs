@@ -15,6 +15,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
+use crate::vfs::FileChange;
 use crate::vfs::{Snapshot, TrackedPath, TreePath, shell_quote};
 use crate::wording::NAME_A_BASELINE;
 
@@ -71,6 +72,14 @@ impl FollowedPath {
             snapshots,
             changes,
         }))
+    }
+
+    pub fn adds_or_deletes_sources(&self) -> bool {
+        let mut files = self
+            .changes
+            .iter()
+            .flat_map(|scope| scope.diff.files.below(&scope.checked));
+        files.any(|(file, change)| change != FileChange::Edited && is_schema(file))
     }
 
     /// Finds the Avro schemas among the changed `.json` and `.avro` files. A directory without source files is

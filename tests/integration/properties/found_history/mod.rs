@@ -47,6 +47,10 @@ fn sampled_avro_histories_have_only_known_differences() {
     compare_with_oracle(Language::Avro, Scope::Repository);
 }
 
+/// If a field switched types long ago, a branch that removes a member of the new type is not blamed for the switch.
+/// The oracle, which only compares pairs, would blame it.
+const IGNORED_RULE: &str = "TYPE_REPLACED";
+
 /// What is checked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scope {
@@ -205,7 +209,8 @@ fn failing_elements(
     assert_eq!(subject["input_errors"], json!([]));
 
     let findings = subject["findings"].as_array().into_iter().flatten();
-    let errors = findings.filter(|finding| finding["level"] == "error");
+    let errors =
+        findings.filter(|finding| finding["level"] == "error" && finding["rule"] != IGNORED_RULE);
     errors
         .filter_map(|finding| Some(finding["element"].as_str()?.to_owned()))
         .collect()
@@ -256,7 +261,10 @@ fn breaks(versions: [&Project; 2], last: &Project, scope: Scope) -> BTreeSet<Bre
     assert_eq!(report.all_errors().count(), 0);
 
     let mut breaks = BTreeSet::new();
-    for finding in report.findings().filter(|finding| finding.fails()) {
+    for finding in report
+        .findings()
+        .filter(|finding| finding.fails() && finding.rule.id != IGNORED_RULE)
+    {
         breaks.extend(finding.occurrences.iter().map(|occurrence| Break {
             element: finding.element.clone(),
             rule: finding.rule.id,

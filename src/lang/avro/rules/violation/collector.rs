@@ -151,7 +151,7 @@ impl<'a> AvroCollector<'a> {
             }
             // The comparison ended here, so any later break of the schema would yield this same problem.
             ProblemKind::Unresolvable(reason) if reason != ResolutionFailure::Endless => {
-                let hash = short_hash(&schemas.new.to_json());
+                let hash = short_hash(schemas.new.to_json());
                 let content = Change::new(Property::Content, OldNew::from([&hash, &hash]));
                 Some(content.inside(schemas.top_level_name()))
             }

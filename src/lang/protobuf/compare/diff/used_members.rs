@@ -13,6 +13,7 @@ use crate::compiler::schema::{ElementId, Kind, Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::Property;
+use crate::wording::simple_name;
 
 /// A version, possibly partial, that may have used a number or name before the new version did.
 #[derive(Clone, Debug)]
@@ -57,12 +58,17 @@ pub struct FormerMember {
 }
 
 impl FormerMember {
-    /// Whether `member` has the same name, and a type that can be the same. A message may have been renamed while no
-    /// field used it.
+    /// Whether `member` has the same name, and a type that can be the same. A message that is gone from `pool` may have
+    /// been renamed while no field used it.
     fn may_be(&self, member: Member<'_>, pool: &Pool) -> bool {
+        let may_be_renamed = || {
+            let former = self.simple_type.rsplit(' ').next().unwrap_or_default();
+            self.has_named_type
+                && has_named_type(member)
+                && pool.type_names().all(|name| simple_name(name) != former)
+        };
         self.name == member.name
-            && (self.simple_type == member.simple_type(pool)
-                || (self.has_named_type && has_named_type(member)))
+            && (self.simple_type == member.simple_type(pool) || may_be_renamed())
     }
 }
 
@@ -184,7 +190,7 @@ impl UsedMembers {
             let recent = self.recent_names.entry(added_member.id).or_default();
             match &version.occasion {
                 Occasion::Past(when) => {
-                    self.add_past(added_member, diff.pools.new, precedent, when)
+                    self.add_past(added_member, diff.pools.new, precedent, when);
                 }
                 Occasion::Branch(branch) => {
                     recent.on_other_branches.extend(name);

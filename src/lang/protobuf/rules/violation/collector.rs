@@ -33,6 +33,9 @@ pub struct RuleOptions<'r> {
     pub routed_types: &'r OnceLock<RoutedTypes>,
 }
 
+/// Returns whether the JSON rules apply to a type from the old version.
+pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
+
 /// See [`RuleOptions::earlier`].
 type FindEarlierVersions<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
 

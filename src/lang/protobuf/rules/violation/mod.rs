@@ -13,8 +13,9 @@ mod help;
 mod node;
 mod reading;
 mod collector;
+pub mod java_names;
 
-pub use collector::{Collector, Reuse, RuleOptions};
+pub use collector::{Collector, IsJson, Reuse, RuleOptions};
 pub use context::Context;
 pub use features::Feature;
 pub use node::{ProtobufNode, ProtobufViolation};

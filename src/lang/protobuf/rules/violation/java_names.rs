@@ -8,14 +8,16 @@ use std::collections::BTreeSet;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::prelude::*;
+use super::collector::Collector;
+use super::context::Context;
 use crate::compiler::descriptor::features::EDITION_2024;
-use crate::compiler::schema::{File, FileId};
-use crate::model::file_name;
+use crate::compiler::schema::{ElementId, File, FileId, Kind, Message, Pool, Target};
+use crate::lang::protobuf::compare::diff::{Diff, NodePair};
 use crate::model::rules::generated_code_changed::{RULE, description};
+use crate::model::{Change, Description, OldNew, Property, Violation, file_name};
 use crate::wording::simple_name;
 
-pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
+pub fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     // Unlike the rule's other changes, these are no edits of their own that a changelog would miss.
     if (violations.options().is_enforced)(&RULE) {
         check_outer_classes(diff, violations);
