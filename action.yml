@@ -25,7 +25,7 @@ runs:
         [[ $(git rev-parse --is-shallow-repository 2> /dev/null) = true ]] || exit 0
         # shellcheck disable=SC2016
         helper='!credentials() { echo username=x-access-token; echo "password=$TOKEN"; }; credentials'
-        git -c "credential.$GITHUB_SERVER_URL.helper=$helper" fetch --quiet --unshallow --tags --no-recurse-submodules \
+        git -c "credential.$GITHUB_SERVER_URL.helper=$helper" fetch --quiet --unshallow --force --tags --no-recurse-submodules \
           origin '+refs/heads/*:refs/remotes/origin/*' "$(git rev-parse HEAD)" ||
           echo "::warning title=protoward::Cannot fetch the history. Set 'fetch-depth: 0' in the checkout step."
 

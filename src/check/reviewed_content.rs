@@ -9,7 +9,7 @@ use super::merge::LeveledViolation;
 use crate::history::History;
 use crate::lang::Language;
 use crate::model::rules::comparison_limit_exceeded;
-use crate::model::{Cause, Change, OldNew, Property};
+use crate::model::{Cause, Change, OldNew, Property, with_slashes};
 use crate::vfs::{MaxSize, TreePath};
 use crate::wording::short_hash;
 
@@ -54,6 +54,7 @@ fn hash_of(place: &TreePath) -> String {
             None if file.path == place.path => text,
             None => continue,
         };
+        hashes += &with_slashes(file.path.strip_prefix(&place.path).unwrap_or(&file.path));
         hashes += &short_hash(declarations);
     }
     short_hash(hashes)

@@ -4,8 +4,6 @@
 //! made a field a string, which was accepted, and that `v3` made it a number again. If `v4` makes it a string once more,
 //! that breaks the data of `v3`, and the entry that was written for `v2` is spent.
 
-use std::cell::OnceCell;
-use std::ops::RangeInclusive;
 use std::path::Path;
 
 use foldhash::HashMap;
@@ -16,7 +14,7 @@ use super::merge::LeveledViolation;
 use super::subject::Subject;
 use crate::lang::{AnyViolation, Mode};
 use crate::model::{AcceptedChange, Rule};
-use crate::source::{self, BranchChanges, Plan, SubjectPlan};
+use crate::source::{self, BranchChanges, Plan, Source, SubjectPlan};
 
 /// What two violations share if they report the same change, whatever the old values were.
 #[derive(PartialEq, Eq)]
@@ -42,26 +40,24 @@ impl MadeChange {
     }
 }
 
-/// The changes that each of several versions made to its predecessor.
-type Steps = Vec<Vec<MadeChange>>;
-
 /// Compares the existing versions with each other on demand.
 pub struct SpentBreaks<'a> {
     context: &'a CheckContext<'a>,
-    /// By the index of a version, the changes that it made.
-    steps: Vec<OnceCell<Vec<MadeChange>>>,
-    /// By the paths of some accept files, the changes to an overwritten baseline since the first of them.
-    overwritten: HashMap<Vec<&'a Path>, Steps>,
+    /// By the index of a version, the changes that it made to its predecessor.
+    by_version: HashMap<usize, Vec<MadeChange>>,
+    /// By the paths of some accept files, the contents of an overwritten baseline since the first of them.
+    releases: HashMap<Vec<&'a Path>, Vec<Source>>,
+    /// The changes of the latest of those releases, newest first.
+    by_release: Vec<Vec<MadeChange>>,
 }
 
 impl<'a> SpentBreaks<'a> {
     pub fn new(context: &'a CheckContext<'a>) -> Self {
         Self {
             context,
-            steps: (0..context.version_count())
-                .map(|_| OnceCell::new())
-                .collect(),
-            overwritten: HashMap::default(),
+            by_version: HashMap::default(),
+            releases: HashMap::default(),
+            by_release: Vec::new(),
         }
     }
 
@@ -69,31 +65,38 @@ impl<'a> SpentBreaks<'a> {
     /// one of the entries in `accept_files`.
     pub fn count(&mut self, leveled: LeveledViolation<'_>, accept_files: Vec<&'a Path>) -> usize {
         let context = self.context;
-        let Some(existing) = leveled
-            .result
-            .existing
-            .filter(|&index| context.history.commit_of(Some(index)).is_none())
-        else {
+        let is_saved = |index: &usize| context.history.commit_of(Some(*index)).is_none();
+        let Some(existing) = leveled.result.existing.filter(is_saved) else {
             return 0;
         };
         let change = MadeChange::of(leveled.violation);
 
-        let loaded = steps_until(existing)
-            .map(|index| self.steps[index].get_or_init(|| changes_made_by(context, index)));
-        let overwritten = self
-            .overwritten
-            .entry(accept_files)
-            .or_insert_with_key(|files| overwritten_steps(context, files));
-        loaded
-            .chain(&*overwritten)
-            .filter(|step| step.contains(&change))
-            .count()
-    }
-}
+        let mut count = 0;
+        for index in 1..=existing {
+            let changes = self
+                .by_version
+                .entry(index)
+                .or_insert_with(|| changes_made_by(context, index));
+            count += usize::from(changes.contains(&change));
+        }
 
-/// Returns the indices of the versions up to `last` that have a predecessor.
-fn steps_until(last: usize) -> RangeInclusive<usize> {
-    1..=last
+        // All lists end with the same release, so only the older part of a longer one is new.
+        let releases = self
+            .releases
+            .entry(accept_files)
+            .or_insert_with_key(|files| overwritten_releases(context, files));
+        let steps = releases.len().saturating_sub(1);
+        if steps > self.by_release.len() {
+            let older = &releases[..releases.len() - self.by_release.len()];
+            self.by_release
+                .extend(changes_between(context, older).into_iter().rev());
+        }
+        let overwritten = self.by_release.iter().take(steps);
+        count
+            + overwritten
+                .filter(|changes| changes.contains(&change))
+                .count()
+    }
 }
 
 fn changes_made_by(context: &CheckContext<'_>, index: usize) -> Vec<MadeChange> {
@@ -102,23 +105,25 @@ fn changes_made_by(context: &CheckContext<'_>, index: usize) -> Vec<MadeChange> 
     violations.map(MadeChange::of).collect()
 }
 
-/// Compares the contents that git has for a baseline which each release overwrites. If git cannot show them, no
-/// accepted break counts as spent.
-fn overwritten_steps(context: &CheckContext<'_>, accept_files: &[&Path]) -> Steps {
-    let [baseline, _] = &context.history.versions[..] else {
-        return Vec::new();
-    };
-    let Some(place) = baseline.place().filter(|_| !accept_files.is_empty()) else {
-        return Vec::new();
-    };
-    let releases = source::overwritten_releases(&place, accept_files).unwrap_or_default();
-    if releases.len() < 2 {
-        return Vec::new();
+/// Returns the contents that git has for a baseline which each release overwrites. If git cannot show them, an accepted
+/// break applies, as it does to a baseline that is downloaded.
+fn overwritten_releases(context: &CheckContext<'_>, accept_files: &[&Path]) -> Vec<Source> {
+    match &context.history.versions[..] {
+        [baseline, _] if !accept_files.is_empty() => {
+            let releases = baseline
+                .place()
+                .and_then(|place| source::overwritten_releases(&place, accept_files).ok());
+            releases.unwrap_or_default()
+        }
+        _ => Vec::new(),
     }
+}
 
+/// Returns the changes that each of the `releases` but the first made to its predecessor.
+fn changes_between(context: &CheckContext<'_>, releases: &[Source]) -> Vec<Vec<MadeChange>> {
     let mut subject = Subject::clone(context.subject);
     subject.inputs.proposed.clear();
-    subject.inputs.against = releases;
+    subject.inputs.against = releases.to_vec();
     let plan = Plan {
         subjects: vec![SubjectPlan::for_audit(
             subject.inputs.clone(),
@@ -127,17 +132,19 @@ fn overwritten_steps(context: &CheckContext<'_>, accept_files: &[&Path]) -> Step
         branch: BranchChanges::default(),
     };
     let loaded = source::load(&plan, 0, subject.load_options(), Mode::Audit);
-    let Some(history) = loaded.histories.first() else {
-        return Vec::new();
-    };
-    let context = CheckContext::new(
-        &subject,
-        &loaded,
-        history,
-        context.root.as_deref(),
-        Mode::Audit,
-    );
-    steps_until(context.last())
-        .map(|index| changes_made_by(&context, index))
-        .collect()
+
+    let mut steps = Vec::new();
+    if let Some(history) = loaded.histories.first() {
+        let context = CheckContext::new(
+            &subject,
+            &loaded,
+            history,
+            context.root.as_deref(),
+            Mode::Audit,
+        );
+        steps.extend((1..=context.last()).map(|index| changes_made_by(&context, index)));
+    }
+    // A release in which the baseline was deleted is no version.
+    steps.resize_with(releases.len() - 1, Vec::new);
+    steps
 }

@@ -14,7 +14,7 @@ use super::reviewed_content;
 use super::spent_breaks::SpentBreaks;
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
-use crate::lang::{AnyViolation, ComparisonResult, is_schema};
+use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
@@ -323,7 +323,7 @@ impl<'a> Suppressor<'a> {
         let ComparisonResult {
             existing, proposed, ..
         } = *leveled.result;
-        if self.is_saved_copy(proposed, &paths, file) {
+        if self.is_saved_copy(proposed, directory, &paths, file) {
             return true;
         }
 
@@ -337,9 +337,16 @@ impl<'a> Suppressor<'a> {
             .any(|version| Path::new(file).starts_with(version))
     }
 
-    /// Whether one of the `paths` in the version at `index` is where a release saved the `source` file. A version that is
-    /// one file can have any name.
-    fn is_saved_copy(&self, index: usize, paths: &[String], source: &str) -> bool {
+    /// Whether one of the `paths` in the version at `index` is where a release saved the `source` file. An entry for
+    /// `proto/shop/a.proto` covers `history/v2/shop/a.proto` and `history/v2.proto`, but one for `us/v2/shop/a.proto` does not.
+    /// All paths are relative to `directory`.
+    fn is_saved_copy(
+        &self,
+        index: usize,
+        directory: &Path,
+        paths: &[String],
+        source: &str,
+    ) -> bool {
         let loaded = &self.history.versions[index];
         let Some(place) = loaded.place().filter(|_| loaded.version.number.is_some()) else {
             return false;
@@ -360,14 +367,24 @@ impl<'a> Suppressor<'a> {
             };
             saved.and_then(|saved| source.ancestors().nth(shared(saved)))
         } else {
-            is_schema(&place.path).then_some(source)
+            // A schema in another saved response is no source file.
+            (!source.to_string_lossy().contains('#')).then_some(source)
         };
         // Two histories can declare the same name, and a break that was accepted for one says nothing about the other.
         let is_other_version = |root: &Path| {
             is_named_like_version(root)
                 || source.starts_with(root.join(place.path.file_name().unwrap_or_default()))
         };
-        root.is_some_and(|root| !is_other_version(root))
+        // `b/history` holds the releases of something in `b`.
+        let project = place
+            .location()
+            .ancestors()
+            .nth(2)
+            .map(Path::to_owned)
+            .unwrap_or_default();
+        let is_in_project = absolute_path(&directory.join(source))
+            .is_some_and(|source| source.starts_with(project));
+        is_in_project && root.is_some_and(|root| !is_other_version(root))
     }
 
     /// Returns the first allow entry that matches `group`.

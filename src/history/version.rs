@@ -12,8 +12,7 @@ use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::registry::confluent;
 use crate::registry::pulsar::StoredSchema;
-use crate::vfs::TreePath;
-use crate::vfs::{FileTree, Snapshot};
+use crate::vfs::{FileTree, Snapshot, TreePath};
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]

@@ -6,12 +6,10 @@ use std::sync::Arc;
 use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
-use crate::model::Result;
 use crate::model::{
-    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, SchemaSize, Strategy, Version,
+    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy, Version,
 };
-use crate::vfs::Archive;
-use crate::vfs::{FileTree, MaxSize};
+use crate::vfs::{Archive, FileTree, MaxSize};
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
 /// first. A version with no files in the language is treated as empty.

@@ -207,7 +207,13 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
 fn needs_review(finding: &Finding) -> bool {
     let by_hand = matches!(
         finding.cause,
-        Some(Cause::InvalidBaseline | Cause::Submodule | Cause::Symlink)
+        Some(
+            Cause::InvalidBaseline
+                | Cause::NoRule
+                | Cause::PossibleRename
+                | Cause::Submodule
+                | Cause::Symlink
+        )
     );
     by_hand && finding.fails() && !finding.blocks_deployment
 }

@@ -11,12 +11,16 @@ use crate::vfs::{GitPath, Revision, TrackedPath, TreePath};
 /// Returns the contents that `baseline` has had since the first commit of one of `files`, oldest first. They start
 /// with the one that it had before that commit. The `files` are paths on disk.
 pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<Source>> {
-    let Some(TrackedPath {
-        repository, path, ..
-    }) = baseline.tree.track(&baseline.path)?
-    else {
+    let Some(tracked) = baseline.tree.track(&baseline.path)? else {
         return Ok(Vec::new());
     };
+    // A baseline in a commit must not see the release that the branch saves after it.
+    let Some(commit) = tracked.commit_id()? else {
+        return Ok(Vec::new());
+    };
+    let TrackedPath {
+        repository, path, ..
+    } = tracked;
     let files = files
         .iter()
         .filter_map(|file| repository.path_from_top(file));
@@ -29,7 +33,7 @@ pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<
         .map(String::as_str)
         .collect_vec();
 
-    let log = repository.log_of_files("HEAD", &paths)?;
+    let log = repository.log_of_files(&commit, &paths)?;
     let Some(first) = log
         .iter()
         .rposition(|commit| commit.files.iter().any(|file| files.contains(&file.path)))

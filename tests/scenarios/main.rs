@@ -126,7 +126,11 @@ struct Run {
 
 impl Run {
     fn needs_report(&self) -> bool {
-        let may_break_promise = self.exit == 0 && is_thorough() && !self.args.contains("-h");
+        let is_help = self
+            .args
+            .split(' ')
+            .any(|word| ["-h", "--help"].contains(&word));
+        let may_break_promise = self.exit == 0 && is_thorough() && !is_help;
         self.reports.is_some() || !self.json.is_empty() || may_break_promise
     }
 

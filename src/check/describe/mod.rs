@@ -26,8 +26,8 @@ use super::suppress::{SuppressionStatus, Suppressor, suggest_allow_entry};
 use crate::lang::{ComparisonResult, Fixable, Mode, Usage};
 use crate::model::rules::number_reused;
 use crate::model::{
-    Description, ElementKind, Finding, Fix, FixEffect, Help, Level, Location, Occurrence, Origin,
-    RuleClass, Signature, Status, UsedBy,
+    ChangeKind, Description, ElementKind, Finding, Fix, FixEffect, Help, Level, Location,
+    Occurrence, Origin, RuleClass, Signature, Status, UsedBy,
 };
 use crate::parallel;
 
@@ -372,7 +372,8 @@ fn omit_redundant_reuses(findings: &mut Vec<Finding>) {
     for finding in &*findings {
         let is_allowed =
             matches!(&finding.status, Status::Accepted(acceptance) if acceptance.file.is_none());
-        if finding.level == Level::Error && finding.rule.class == RuleClass::Break && !is_allowed {
+        let is_break = finding.level == Level::Error && finding.rule.class == RuleClass::Break;
+        if is_break && finding.kind() != ChangeKind::Addition && !is_allowed {
             broken.insert(finding.element.clone());
         }
     }

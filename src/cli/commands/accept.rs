@@ -111,7 +111,9 @@ fn take_elements_and_check(args: &mut CheckArgs) -> anyhow::Result<(Vec<String>,
 
     let mut elements = Vec::new();
     for argument in arguments {
-        if is_element(&argument, args, &run.report) {
+        if is_element(&argument, args, &run.report)
+            && !is_deleted_directory(&argument, args, &run.report)
+        {
             elements.push(argument.to_string());
         } else {
             args.proposed.push(argument);
@@ -169,6 +171,22 @@ fn is_element(argument: &Source, args: &CheckArgs, report: &CheckReport) -> bool
     // directory, it is an element, since findings name files relative to that directory.
     let may_be_deleted_schema = is_schema(path) && args.proposed.is_empty();
     !may_be_deleted_schema
+}
+
+/// Whether `argument` is gone from the disk, but can be checked, because the baseline has it.
+fn is_deleted_directory(argument: &Source, args: &mut CheckArgs, report: &CheckReport) -> bool {
+    let name = argument.to_string();
+    let is_element = name.contains('.')
+        || report
+            .findings()
+            .any(|finding| selects(&name, &finding.element));
+    if is_element || args.against.contains(argument) {
+        return false;
+    }
+    let others = mem::replace(&mut args.proposed, vec![argument.clone()]);
+    let run = run::check(args, Purpose::Accept);
+    args.proposed = others;
+    run.is_ok_and(|run| run.report.all_errors().next().is_none())
 }
 
 fn has_finding_for(argument: &Source, report: &CheckReport) -> bool {

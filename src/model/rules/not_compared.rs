@@ -24,11 +24,12 @@ pub fn change(
 /// Describes a type whose new members may reuse the numbers or names of a past that the clone lacks. `rule` would
 /// report that.
 pub fn describe_hidden_past(element: &str, missing: &Incomplete, rule: &Rule) -> Description {
-    let message = format!("`{element}` has new members, but {}", missing.message());
+    let problem = format!("has new members, but {}", missing.message());
     let setting = format!(
         "`{} = \"warning\"` under `[rules]` in protoward.toml",
         rule.id
     );
-    Description::new(message, missing.help())
+    Description::new(format!("`{element}` {problem}"), missing.help())
+        .in_changelog(problem)
         .or(format!("if old data does not matter, set {setting}"))
 }

@@ -78,11 +78,21 @@ impl<'a> AuditedHistory<'a> {
                 .iter()
                 .any(|strategy| strategy.covers_directions_of(wanted));
         let names = words::commas(strictest);
-        let (start, rest) = if falls_short {
+        let (start, mut rest) = if falls_short {
             ("neighboring versions are compatible", format!("({names})"))
         } else {
             ("satisfies", names)
         };
+        // The matrix only has the versions that can show the harm of a reuse.
+        let mut errors = self
+            .result
+            .subject
+            .findings
+            .iter()
+            .filter(|finding| finding.fails());
+        if errors.any(|finding| finding.newest().harms_other_version) {
+            rest += ", apart from reused numbers and names";
+        }
         Some(VerdictSentence::with_first_word(
             Verdict::Compatible,
             start,

@@ -18,8 +18,7 @@ use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, SavedVersion, VersionSource};
-use crate::vfs::TreePath;
-use crate::vfs::{Snapshot, TrackedPath, absolute_path, origin_of, relative_to_here};
+use crate::vfs::{Snapshot, TrackedPath, TreePath, absolute_path, origin_of, relative_to_here};
 use crate::wording;
 
 /// Where a version from outside the repository goes in an overlay. Git has no such path.

@@ -15,8 +15,7 @@ use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, Sa
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::is_file_of_type;
-use crate::vfs::{BaseCommit, MaxSize, Snapshot, TreeDiff, TreePath, disk};
+use crate::vfs::{BaseCommit, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -50,8 +49,8 @@ pub struct Job {
     /// for an import, as `lib/money.proto` and a new `other/money.proto` do for `import "money.proto"`.
     /// Relative to the repository.
     pub move_candidates: Vec<PathBuf>,
-    /// Whether the branch adds or deletes a source file in the checked path. A version without any is then empty,
-    /// whatever other `.json` files it has.
+    /// Whether the branch adds or deletes a source file in the checked path. A version that only has `.json`
+    /// files then counts as empty.
     pub adds_or_deletes_sources: bool,
     /// The Avro schemas that only their contents identify.
     pub json_schemas: JsonSchemas,
@@ -387,12 +386,8 @@ impl VersionSource {
 }
 
 fn has_only_json(directory: &TreePath) -> bool {
-    let files = directory
-        .tree
-        .files_below(&directory.path)
-        .unwrap_or_default();
+    let is_json = |file: &str| is_file_of_type(file.as_ref(), ".json");
+    let files = || directory.tree.files_below(&directory.path);
     directory.is_dir() == Ok(true)
-        && files
-            .iter()
-            .all(|file| is_file_of_type(file.name.as_ref(), ".json"))
+        && files().is_ok_and(|files| files.iter().all(|file| is_json(&file.name)))
 }

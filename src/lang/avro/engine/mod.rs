@@ -32,12 +32,11 @@ use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::{ComparisonResult, Removals, Rollout};
 use crate::lang::schemas::Schemas;
-use crate::model::Direction;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::{added, schema_reconstruction_failed};
 use crate::model::{
-    BrokerFacts, Diagnostic, ErrorKind, InputError, OldNew, Profile, SchemaSize, SourceFile,
-    Version, Violation,
+    BrokerFacts, Diagnostic, Direction, ErrorKind, InputError, OldNew, Profile, SchemaSize,
+    SourceFile, Version, Violation,
 };
 use crate::parallel::lock;
 use crate::wording;

@@ -677,10 +677,7 @@ fn possible_rename(pairs: &[VersionedTypePair<'_>]) -> FileViolation {
     let message = format!(
         "`{name}` was removed and not compared, but its fields suggest a rename to: {successors}"
     );
-    let help = format!(
-        "{}; otherwise, run `protoward accept {name} --reason TEXT`",
-        alias_if_renamed(&name)
-    );
+    let help = format!("{}; otherwise, accept the removal", alias_if_renamed(&name));
     not_compared::change(Cause::PossibleRename, &name, message, help)
         .with_content([name, successors].into())
         .in_file(new.origin)

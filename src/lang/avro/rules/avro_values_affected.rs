@@ -60,10 +60,10 @@ pub(in crate::lang::avro) fn describe_unneeded_default(
     impact: Option<Impact>,
 ) -> Description {
     if impact.is_some() {
-        let message = format!("the default of `{element}` is no value of its type");
+        let message = format!("the default of `{element}` does not match its type");
         return Description::new(
             message,
-            "use a default of that type (`null` must be unquoted)",
+            "use a default that is a value of the type, or undo the change to the type",
         )
         .consequence(
             "a reader that needs the default fails, and Avro for Java may refuse the schema",

@@ -59,7 +59,7 @@ impl ProtobufEngine {
             return None;
         }
         Some(
-            if is_check && earlier.end < new && !self.blames_inherited_reuse(request) {
+            if is_check && earlier.end < new && !self.blames_inherited_reuse(request, earlier.end) {
                 Reuse::Inherited
             } else {
                 Reuse::Break
@@ -67,12 +67,15 @@ impl ProtobufEngine {
         )
     }
 
-    /// Whether a check also fails for a number that an existing version took. The user can ask for that. And a range of
-    /// commits that ends at the checked one includes the change itself.
-    fn blames_inherited_reuse(&self, request: &ComparisonRequest<'_>) -> bool {
-        let latest = &self.options.trees[request.indices.new - 1];
-        request.levels.level_of(&number_reused::RULE) == Some(Level::Error)
-            || latest.as_ref().is_some_and(FileTree::is_checked_out_commit)
+    /// Whether a check also fails for a number that the existing version `taker` took. The user can ask for that. And
+    /// a range such as `git:v1..HEAD` ends with the very version that is checked.
+    fn blames_inherited_reuse(&self, request: &ComparisonRequest<'_>, taker: usize) -> bool {
+        let is_checked = taker + 1 == request.indices.new
+            && self.pool(taker) == self.pool(request.indices.new)
+            && self.options.trees[taker]
+                .as_ref()
+                .is_some_and(FileTree::is_checked_out_commit);
+        is_checked || request.levels.level_of(&number_reused::RULE) == Some(Level::Error)
     }
 
     /// Returns the versions of a type in which the number of a `member` of version `new` was free, or

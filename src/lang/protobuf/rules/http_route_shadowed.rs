@@ -140,6 +140,14 @@ fn describe(context: &Context<'_, '_>, shadowing: &Shadowing) -> Description {
     let shadowed_route = wording::cut(&shadowing.shadowed_route);
     let request = wording::cut(&shadowing.request);
 
+    if shadowing.is_identical {
+        let message = format!("`{element}` has the same route as `{shadowed}`: {shadowed_route}");
+        return Description::new(message, "give the route a distinct path")
+            .labels("", route)
+            .consequence(format!(
+                "a gateway that serves both sends {request} to only one of them"
+            ));
+    }
     Description::new(
         format!("a route of `{element}` matches all requests to `{shadowed}`: {shadowed_route}"),
         "give the route a distinct path",

@@ -35,6 +35,10 @@ pub(super) fn check(diff: &Diff<'_>, used_members: &UsedMembers, violations: &mu
                     Violation::about(&RULE, diff.pools, edit.node, changes, describe)
                         .with_impact(impact);
                 violation.harms_other_version = true;
+                // That a new field is required is a break of its own.
+                if member.field.is_some_and(|field| field.is_required) {
+                    violation.dedup_key = DedupKey::Rule(RULE.id);
+                }
                 // This violation also covers the removal of the number's reservation, if any.
                 violations.add_explaining(violation, types.reserved_change());
             }
@@ -300,6 +304,12 @@ fn name_if_different(former: &FormerMember, member: Member<'_>, new_pool: &Pool)
     }
     if former.simple_type != member.simple_type(new_pool) {
         return Some(format!("`{} {}`", former.simple_type, former.name));
+    }
+    if former.has_recreated_type {
+        return Some(format!(
+            "`{}`, with other members at the numbers of `{}`,",
+            former.name, former.simple_type
+        ));
     }
     None
 }

@@ -3,8 +3,10 @@
 //! See `TYPE_REPLACED.md` for the user documentation.
 
 use std::cell::LazyCell;
+use std::iter;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::json_form_changed::message_forms;
 use super::prelude::*;
@@ -31,68 +33,107 @@ struct LackingMember {
 /// Reports fields and methods whose new type is missing members or has a different JSON
 /// representation.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    // Cache the missing members for each pair of types, because many fields can share the same
-    // large types.
-    let mut lacking_by_types = HashMap::default();
+    // Cache the replacement for each pair of types, because many fields can share the same large types.
+    let mut by_types = HashMap::default();
+    let inner_types = LazyCell::new(|| {
+        let pairs = diff
+            .switch_diffs
+            .iter()
+            .map(|inner| (inner.outermost, inner.diff.ids));
+        pairs.into_group_map()
+    });
     let declared = LazyCell::new(|| diff.pools.map(|pool| pool.type_names().collect()));
 
     for switch in &diff.switches {
-        let types = switch.types;
-        let lacking = lacking_by_types
-            .entry(types)
-            .or_insert_with(|| first_lacking_members(diff.pools, types));
-
-        if !lacking.is_empty() || has_other_meaning(diff.pools, types) {
-            let harm = harm(diff.pools, switch, lacking, &declared);
-            violations.add_with_harm(|| violation(diff.pools, switch, lacking.clone()), harm);
+        let replacement = by_types.entry(switch.types).or_insert_with(|| {
+            let inner = inner_types
+                .get(&switch.types)
+                .into_iter()
+                .flatten()
+                .copied();
+            let used = inner.flat_map(|types| types_of_common_fields(diff.pools, types));
+            let switched = used
+                .filter(|&types| !diff.matching.are_versions(types))
+                .unique();
+            iter::once(switch.types)
+                .chain(switched)
+                .find_map(|types| Replacement::of(diff.pools, types))
+        });
+        if let Some(replacement) = replacement {
+            let harm = replacement.harm(diff, switch, &declared);
+            violations.add_with_harm(|| violation(diff.pools, switch, replacement.clone()), harm);
         }
     }
 }
 
-/// Returns what happens to the values of a switch that the rule reports, as far as the schemas tell.
-fn harm(
-    pools: OldNew<&Pool>,
-    switch: &Switch,
-    lacking: &[LackingMember],
-    declared: &OldNew<HashSet<&str>>,
-) -> &'static [(Direction, Impact)] {
-    const MISREAD: &[(Direction, Impact)] = &[
-        (Direction::Backward, Impact::Misread),
-        (Direction::Forward, Impact::Misread),
-    ];
-    let Some(names) = pools.type_names(switch.types) else {
-        return &[];
+/// Returns the old and new types of the fields that two messages have at the same number.
+fn types_of_common_fields(pools: OldNew<&Pool>, types: OldNew<Target>) -> Vec<OldNew<Target>> {
+    let Some(ids) = types.map(Target::message).both() else {
+        return Vec::new();
     };
-    if lacking.is_empty() {
-        // The type has another meaning.
-        return MISREAD;
-    }
-
-    let drops_response =
-        switch.change.property == Property::Response && names.new == "google.protobuf.Empty";
-    if is_rename(names, declared) || drops_response {
-        return &[];
-    }
-    let successors = Members::of(pools.new, switch.types.new);
-    let has_successor = |member: &LackingMember| {
-        successors
-            .as_ref()
-            .is_some_and(|new| new.numbered(member.number).is_some())
-    };
-    if lacking.iter().any(has_successor) {
-        MISREAD
-    } else {
-        &[(Direction::Backward, Impact::Lost)]
-    }
+    let OldNew { old, new } = pools.get(ids);
+    let fields = old
+        .fields
+        .iter()
+        .filter_map(|field| Some(OldNew::from([field, new.field(field.number)?])));
+    fields
+        .map(|fields| pools.zip(fields).map(|(pool, field)| pool.used_type(field)))
+        .collect()
 }
 
-/// Whether the old one of two types is gone and the new one is new, given the `declared` names of each version.
-fn is_rename(names: OldNew<&str>, declared: &OldNew<HashSet<&str>>) -> bool {
-    // Every version has the well-known types, whether or not it imports them.
-    let has = |declared: &HashSet<&str>, name: &str| {
-        name.starts_with("google.protobuf.") || declared.contains(name)
-    };
-    !has(&declared.new, names.old) && !has(&declared.old, names.new)
+/// Two types whose values do not carry over. They are those of a switch, or of two fields inside those.
+#[derive(Clone)]
+struct Replacement {
+    types: OldNew<Target>,
+    /// Empty if the new type has all members, but another meaning.
+    lacking: Vec<LackingMember>,
+}
+
+impl Replacement {
+    fn of(pools: OldNew<&Pool>, types: OldNew<Target>) -> Option<Self> {
+        let lacking = first_lacking_members(pools, types);
+        (!lacking.is_empty() || has_other_meaning(pools, types)).then_some(Self { types, lacking })
+    }
+
+    /// Returns what happens to the values, as far as the schemas tell. `declared` has the type names of each version.
+    fn harm(
+        &self,
+        diff: &Diff<'_>,
+        switch: &Switch,
+        declared: &OldNew<HashSet<&str>>,
+    ) -> &'static [(Direction, Impact)] {
+        const MISREAD: &[(Direction, Impact)] = &[
+            (Direction::Backward, Impact::Misread),
+            (Direction::Forward, Impact::Misread),
+        ];
+        let Some(names) = diff.pools.type_names(self.types) else {
+            return &[];
+        };
+        if self.lacking.is_empty() {
+            return MISREAD;
+        }
+
+        // A file that only one version imports is not loaded for the other, which may well have it.
+        let is_imported = diff.matching.are_imported_by_one_version(self.types);
+        let old_stays = is_imported.old || declared.new.contains(names.old);
+        let new_existed = is_imported.new || declared.old.contains(names.new);
+        let drops_response =
+            switch.change.property == Property::Response && names.new == "google.protobuf.Empty";
+        if !(old_stays || new_existed) || drops_response {
+            return &[];
+        }
+        let successors = Members::of(diff.pools.new, self.types.new);
+        let has_successor = |member: &LackingMember| {
+            successors
+                .as_ref()
+                .is_some_and(|new| new.numbered(member.number).is_some())
+        };
+        if self.lacking.iter().any(has_successor) {
+            MISREAD
+        } else {
+            &[(Direction::Backward, Impact::Lost)]
+        }
+    }
 }
 
 /// Reports a switch. The `lacking` members are recorded as changes, so that accepting it does
@@ -100,9 +141,9 @@ fn is_rename(names: OldNew<&str>, declared: &OldNew<HashSet<&str>>) -> bool {
 fn violation(
     pools: OldNew<&Pool>,
     switch: &Switch,
-    lacking: Vec<LackingMember>,
+    Replacement { types, lacking }: Replacement,
 ) -> ProtobufViolation {
-    let types = switch.types;
+    let outermost = switch.types;
     let type_names = pools.type_names(types).unwrap_or_default();
 
     let mut changes = vec![switch.change.clone()];
@@ -121,7 +162,7 @@ fn violation(
     }
 
     Violation::about(&RULE, pools, switch.node, changes, move |context| {
-        describe(context, types, &lacking)
+        describe(context, outermost, types, &lacking)
     })
 }
 
@@ -188,6 +229,7 @@ fn lacking_values(enums: OldNew<&Enum>) -> Vec<LackingMember> {
 
 fn describe(
     context: &Context<'_, '_>,
+    outermost: OldNew<Target>,
     types: OldNew<Target>,
     lacking: &[LackingMember],
 ) -> Description {
@@ -213,10 +255,18 @@ fn describe(
         _ => format!("is missing {at_least}{missing}, and has {renamed}"),
     };
 
-    let keep = context.with_deleted_types(vec![types.old], "keep using it".to_owned());
+    let mut change = format!("`{old}` to `{new}`");
+    if outermost != types {
+        let outer = context.pools.type_names(outermost).unwrap_or_default();
+        change = format!(
+            "`{}` to `{}`, and inside it from {change}",
+            outer.old, outer.new
+        );
+    }
+    let keep = context.with_deleted_types(vec![outermost.old], "keep using it".to_owned());
     let subject = context.subject();
     Description::new(
-        format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
+        format!("{subject} changed from {change}, which {difference}"),
         format!("if other programs rely on the old type, {keep}"),
     )
 }

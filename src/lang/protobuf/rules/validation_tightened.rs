@@ -66,6 +66,16 @@ impl ValidationCheck<'_, '_, '_> {
         }
 
         let strictness = match (declarations.old, declarations.new) {
+            (Some(ElementId::Message(_)), _) if self.validator.requires_new_fields(messages) => {
+                let strictness = self.validator.message(messages);
+                return self.report_addition(
+                    messages.old,
+                    edit.node,
+                    Some(edit),
+                    strictness,
+                    Behaviors::default(),
+                );
+            }
             (Some(ElementId::Message(_)), _) => self.validator.message(messages),
             (Some(old @ ElementId::Field(..)), Some(new)) => {
                 self.validator.field(OldNew { old, new })

@@ -15,8 +15,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
-use crate::vfs::FileChange;
-use crate::vfs::{Snapshot, TrackedPath, TreePath, shell_quote};
+use crate::vfs::{FileChange, Snapshot, TrackedPath, TreePath, shell_quote};
 use crate::wording::NAME_A_BASELINE;
 
 /// A proposed path and its baseline commits.

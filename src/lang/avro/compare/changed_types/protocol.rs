@@ -169,9 +169,7 @@ fn message_violation(name: &str, messages: OldNew<Option<&AvroMessage>>) -> Opti
 
     let message =
         format!("message `{name}` {what_happened}, but protocol messages are not compared");
-    let help = format!(
-        "check that its clients and servers are still compatible, then run `protoward accept {name} --reason TEXT`"
-    );
+    let help = "check that its clients and servers are still compatible, then accept the change";
     let signatures = messages.map(|message| message.map_or("", |message| &message.signature));
     Some(
         not_compared::change(Cause::NoRule, name, message, help)

@@ -55,7 +55,7 @@ pub struct AvroFieldRename {
     /// The old type, if the type also changed.
     pub old_type: Option<String>,
     /// Whether neither an alias, a name, a `doc` nor a named type supports the guess.
-    pub only_shares_position: bool,
+    pub is_weak_guess: bool,
 }
 
 impl AvroFieldRename {
@@ -191,7 +191,7 @@ impl AvroDiffer<'_> {
                 new: additions[new],
             };
             let rename = AvroFieldRename {
-                only_shares_position: guess.only_shares_position,
+                is_weak_guess: guess.is_weak,
                 ..self.rename(pair.ids, indices, edits)
             };
             self.diff.renamed_fields.push(rename);
@@ -314,7 +314,7 @@ impl AvroDiffer<'_> {
         self.diff.edits.len() - 1
     }
 
-    /// Records a rename between the fields at `indices` in the records `ids`.
+    /// Returns a rename between the fields at `indices` in the records `ids`.
     fn rename(
         &mut self,
         ids: OldNew<TypeId>,
@@ -333,7 +333,7 @@ impl AvroDiffer<'_> {
             fields: field_declarations(ids, indices),
             names: fields.map(|field| field.name.to_string()),
             old_type: (types.old != types.new).then(|| shorten(types.old)),
-            only_shares_position: false,
+            is_weak_guess: false,
         }
     }
 }

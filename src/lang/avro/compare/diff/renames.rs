@@ -12,6 +12,7 @@ use itertools::Itertools;
 
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::matching::{AvroMatching, AvroTypePair};
+use crate::lang::avro::compiler::json::{JsonMember, JsonValue};
 use crate::lang::avro::compiler::{AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId};
 use crate::model::OldNew;
 
@@ -76,7 +77,8 @@ enum FieldRenameEvidence {
 pub(super) struct RenameGuess {
     /// Indices into the lists of [`unpaired_fields`].
     pub(super) positions: OldNew<usize>,
-    pub(super) only_shares_position: bool,
+    /// Whether it rests on nothing but a position, a stock `doc`, or letters such as those of `count` in `discount`.
+    pub(super) is_weak: bool,
 }
 
 /// An unpaired field, prepared for comparison.
@@ -109,6 +111,15 @@ impl RenameCandidate<'_> {
         let has_same_doc =
             !self.field.annotations.is_empty() && self.field.annotations == other.field.annotations;
         has_same_doc || !self.named_types.is_empty()
+    }
+
+    /// Whether one name starts or ends with all words of the other, like `amountCents` and `amount`.
+    fn shares_words_with(&self, other: &Self) -> bool {
+        let [ours, theirs] = [self, other].map(|candidate| words(&candidate.field.name));
+        let extends =
+            |long: &[String], short: &[String]| long.starts_with(short) || long.ends_with(short);
+        (self.is_named_after(other) || other.is_named_after(self))
+            && (extends(&ours, &theirs) || extends(&theirs, &ours))
     }
 
     /// Whether this field's name starts or ends with the name of `other`.
@@ -172,11 +183,15 @@ impl<'a> AvroRenameGuesser<'a> {
                     .old
                     .remove(&positions.old)
                     .zip(left.new.remove(&positions.new));
-                let only_shares_position = matches!(evidence, FieldRenameEvidence::Position)
-                    && !pair.is_some_and(|(removed, added)| removed.resembles(&added));
+                let is_supported = pair.is_some_and(|(removed, added)| {
+                    matches!(evidence, FieldRenameEvidence::Spelling)
+                        || removed.shares_words_with(&added)
+                        || !removed.named_types.is_empty()
+                        || (removed.resembles(&added) && has_own_doc(removed.field, fields.old))
+                });
                 guesses.push(RenameGuess {
                     positions,
-                    only_shares_position,
+                    is_weak: !is_supported,
                 });
             }
         }
@@ -322,4 +337,32 @@ fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -
     budget.spend_steps(members.len() + new.member_names().count());
     let kept = new.member_names().filter(|name| members.contains(name));
     2 * kept.count() > members.len()
+}
+
+/// Splits a name at underscores, capitals and digits. A plural counts as its singular.
+fn words(name: &str) -> Vec<String> {
+    let is_same_word = |&left: &u8, &right: &u8| {
+        let starts_word = right.is_ascii_uppercase() && !left.is_ascii_uppercase();
+        !starts_word && left.is_ascii_digit() == right.is_ascii_digit()
+    };
+    let words = name
+        .split('_')
+        .flat_map(|part| part.as_bytes().chunk_by(is_same_word));
+    words
+        .map(|word| {
+            String::from_utf8_lossy(word)
+                .to_lowercase()
+                .trim_end_matches('s')
+                .to_owned()
+        })
+        .collect()
+}
+
+/// Whether the `doc` of `field` says something that no other one of the record's `fields` does.
+fn has_own_doc(field: &AvroField, fields: &[AvroField]) -> bool {
+    let is_blank = |doc: &JsonMember| matches!(&doc.node.value, JsonValue::String(text) if text.trim().is_empty());
+    let mut namesakes = fields
+        .iter()
+        .filter(|other| other.annotations == field.annotations);
+    !field.annotations.iter().all(is_blank) && namesakes.nth(1).is_none()
 }

@@ -122,11 +122,22 @@ impl<'a> TrackedRecord<'a> {
             }
             (Direction::Forward, _) => "has values that older readers misread: they expect",
         };
-        let message = format!("new field `{element}` {problem} {old} {when}");
-        let description = Description::new(message, "use a new name, or restore the old type")
-            .consequence(
-                "the data of versions with the old field is affected, and not that of the baseline",
-            );
+        let reuse = format!("{problem} {old} {when}");
+        let consequence = match direction {
+            Direction::Backward => format!(
+                "new readers do not get the values that `{}` had {when}",
+                field.name
+            ),
+            Direction::Forward => {
+                "readers that still have the old field do not get the new values".to_owned()
+            }
+        };
+        let description = Description::new(
+            format!("new field `{element}` {reuse}"),
+            "use a new name, or restore the old type",
+        )
+        .consequence(consequence)
+        .in_changelog(reuse);
         let node = AvroNode::described(OldNew::only_new(field.offset), description);
         let mut violation = Violation::new(&name_reused::RULE, element, vec![change], node);
         violation.dedup_key = dedup_key;

@@ -245,9 +245,7 @@ impl Problem {
         violation.direction = Some(direction);
         violation.node.rename = rename.cloned().map(Box::new);
         // Two unrelated fields can take each other's place.
-        if kind == ProblemKind::RenamedField
-            && rename.is_some_and(|rename| rename.only_shares_position)
-        {
+        if kind == ProblemKind::RenamedField && rename.is_some_and(|rename| rename.is_weak_guess) {
             return violation;
         }
         violation.with_impact(impact_for(kind))

@@ -12,7 +12,7 @@ use super::{Diff, Edit, TypeDiff};
 use crate::compiler::schema::{ElementId, Kind, Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
-use crate::model::Property;
+use crate::model::{OldNew, Property};
 use crate::wording::simple_name;
 
 /// A version, possibly partial, that may have used a number or name before the new version did.
@@ -53,8 +53,27 @@ pub struct FormerMember {
     pub name: String,
     /// See [`Member::simple_type`].
     pub simple_type: String,
-    /// Whether it is a field of a message or enum type.
-    has_named_type: bool,
+    named_type: Option<NamedType>,
+    /// Whether the added member has a type of the same name, which was deleted and now has other members at its numbers.
+    pub has_recreated_type: bool,
+}
+
+/// How a field holds a message or an enum.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct NamedType {
+    kind: Kind,
+    is_repeated: bool,
+}
+
+impl NamedType {
+    fn of(member: Member<'_>) -> Option<Self> {
+        let field = member.field?;
+        let is_named = !field.is_map && (field.kind.is_message() || field.kind == Kind::Enum);
+        is_named.then_some(Self {
+            kind: field.kind,
+            is_repeated: field.is_repeated,
+        })
+    }
 }
 
 impl FormerMember {
@@ -63,19 +82,19 @@ impl FormerMember {
     fn may_be(&self, member: Member<'_>, pool: &Pool) -> bool {
         let may_be_renamed = || {
             let former = self.simple_type.rsplit(' ').next().unwrap_or_default();
-            self.has_named_type
-                && has_named_type(member)
+            self.named_type.is_some()
+                && self.named_type == NamedType::of(member)
                 && pool.type_names().all(|name| simple_name(name) != former)
         };
         self.name == member.name
+            && !self.has_recreated_type
             && (self.simple_type == member.simple_type(pool) || may_be_renamed())
     }
-}
 
-fn has_named_type(member: Member<'_>) -> bool {
-    member
-        .field
-        .is_some_and(|field| field.kind.is_message() || field.kind == Kind::Enum)
+    /// Returns the type and the name, as in `string note`.
+    fn declaration(&self) -> String {
+        format!("{} {}", self.simple_type, self.name)
+    }
 }
 
 /// How another version uses the number and name of an added member.
@@ -114,7 +133,7 @@ pub struct UsedMembers {
     by_number: HashMap<ElementId, PastMember>,
     by_name: HashMap<ElementId, PastMember>,
     on_branches: HashMap<ElementId, Vec<BranchPrecedent>>,
-    /// The names that each added member's number has had since the old version, on other branches and on this one.
+    /// The names and types that each added member's number has had since the old version, on other branches and on this one.
     recent_names: HashMap<ElementId, RecentNames>,
     /// For each old type, the highest number used or reserved in any other version.
     highest_numbers: HashMap<Target, i32>,
@@ -182,12 +201,17 @@ impl UsedMembers {
         }
 
         for (_, added_member) in diff.added_members(types) {
-            let precedent = Precedent::find(added_member, &former, &version.pool);
+            let precedent = Precedent::find(diff, added_member, &former, &version.pool);
             let name = precedent
                 .with_number
                 .as_ref()
-                .map(|member| member.name.clone());
+                .map(FormerMember::declaration);
             let recent = self.recent_names.entry(added_member.id).or_default();
+            recent.on_this_branch.insert(format!(
+                "{} {}",
+                added_member.simple_type(diff.pools.new),
+                added_member.name
+            ));
             match &version.occasion {
                 Occasion::Past(when) => {
                     self.add_past(added_member, diff.pools.new, precedent, when);
@@ -236,10 +260,9 @@ impl UsedMembers {
     /// Whether another branch has, or had, `member` at its number, under any name that this branch has given it.
     /// It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
     pub fn was_on_both_branches(&self, member: &Member<'_>) -> bool {
-        self.recent_names.get(&member.id).is_some_and(|names| {
-            let theirs = &names.on_other_branches;
-            theirs.contains(member.name) || !theirs.is_disjoint(&names.on_this_branch)
-        })
+        self.recent_names
+            .get(&member.id)
+            .is_some_and(|names| !names.on_other_branches.is_disjoint(&names.on_this_branch))
     }
 
     /// Returns the most recent past member with the same number as `member`.
@@ -266,12 +289,19 @@ impl UsedMembers {
 
 impl Precedent {
     /// Looks up an added member's number and name in another version of its type.
-    fn find(added_member: Member<'_>, former: &Members<'_>, pool: &Pool) -> Self {
+    fn find(diff: &Diff<'_>, added_member: Member<'_>, former: &Members<'_>, pool: &Pool) -> Self {
         let remember = |member: Member<'_>| FormerMember {
             number: member.number,
             name: member.name.to_owned(),
             simple_type: member.simple_type(pool),
-            has_named_type: has_named_type(member),
+            named_type: NamedType::of(member),
+            has_recreated_type: is_recreated(
+                diff,
+                OldNew {
+                    old: (pool, member),
+                    new: (diff.pools.new, added_member),
+                },
+            ),
         };
 
         // With aliases, a number has several names. Prefer the name being restored.
@@ -287,6 +317,29 @@ impl Precedent {
             reserves_name: former.reserved.has_name(added_member.name),
         }
     }
+}
+
+/// Whether a past and an added field have a type of the same name that `diff` adds, and that gives one of its former
+/// numbers to a member of another name. The field then seems restored, but misreads the values inside it.
+fn is_recreated(diff: &Diff<'_>, fields: OldNew<(&Pool, Member<'_>)>) -> bool {
+    let types = fields.map(|(pool, member)| Some((pool, pool.used_type(member.field?))));
+    let Some(OldNew { old, new }) = types.both() else {
+        return false;
+    };
+    let name = new.0.target_name(new.1);
+    if name.is_none()
+        || old.0.target_name(old.1) != name
+        || diff.pools.old.type_names().any(|known| Some(known) == name)
+    {
+        return false;
+    }
+    Members::of(old.0, old.1)
+        .zip(Members::of(new.0, new.1))
+        .is_some_and(|(old, new)| {
+            old.iter().any(|former| {
+                new.numbered(former.number).is_some() && new.named(former.name).is_none()
+            })
+        })
 }
 
 impl<'a> Diff<'a> {

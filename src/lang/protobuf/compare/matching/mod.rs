@@ -182,6 +182,15 @@ impl<'p> Matching<'p> {
         self.places.coverage(files)
     }
 
+    /// For each of two types, whether it is from an imported file that the other version does not have.
+    pub fn are_imported_by_one_version(&self, types: OldNew<Target>) -> OldNew<bool> {
+        let files = self
+            .pools
+            .zip(types)
+            .map(|(pool, target)| Some(pool.file(ElementId::from_target(target)?)));
+        self.places.are_imported_by_one_version(files)
+    }
+
     /// Returns the reason the matching is incomplete, if any.
     pub fn incomplete(&self) -> Option<IncompleteMatching> {
         if self.is_incomplete {

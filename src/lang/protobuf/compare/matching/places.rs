@@ -111,6 +111,23 @@ impl<'p> Places<'p> {
         }
     }
 
+    /// For an old and a new file, whether it is no part of the input, and the other version has none of its name.
+    pub(super) fn are_imported_by_one_version(
+        &self,
+        files: OldNew<Option<FileId>>,
+    ) -> OldNew<bool> {
+        let is_one_sided = |file: Option<FileId>, set: &FileSet, other: &FileSet| {
+            file.is_some_and(|id| {
+                !set.is_own(id) && other.pool().file_named(&set.pool()[id].name).is_none()
+            })
+        };
+        self.sets
+            .map_or(OldNew::default(), |OldNew { old, new }| OldNew {
+                old: is_one_sided(files.old, old, new),
+                new: is_one_sided(files.new, new, old),
+            })
+    }
+
     /// Whether two files are versions of the same file, possibly under different names.
     pub(super) fn is_same(&self, ids: OldNew<FileId>) -> bool {
         let Some(sets) = self.sets else {

@@ -22,7 +22,7 @@ mod fork;
 
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
 use texts::TrackedType;
@@ -95,10 +95,8 @@ pub fn search_history(
 
     // Missing history can only affect findings if members were added.
     if with_added_members.is_empty() {
-        return Ok(SearchResult {
-            earlier: result.earlier,
-            ..SearchResult::default()
-        });
+        result.missing_branch = None;
+        result.missing_past = None;
     }
     Ok(result)
 }
@@ -138,18 +136,23 @@ fn search_branch(
     }
 
     let checked = archive.checked_commit().to_owned();
-    earlier.extend(tips::search(
-        archive,
-        &checked,
-        &Occasion::BeforeNew,
-        tracked_types,
-    )?);
-    for (end, occasion) in [
-        (&*tip.id, Occasion::BeforeTip),
-        (&*checked, Occasion::BeforeNew),
-    ] {
+    let own = tips::search(archive, &checked, &Occasion::BeforeNew, tracked_types)?;
+    let ends = [
+        (
+            &*tip.id,
+            Occasion::BeforeTip,
+            as_found_in(&earlier, tracked_types),
+        ),
+        (
+            &*checked,
+            Occasion::BeforeNew,
+            as_found_in(&own, tracked_types),
+        ),
+    ];
+    earlier.extend(own);
+    for (end, occasion, types) in ends {
         let range = format!("{}..{end}", archive.base);
-        for version in past::search(archive, &range, tracked_types)? {
+        for version in past::search(archive, &range, &types)? {
             let occasion = occasion.clone();
             earlier.push(Earlier {
                 occasion,
@@ -158,6 +161,21 @@ fn search_branch(
         }
     }
     Ok(earlier)
+}
+
+/// Gives each of the `types` the place that it has in the `found` files of another commit, if it is among them.
+fn as_found_in(found: &[Earlier], types: &[TrackedType]) -> Vec<TrackedType> {
+    let mut places = HashMap::default();
+    for version in found {
+        for (start, target) in &version.types {
+            places.extend(TypeAddress::of(&version.pool, *target).map(|place| (start, place)));
+        }
+    }
+    let moved = |tracked: &TrackedType| TrackedType {
+        start: tracked.start.clone(),
+        place: places.get(&tracked.start).unwrap_or(&tracked.place).clone(),
+    };
+    types.iter().map(moved).collect()
 }
 
 /// Returns a starting point for each of `types` whose source file is in git.

@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::collector::Collector;
 use super::context::Context;
 use crate::compiler::descriptor::features::EDITION_2024;
-use crate::compiler::schema::{ElementId, File, FileId, Kind, Message, Pool, Target};
+use crate::compiler::schema::{ElementId, Field, File, FileId, Message, Pool, Target};
 use crate::lang::protobuf::compare::diff::{Diff, NodePair};
 use crate::model::rules::generated_code_changed::{RULE, description};
 use crate::model::{Change, Description, OldNew, Property, Violation, file_name};
@@ -102,7 +102,10 @@ fn check_accessors(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             continue;
         }
 
-        let clashing = messages.map(clashing_fields);
+        let clashing = diff
+            .pools
+            .zip(messages)
+            .map(|(pool, message)| clashing_fields(pool, message));
         for &number in clashing.old.symmetric_difference(&clashing.new) {
             let members = types
                 .members
@@ -136,33 +139,33 @@ fn check_accessors(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 }
 
 /// Returns the numbers of the fields that share an accessor with another. protoc appends the number to their names.
-fn clashing_fields(message: &Message) -> BTreeSet<i32> {
+fn clashing_fields(pool: &Pool, message: &Message) -> BTreeSet<i32> {
     let fields = message.fields.iter().filter(|field| !field.is_extension());
     let by_name = fields.into_group_map_by(|field| upper_camel_case(&field.name));
 
+    let has_open_enum =
+        |field: &Field| matches!(field.target, Target::Enum(id) if !pool[id].closed);
     let mut numbers = BTreeSet::new();
     for (name, namesakes) in &by_name {
-        for field in namesakes {
-            let rivals = |suffix: &str| {
-                by_name
-                    .get(&format!("{name}{suffix}"))
-                    .into_iter()
-                    .flatten()
-            };
-            let mut others = rivals("")
-                .filter(|other| other.number != field.number)
-                .collect_vec();
-            if field.is_repeated {
-                others.extend(
-                    rivals("Count")
-                        .chain(rivals("List"))
-                        .filter(|other| !other.is_repeated),
-                );
-            }
-            if field.kind == Kind::Enum {
-                others.extend(rivals("Value").filter(|other| other.kind != Kind::Enum));
-            }
-            numbers.extend(others.iter().flat_map(|other| [field.number, other.number]));
+        let named = |suffix: &str| {
+            by_name
+                .get(&format!("{name}{suffix}"))
+                .into_iter()
+                .flatten()
+        };
+        let mut rivals = Vec::new();
+        if namesakes.iter().any(|field| field.is_repeated) {
+            rivals.extend(
+                named("Count")
+                    .chain(named("List"))
+                    .filter(|other| !other.is_repeated),
+            );
+        }
+        if namesakes.iter().any(|field| has_open_enum(field)) {
+            rivals.extend(named("Value"));
+        }
+        if namesakes.len() + rivals.len() > 1 {
+            numbers.extend(namesakes.iter().chain(rivals).map(|field| field.number));
         }
     }
     numbers

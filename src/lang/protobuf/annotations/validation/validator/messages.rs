@@ -115,6 +115,19 @@ impl<'p> Validator<'p> {
         compared.unwrap_or(Strictness::Undecided)
     }
 
+    /// Whether a `oneof` rule of the new message requires one of several fields, all of which are new.
+    pub fn requires_new_fields(&mut self, messages: OldNew<MessageId>) -> bool {
+        let old = &self.versions.old.pool[messages.old];
+        let new = self.versions.new.message(messages.new);
+        new.choices().iter().any(|choice| {
+            choice.required_by.is_some()
+                && choice
+                    .numbers
+                    .iter()
+                    .all(|&number| old.field(number).is_none())
+        })
+    }
+
     /// Compares a new `oneof` rule with all constraints on the old message.
     fn compare_choice(&mut self, messages: OldNew<MessageId>, choice: &FieldGroup) -> Strictness {
         let names = self.versions.new.message(messages.new).names(choice);
