@@ -113,13 +113,16 @@ impl RenameCandidate<'_> {
         has_same_doc || !self.named_types.is_empty()
     }
 
-    /// Whether one name starts or ends with all words of the other, like `amountCents` and `amount`.
+    /// Whether one name starts or ends with all words of the other, like `amountCents` and `amount`, or only adds
+    /// a letter, like `email` and `mail`.
     fn shares_words_with(&self, other: &Self) -> bool {
         let [ours, theirs] = [self, other].map(|candidate| words(&candidate.field.name));
         let extends =
             |long: &[String], short: &[String]| long.starts_with(short) || long.ends_with(short);
         (self.is_named_after(other) || other.is_named_after(self))
-            && (extends(&ours, &theirs) || extends(&theirs, &ours))
+            && (extends(&ours, &theirs)
+                || extends(&theirs, &ours)
+                || self.name.len().abs_diff(other.name.len()) == 1)
     }
 
     /// Whether this field's name starts or ends with the name of `other`.
@@ -339,7 +342,7 @@ fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -
     2 * kept.count() > members.len()
 }
 
-/// Splits a name at underscores, capitals and digits. A plural counts as its singular.
+/// Splits a name at underscores, capitals and digits.
 fn words(name: &str) -> Vec<String> {
     let is_same_word = |&left: &u8, &right: &u8| {
         let starts_word = right.is_ascii_uppercase() && !left.is_ascii_uppercase();
@@ -349,12 +352,7 @@ fn words(name: &str) -> Vec<String> {
         .split('_')
         .flat_map(|part| part.as_bytes().chunk_by(is_same_word));
     words
-        .map(|word| {
-            String::from_utf8_lossy(word)
-                .to_lowercase()
-                .trim_end_matches('s')
-                .to_owned()
-        })
+        .map(|word| String::from_utf8_lossy(word).to_lowercase())
         .collect()
 }
 

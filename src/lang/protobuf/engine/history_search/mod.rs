@@ -136,7 +136,7 @@ fn search_branch(
     }
 
     let checked = archive.checked_commit().to_owned();
-    let own = tips::search(archive, &checked, &Occasion::BeforeNew, tracked_types)?;
+    let on_this_branch = tips::search(archive, &checked, &Occasion::BeforeNew, tracked_types)?;
     let ends = [
         (
             &*tip.id,
@@ -146,10 +146,10 @@ fn search_branch(
         (
             &*checked,
             Occasion::BeforeNew,
-            as_found_in(&own, tracked_types),
+            as_found_in(&on_this_branch, tracked_types),
         ),
     ];
-    earlier.extend(own);
+    earlier.extend(on_this_branch);
     for (end, occasion, types) in ends {
         let range = format!("{}..{end}", archive.base);
         for version in past::search(archive, &range, &types)? {
