@@ -7,8 +7,10 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::save_commits::{SaveCommits, Saved};
@@ -132,12 +134,21 @@ struct Guess<'r> {
     /// `None` if the matches were too alike to take one.
     taken: Option<PathBuf>,
     /// `None` if the file was found around the importer, which no other match can beat.
-    matches: Option<Vec<PathBuf>>,
+    matches: Option<Rc<Matches>>,
+}
+
+/// The files that match an import. All of its importers share them, because there can be thousands of both.
+struct Matches {
+    all: Vec<PathBuf>,
+    /// Those that may have changed.
+    touched: Vec<PathBuf>,
 }
 
 impl Guess<'_> {
     fn candidates(&self) -> impl Iterator<Item = &PathBuf> {
-        self.taken.iter().chain(self.matches.iter().flatten())
+        self.taken
+            .iter()
+            .chain(self.matches.iter().flat_map(|matches| &matches.all))
     }
 
     /// Whether the paths show that another `file` is only a copy of the taken one: it is in `gen/`, or it is to
@@ -172,17 +183,17 @@ impl RivalSearch<'_> {
         let mut violations = Vec::new();
         let mut by_directory = BTreeMap::new();
         let mut reported = HashSet::default();
+        let mut known = HashMap::default();
         for guess in resolutions
             .iter()
-            .filter_map(|resolution| self.guess(resolution))
+            .filter_map(|resolution| self.guess(resolution, &mut known))
         {
             let meant = deleted
                 .iter()
                 .find(|(file, types)| self.may_have_meant(&guess, file, types));
             let meant = meant.map(|(file, _)| *file);
-            let has_moved = guess.candidates().any(|file| self.has_gained(file, &guess));
             if let Some(file) = meant
-                && !has_moved
+                && !guess.candidates().any(|file| self.has_gained(file, &guess))
                 && reported.insert(file)
             {
                 violations.push(self.deleted_import(&guess, file));
@@ -203,7 +214,7 @@ impl RivalSearch<'_> {
         deleted: Option<&Path>,
         by_directory: &mut BTreeMap<PathBuf, Rivals>,
     ) -> Result<()> {
-        for rival in guess.matches.iter().flatten() {
+        for rival in guess.matches.iter().flat_map(|matches| &matches.touched) {
             if !self.has_changed(guess, rival, deleted)?
                 || !self.is_live(guess, &self.diff.roots.new, rival)
             {
@@ -225,20 +236,42 @@ impl RivalSearch<'_> {
                 .taken
                 .as_ref()
                 .is_some_and(|taken| self.diff.files.contains(taken) && self.diff.differs(taken));
-            let files = [rival.as_path()].into_iter().chain(deleted);
-            rivals.files.extend(files.map(|file| self.location(file)));
+            for file in [rival.as_path()].into_iter().chain(deleted) {
+                let location = self.location(file);
+                if !rivals.files.contains(&location) {
+                    rivals.files.push(location);
+                }
+            }
         }
         Ok(())
     }
 
-    fn guess<'r>(&self, resolution: &'r Resolution) -> Option<Guess<'r>> {
+    /// `known` has the matches that were converted so far, by the address of their list.
+    fn guess<'r>(
+        &self,
+        resolution: &'r Resolution,
+        known: &mut HashMap<*const [PathBuf], Rc<Matches>>,
+    ) -> Option<Guess<'r>> {
         let from_top = |file: &PathBuf| {
             file.strip_prefix(self.project.repository.directory())
                 .ok()
                 .map(Path::to_owned)
         };
         let matches = match &resolution.choice {
-            Choice::Guessed(matches) => Some(matches.iter().filter_map(from_top).collect()),
+            Choice::Guessed(matches) => {
+                let matches = known.entry(Arc::as_ptr(matches)).or_insert_with(|| {
+                    let all = matches.iter().filter_map(from_top).collect_vec();
+                    // A file can have changed since a baseline was saved, although the branch does not touch it.
+                    let has_saved = !self.job.saved_versions().is_empty();
+                    let touched = all
+                        .iter()
+                        .filter(|file| has_saved || self.diff.files.contains(file))
+                        .cloned()
+                        .collect();
+                    Rc::new(Matches { all, touched })
+                });
+                Some(Rc::clone(matches))
+            }
             Choice::Certain | Choice::Enclosing => None,
         };
         Some(Guess {

@@ -58,14 +58,21 @@ pub struct ImportResolver<'a> {
     /// Caches the packages and simple type names for [`Self::have_related_types`].
     name_parts: Cache<TreePlace, Arc<HashSet<String>>>,
     buf_workspaces: BufWorkspaces,
-    /// Caches the locations of all files that match each import.
-    matches: Cache<String, Arc<[PathBuf]>>,
+    /// Caches the files that match each import.
+    matches: Cache<String, Matches>,
     /// The lookups so far. Files in one directory mostly share their imports, so only the first counts.
     resolutions: RefCell<IndexMap<Lookup, Resolution, RandomState>>,
 }
 
 /// An import path, and the directory of the file that imports it.
 type Lookup = (Arc<str>, TreePlace);
+
+/// The files whose paths end with an import. Thousands of services can each have one.
+#[derive(Clone)]
+struct Matches {
+    all: Arc<[PathBuf]>,
+    preferred: Option<TreePlace>,
+}
 
 struct ImportDirectory {
     place: TreePlace,

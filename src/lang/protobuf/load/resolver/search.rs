@@ -1,11 +1,11 @@
 //! Finds an import that no `-I` directory has.
 
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::path::Path;
 
 use itertools::Itertools;
 
 use super::ImportResolver;
+use super::Matches;
 use crate::lang::protobuf::load::tree::{INPUT_TREE, TreePlace};
 use crate::lang::resolution::Choice;
 use crate::model::{Result, with_slashes};
@@ -110,18 +110,22 @@ impl ImportResolver<'_> {
             return Ok(Found::certain(self.find_in_submodules(import)?));
         };
 
-        let matches: Arc<[PathBuf]> = cached(&self.matches, import, || {
-            let paths = files.matches(import).unique();
-            Ok(paths.map(|path| self.location(&top.join(path))).collect())
+        let Matches { all, preferred } = cached(&self.matches, import, || {
+            let location = |path: &str| self.location(&top.join(path));
+            let preferred = self
+                .loader
+                .options
+                .hints
+                .pick(files.matches(import), |path| location(path));
+            Ok(Matches {
+                all: files.matches(import).unique().map(location).collect(),
+                preferred: preferred.map(|path| top.join(path)),
+            })
         })?;
-        let hints = &self.loader.options.hints;
-        let preferred = hints.pick(files.matches(import), |path| self.location(&top.join(path)));
-        let file = preferred
-            .map(|path| top.join(path))
-            .filter(|file| file != importer);
+        let file = preferred.filter(|file| file != importer);
         Ok(Found {
             file: file.or_else(|| Some(top.join(nearest))),
-            choice: Choice::Guessed(matches),
+            choice: Choice::Guessed(all),
         })
     }
 
