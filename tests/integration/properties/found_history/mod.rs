@@ -47,10 +47,6 @@ fn sampled_avro_histories_have_only_known_differences() {
     compare_with_oracle(Language::Avro, Scope::Repository);
 }
 
-/// If a field switched types long ago, a branch that removes a member of the new type is not blamed for the switch.
-/// The oracle, which only compares pairs, would blame it.
-const IGNORED_RULE: &str = "TYPE_REPLACED";
-
 /// What is checked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scope {
@@ -105,9 +101,11 @@ fn compare_with_oracle(language: Language, scope: Scope) {
 }
 
 /// Returns the elements on which the check disagrees with the oracle, for a reason that
-/// `docs/reference/inputs/histories.md` lists. Each has a scenario in `histories/known-differences/`.
+/// `docs/reference/inputs/histories.md` lists.
 fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<String> {
     let element = match (language, scope, seed) {
+        // A branch that removes a member of a type is not blamed for an old switch to that type.
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 3) => "auth.T6.f6_1",
         // A switch to a message of the same name in another package fails as a reused number.
         (Language::Protobuf, Scope::Repository, 80) => "auth.T1.f1_2",
         // The break of an imported type that only the branch uses is missed.
@@ -209,8 +207,7 @@ fn failing_elements(
     assert_eq!(subject["input_errors"], json!([]));
 
     let findings = subject["findings"].as_array().into_iter().flatten();
-    let errors =
-        findings.filter(|finding| finding["level"] == "error" && finding["rule"] != IGNORED_RULE);
+    let errors = findings.filter(|finding| finding["level"] == "error");
     errors
         .filter_map(|finding| Some(finding["element"].as_str()?.to_owned()))
         .collect()
@@ -261,10 +258,7 @@ fn breaks(versions: [&Project; 2], last: &Project, scope: Scope) -> BTreeSet<Bre
     assert_eq!(report.all_errors().count(), 0);
 
     let mut breaks = BTreeSet::new();
-    for finding in report
-        .findings()
-        .filter(|finding| finding.fails() && finding.rule.id != IGNORED_RULE)
-    {
+    for finding in report.findings().filter(|finding| finding.fails()) {
         breaks.extend(finding.occurrences.iter().map(|occurrence| Break {
             element: finding.element.clone(),
             rule: finding.rule.id,
