@@ -101,11 +101,17 @@ fn compare_with_oracle(language: Language, scope: Scope) {
 }
 
 /// Returns the elements on which the check disagrees with the oracle, for a reason that
-/// `docs/reference/inputs/histories.md` lists.
+/// `docs/reference/inputs/histories.md` lists. Each has a scenario in `histories/known-differences/`.
 fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<String> {
     let element = match (language, scope, seed) {
-        // A branch that removes a member of a type is not blamed for an old switch to that type.
+        // `TYPE_REPLACED` is missed if the field switched to the type before the branch edited it.
         (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 3) => "auth.T6.f6_1",
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 56) => "oauth.T0.f4_2",
+        (Language::Protobuf, Scope::Repository, 61) => "shop.T0.f2_1",
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 65) => "oauth.next.T0.f4_2",
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 74) => "oauth.T1.f5_1",
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 82) => "oauth.T0.f4_3",
+        (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 88) => "auth.next.T5.f5_3",
         // A switch to a message of the same name in another package fails as a reused number.
         (Language::Protobuf, Scope::Repository, 80) => "auth.T1.f1_2",
         // The break of an imported type that only the branch uses is missed.
