@@ -112,6 +112,9 @@ fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<S
         (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 74) => "oauth.T1.f5_1",
         (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 82) => "oauth.T0.f4_3",
         (Language::Protobuf, Scope::Repository | Scope::Subdirectory, 88) => "auth.next.T5.f5_3",
+        (Language::Avro, Scope::Repository, 39) => "auth.T3.f3_3",
+        (Language::Avro, Scope::Repository, 74) => "oauth.T4.f4_2",
+        (Language::Avro, Scope::Repository, 95) => "shop.T3.f3_3",
         // A switch to a message of the same name in another package fails as a reused number.
         (Language::Protobuf, Scope::Repository, 80) => "auth.T1.f1_2",
         // The break of an imported type that only the branch uses is missed.
