@@ -5,13 +5,15 @@
 //! and the branch changes its type, the field merely looks new.
 //!
 //! Git does not record when a ref was last up to date. So a ref is trusted if the most recent
-//! `git fetch` included it, or if the clone has never fetched, which means that it was just created.
+//! `git fetch` included it, or the command that brought the checked commit did, or if the clone has never fetched,
+//! which means that it was just created.
 
 use super::branches::{BranchTip, Branches};
 use super::ci::CiBuild;
 use crate::model::{IncompleteCause, Result};
+use crate::shell::CommandLine;
 use crate::vfs::ci_variables::CiFact;
-use crate::vfs::git::{FetchDepth, Repository, fetch_branch_command};
+use crate::vfs::git::{FetchDepth, RemoteRefs, Repository, fetch_branch_command};
 
 /// The clone's copy of a remote branch, when the branch may have advanced on the remote.
 pub(super) struct OutdatedBranch {
@@ -39,6 +41,39 @@ impl OutdatedBranch {
         })
     }
 
+    /// Examines the local branch that `revision` names, if the main remote has one of that name. A fetch leaves it
+    /// where the first build on this runner had it.
+    fn local(repository: &Repository, revision: &str) -> Result<Option<Self>> {
+        if !may_keep_old_refs(repository)? {
+            return Ok(None);
+        }
+        let name = revision
+            .trim_start_matches("refs/")
+            .trim_start_matches("heads/");
+        let branches = Branches::of_main_remote(repository)?;
+        let (Some(remote), Some(tracked), Some(local)) = (
+            &branches.remote,
+            branches.tip(name)?,
+            repository.ref_target(&format!("refs/heads/{name}"))?,
+        ) else {
+            return Ok(None);
+        };
+
+        // Git refuses to fetch into the branch that is checked out, and that one is not from an earlier build.
+        let is_current = repository.commit_id("HEAD")?.as_ref() == Some(&local)
+            || (repository.is_ancestor(&tracked.id, &local)?
+                && Self::named(repository, &tracked.name)?.is_none());
+        if is_current {
+            return Ok(None);
+        }
+        let refspec = format!("+refs/heads/{name}:refs/heads/{name}");
+        let command = CommandLine::git(["fetch", remote, &refspec]);
+        Ok(Some(Self {
+            name: name.to_owned(),
+            cause: IncompleteCause::ReusedClone(command.to_string()),
+        }))
+    }
+
     fn find<'r>(
         repository: &'r Repository,
         choose: impl FnOnce(&Branches<'r>, &CiBuild) -> Result<Option<String>>,
@@ -54,7 +89,7 @@ impl OutdatedBranch {
             return Ok(None);
         };
         match branches.tip(&branch)? {
-            Some(tip) if !is_new_enough(repository, &build, &tip)? => Ok(Some(Self {
+            Some(tip) if !is_new_enough(repository, &build, &branch, &tip)? => Ok(Some(Self {
                 name: tip.name,
                 cause: IncompleteCause::ReusedClone(
                     fetch_branch_command(remote, &branch).to_string(),
@@ -83,10 +118,13 @@ fn may_keep_old_refs(repository: &Repository) -> Result<bool> {
 
 /// Fails if `revision` is an [`OutdatedBranch`].
 pub(super) fn reject_if_outdated(repository: &Repository, revision: &str) -> Result<()> {
-    let Some(OutdatedBranch { name, cause }) = OutdatedBranch::named(repository, revision)? else {
+    let outdated = OutdatedBranch::named(repository, revision)?;
+    let Some(OutdatedBranch { name, cause }) =
+        outdated.or(OutdatedBranch::local(repository, revision)?)
+    else {
         return Ok(());
     };
-    let message = format!("`{name}` may be outdated: the last fetch did not include it");
+    let message = format!("`{name}` may be outdated: the last fetch did not update it");
     Err(repository.revision_error(message).help(cause.help()))
 }
 
@@ -125,10 +163,15 @@ pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str
 
 /// Whether `tip` is recent enough to find the right fork point.
 ///
-/// It is if the last fetch included it. It also is if it contains the merge base that CI reports, or
+/// It is if the last fetch included it, or the one that brought `HEAD`. It also is if it contains the merge base that CI reports, or
 /// `HEAD` if CI reports none, because newer commits on the target branch then cannot move the fork
 /// point.
-fn is_new_enough(repository: &Repository, build: &CiBuild, tip: &BranchTip) -> Result<bool> {
+fn is_new_enough(
+    repository: &Repository,
+    build: &CiBuild,
+    branch: &str,
+    tip: &BranchTip,
+) -> Result<bool> {
     let last_fetch = repository.last_fetch()?;
     if last_fetch.is_none_or(|fetch| fetch.commits.contains(&tip.id)) {
         return Ok(true);
@@ -137,6 +180,9 @@ fn is_new_enough(repository: &Repository, build: &CiBuild, tip: &BranchTip) -> R
     let Some(head) = repository.commit_id("HEAD")? else {
         return Ok(false);
     };
+    if repository.arrived_with(&head, RemoteRefs::Branch(branch))? {
+        return Ok(true);
+    }
     match repository.commit_id(&build.named_base(repository, &head)?.unwrap_or(head))? {
         Some(required) => repository.is_ancestor(&required, &tip.id),
         None => Ok(false),

@@ -12,7 +12,8 @@ use crate::model::{
 };
 use crate::shell::CommandLine;
 use crate::vfs::git::{
-    ChangedFile, FetchDepth, LoggedCommit, Repository, Snapshot, fetch_branch_command, short_id,
+    ChangedFile, FetchDepth, LoggedCommit, RemoteRefs, Repository, Snapshot, fetch_branch_command,
+    short_id,
 };
 use crate::vfs::revision::Revision;
 
@@ -265,6 +266,11 @@ fn incomplete_tags(repository: &Repository) -> Result<Option<Incomplete>> {
     let Some(cause) = outdated_tags(repository)? else {
         return Ok(None);
     };
+    if let Some(head) = repository.commit_id("HEAD")?
+        && repository.arrived_with(&head, RemoteRefs::Tags)?
+    {
+        return Ok(None);
+    }
     let message = "the tags may be outdated: the last fetch did not include them".to_owned();
     Err(repository.revision_error(message).help(cause.help()))
 }

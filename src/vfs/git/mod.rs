@@ -18,6 +18,7 @@
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `log` | reads file history and per-commit changes |
+//! | `reflog` | tells which refs were fetched together with a commit |
 
 mod processes;
 mod command;
@@ -30,6 +31,7 @@ mod listing;
 mod changes;
 mod missing_revisions;
 mod log;
+mod reflog;
 
 pub use changes::{ChangedPath, RenamedFile};
 pub use discovery::{LocatedPath, Repositories};
@@ -37,6 +39,7 @@ pub use listing::Listing;
 pub use log::{ChangedFile, LoggedCommit};
 pub use missing_revisions::{FetchDepth, fetch_branch_command};
 pub use objects::short_id;
+pub use reflog::RemoteRefs;
 pub use refs::is_commit_id;
 pub use repository::Repository;
 pub use snapshot::Snapshot;
