@@ -45,6 +45,10 @@ impl<'a> ReadingLoader<'a> {
 
     pub(super) fn load(&self, job: &Job) -> History {
         let mut history = self.load_with_saved_imports(job, &[]);
+        let tie_breakers = rivals::tie_breakers(&history);
+        if !tie_breakers.is_empty() {
+            history = self.load_with_saved_imports(job, &tie_breakers);
+        }
         let doubts = match rivals::find(self.context, &self.save_commits, job, &history) {
             Ok(doubts) => doubts,
             Err(error) => {
@@ -60,7 +64,7 @@ impl<'a> ReadingLoader<'a> {
             is_taken_changed,
         } in doubts.rivals
         {
-            let other = self.load_with_saved_imports(job, &files);
+            let other = self.load_with_saved_imports(job, &[&files[..], &tie_breakers].concat());
             // If the branch adds a type to the rival and uses it, the nearest file cannot be the imported one.
             if !is_taken_changed && compiles(&other) && !compiles(&history) {
                 history = other;

@@ -14,7 +14,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::save_commits::{SaveCommits, Saved};
-use crate::history::History;
+use crate::history::{History, LoadedVersion};
 use crate::lang::{Choice, Import, Language, Resolution, is_schema};
 use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, OldNew, Result, is_for_tests, operand, with_slashes};
@@ -43,6 +43,38 @@ pub(super) struct Rivals {
 pub(super) struct Doubts {
     pub(super) rivals: Vec<Rivals>,
     pub(super) violations: Vec<FileViolation>,
+}
+
+/// Returns the files that settle a tie which only one of the last two versions has.
+///
+/// If `import idl "Report.avdl"` meant `lib/1.0/Report.avdl`, adding `lib/1.1/Report.avdl` leaves the resolver without
+/// a winner. But nothing has changed for the importer, so both versions should read the same file.
+pub(super) fn tie_breakers(history: &History) -> Vec<PathBuf> {
+    let [.., old, new] = &history.versions[..] else {
+        return Vec::new();
+    };
+    let [old, new] = [old, new].map(LoadedVersion::resolutions);
+    let mut files = Vec::new();
+    for (tied, other) in [(&new, &old), (&old, &new)] {
+        let ties: HashMap<_, _> = tied
+            .iter()
+            .filter_map(|resolution| match (&resolution.file, &resolution.choice) {
+                (None, Choice::Guessed(matches)) => {
+                    Some(((&resolution.importer, &resolution.import), matches))
+                }
+                _ => None,
+            })
+            .collect();
+        for resolution in other {
+            if let Some(file) = &resolution.file
+                && let Some(matches) = ties.get(&(&resolution.importer, &resolution.import))
+                && matches.contains(file)
+            {
+                files.push(file.clone());
+            }
+        }
+    }
+    files.into_iter().unique().collect()
 }
 
 /// Examines the imports of the proposed version in `history`.
