@@ -39,6 +39,6 @@ fn locate(inputs: &Inputs, source: &Source) -> Option<TreePath> {
     place.filter(|place| place.exists() == Ok(true))
 }
 
-fn is_set_name(path: &Path) -> bool {
+pub(super) fn is_set_name(path: &Path) -> bool {
     InputType::of_name(path) == Some(InputType::DescriptorSet)
 }

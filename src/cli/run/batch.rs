@@ -68,7 +68,7 @@ fn plan_outside_subjects(
         })
     };
 
-    let outside = plan.outside(is_allowed)?;
+    let outside = plan.outside(&selection.template.inputs, is_allowed)?;
     plan.branch
         .violations
         .extend(outside.allowed.iter().map(file_skipped::is_allowed));

@@ -19,7 +19,8 @@
 //! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
 //! | `hidden_directories` | reports the changes that a comparison of two directories skips |
-//! | `uploads` | finds the changed schemas of Pulsar topics in a directory |
+//! | `uploads` | recognizes the schemas of Pulsar topics |
+//! | `separate_files` | finds the changed uploads and descriptor sets in a directory |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `released` | recognizes the saved versions that `--fix` must not edit |
 //! | `status` | gives every changed schema file a status |
@@ -39,6 +40,7 @@ mod version_roots;
 mod saved_copies;
 mod unedited_baseline;
 mod uploads;
+mod separate_files;
 mod planner;
 mod released;
 mod status;

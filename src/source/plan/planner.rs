@@ -30,11 +30,11 @@ use super::git::submodule;
 use super::job::{
     Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
-use super::uploads;
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
     version_roots,
 };
+use super::{separate_files, uploads};
 use crate::history::HistoryKind;
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
@@ -330,15 +330,15 @@ impl Planner<'_> {
         }
 
         let histories = self.changed_histories(source, changes.as_ref())?;
-        let uploads = uploads::changed(self.context, &whole, &histories.jobs);
-        let is_covered = histories.cover_all_changes(&whole) || uploads.are_all_changes;
+        let files = separate_files::find(self.context, &whole, &histories.jobs);
+        let is_covered = histories.cover_all_changes(&whole) || files.are_all_changes;
         let needs_whole = histories.separate.is_none() && !is_covered;
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
 
         // If only some files moved here, their former path needs a job of its own.
         let mut parts = Vec::from_iter(whole.former_paths.clone());
-        parts.extend(uploads.paths);
+        parts.extend(files.paths);
         if needs_whole {
             whole.omitted = histories.omitted;
             whole.shared_types = histories.shared_types;

@@ -13,6 +13,7 @@ use itertools::Itertools;
 
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
+use super::separate_files::is_set_without_sources;
 use super::uploads::{self, is_upload_at, may_be_upload};
 use crate::lang::avro::{is_json_avro, may_hold_avro};
 use crate::lang::{Language, is_schema};
@@ -22,6 +23,9 @@ use crate::model::{
     is_for_tests, is_test_or_third_party, with_slashes,
 };
 use crate::shell::CommandLine;
+use crate::source::arguments::Inputs;
+use crate::source::context::LoadContext;
+use crate::source::sets::is_set_name;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, origin_of, path_below,
@@ -102,7 +106,11 @@ impl Plan {
     ///
     /// Test and third-party files stay exempt, which they would not be in a check of their own directory. The
     /// schemas that may use a third-party file are checked in its place.
-    pub fn outside(&self, is_allowed: impl Fn(&Origin) -> bool) -> Result<OutsideSubjects> {
+    pub fn outside(
+        &self,
+        inputs: &Inputs,
+        is_allowed: impl Fn(&Origin) -> bool,
+    ) -> Result<OutsideSubjects> {
         let mut outside = OutsideSubjects::default();
         let (Some(project), Some(diff)) = (&self.branch.project, &self.branch.diff) else {
             return Ok(outside);
@@ -117,13 +125,21 @@ impl Plan {
 
         let (mut checked, mut left_out) = (Vec::new(), Vec::new());
         let mut has_changed_library = false;
-        for file in self.outside_subjects(|file| is_schema(file) || may_hold_avro(file)) {
-            if !has_no_subject(&file) || !file.is_schema() || !diff.differs(file.path) {
+        let context = LoadContext::new(inputs)?;
+        let may_be_schema =
+            |file: &Path| is_schema(file) || may_hold_avro(file) || is_set_name(file);
+        for file in self.outside_subjects(may_be_schema) {
+            let is_set = || is_set_without_sources(&context, diff, file.path, file.change);
+            if !has_no_subject(&file) || !(file.is_schema() || is_set()) || !diff.differs(file.path)
+            {
                 continue;
             }
             if is_allowed(&file.origin()) {
                 outside.allowed.push(file.origin());
-            } else if file.change == FileChange::Deleted && Self::lives_on(&file, &claims)? {
+            } else if file.change == FileChange::Deleted
+                && !is_set_name(file.path)
+                && Self::lives_on(&file, &claims)?
+            {
                 // The subject's check covers its types.
             } else if !file.is_exempt(project) {
                 checked.push(file.location);
@@ -161,7 +177,8 @@ impl Plan {
             let is_gone = file
                 .strip_prefix(diff.roots.new.location())
                 .is_ok_and(|path| diff.files.is_deleted(path));
-            if outermost != file || !is_gone || Language::of(file) == Some(Language::Protobuf) {
+            let is_protobuf = Language::of(file) == Some(Language::Protobuf) || is_set_name(file);
+            if outermost != file || !is_gone || is_protobuf {
                 outside.checked.insert(relative_to_here(outermost));
             }
         }

@@ -1,17 +1,13 @@
-//! Finds the changed files for `pulsar-admin schemas upload` below a checked directory.
+//! Recognizes the files for `pulsar-admin schemas upload`.
 //!
 //! Such a file wraps the schema of one topic in JSON. A directory is read as a collection of types, in which an
 //! upload is at best a reference to a type called `AVRO`. So each needs a job of its own.
 
-use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use serde_json::Value;
 
-use super::job::{ChangeScope, Job};
-use crate::model::{is_test_or_third_party, with_slashes};
 use crate::registry::pulsar::envelope::to_utf8;
-use crate::source::context::LoadContext;
 use crate::source::formats::is_upload;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
@@ -43,49 +39,4 @@ pub(super) fn successor<'d>(diff: &'d TreeDiff, old: &'d Path) -> Option<&'d Pat
     added
         .map(|(path, _)| path)
         .find(|path| is_upload_at(&diff.roots.new.join(path)))
-}
-
-/// The uploads that a change adds or edits.
-#[derive(Default)]
-pub(super) struct ChangedUploads {
-    pub(super) paths: Vec<PathBuf>,
-    /// Whether nothing else has changed, so that the directory needs no job.
-    pub(super) are_all_changes: bool,
-}
-
-/// Finds those in the directory of the `whole` job, unless one of the `others` has them as a version.
-pub(super) fn changed(context: &LoadContext<'_>, whole: &Job, others: &[Job]) -> ChangedUploads {
-    let Some(scope) = whole.proposed().and_then(|new| new.changes.as_ref()) else {
-        return ChangedUploads::default();
-    };
-    let ChangeScope { diff, checked } = scope;
-    let versions = others.iter().flat_map(|job| &job.versions);
-    let places = versions.filter_map(|version| version.source.place());
-
-    let mut paths = Vec::new();
-    let mut names = BTreeSet::new();
-    for (path, change) in diff.files.below(checked) {
-        let name = path.strip_prefix(checked).unwrap_or(path);
-        let file = diff.roots.new.join(path);
-        if change != FileChange::Deleted
-            && path != checked
-            && is_upload_at(&file)
-            && diff.differs(path)
-            && !is_test_or_third_party(&with_slashes(name), "")
-            && !context.exclusions().excludes_file(path, checked)
-            && !places
-                .clone()
-                .any(|place| place.location() == file.location())
-        {
-            paths.push(file.path);
-            names.insert(name.to_owned());
-        }
-    }
-    // With several baseline commits, the diff starts at the latest one.
-    let are_all_changes =
-        !paths.is_empty() && whole.versions.len() <= 2 && !scope.has_changes_besides(&names);
-    ChangedUploads {
-        paths,
-        are_all_changes,
-    }
 }
