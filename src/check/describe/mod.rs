@@ -82,7 +82,7 @@ impl<'a> Describer<'a> {
 
         let advice = LazyCell::new(|| Advice::new(context, results));
         let mut findings = Vec::with_capacity(groups.len());
-        for group in groups {
+        for group in self.without_redundant_reuses(groups) {
             // Skip usages for harmless changes. The referencing files may not have been parsed.
             let main = group.main().violation;
             let usage = if main.class == RuleClass::Info {
@@ -97,13 +97,45 @@ impl<'a> Describer<'a> {
             findings.push(self.finding(group, usage.as_ref(), alternative));
         }
 
-        omit_redundant_reuses(&mut findings);
-
         // Only whole files have a size, and a version without any schemas counts as whole files, too.
         if size.is_some() || context.history.versions[proposed].is_empty() {
             findings.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
         }
         findings
+    }
+
+    /// Leaves out a reuse of a number if the same element has another break, which must be fixed or has been accepted.
+    ///
+    /// If `int32 total = 4` is removed and `string note = 4` is added later, a transitive strategy finds both
+    /// a changed type and a reused number. That is one mistake, and should be one finding. But an `[[allow]]` entry
+    /// for all changes of type says nothing about this number.
+    fn without_redundant_reuses<'g, 'v>(
+        &mut self,
+        groups: &'g [ViolationGroup<'v>],
+    ) -> Vec<&'g ViolationGroup<'v>> {
+        let is_reuse =
+            |group: &&ViolationGroup<'_>| *group.main().violation.rule == number_reused::RULE;
+        let element = |group: &'g ViolationGroup<'v>| &group.main().violation.element;
+
+        let mut to_report: HashSet<_> = groups.iter().filter(is_reuse).map(element).collect();
+        for group in groups {
+            if to_report.contains(element(group)) && self.is_break_to_settle(group) {
+                to_report.remove(element(group));
+            }
+        }
+        let is_kept = |group: &&'g _| !is_reuse(group) || to_report.contains(element(group));
+        groups.iter().filter(is_kept).collect()
+    }
+
+    /// Whether a group breaks an existing element, and no `[[allow]]` entry covers it.
+    fn is_break_to_settle(&mut self, group: &ViolationGroup<'_>) -> bool {
+        let main = group.main();
+        let key = self.suppressor.suppression_key(group);
+        let status = self.suppressor.status(group, &key).status;
+        main.level == Level::Error
+            && main.violation.rule.class == RuleClass::Break
+            && ChangeKind::of(&group.changes()) != ChangeKind::Addition
+            && !matches!(status, Status::Accepted(acceptance) if acceptance.file.is_none())
     }
 
     fn finding(
@@ -360,26 +392,6 @@ impl<'a> Describer<'a> {
             // Naming an excluded file, as `check proto/*` can, allows reading it, but not editing it.
             .find(|fix| !self.context.is_protected_from_fixes(&fix.location.file))
     }
-}
-
-/// Drops a reuse of a number if the same element has another break, which must be fixed or has been accepted.
-///
-/// If `int32 total = 4` is removed and `string note = 4` is added later, a transitive strategy finds both
-/// a changed type and a reused number. That is one mistake, and should be one finding. But an `[[allow]]` entry
-/// for all changes of type says nothing about this number.
-fn omit_redundant_reuses(findings: &mut Vec<Finding>) {
-    let mut broken = HashSet::default();
-    for finding in &*findings {
-        let is_allowed =
-            matches!(&finding.status, Status::Accepted(acceptance) if acceptance.file.is_none());
-        let is_break = finding.level == Level::Error && finding.rule.class == RuleClass::Break;
-        if is_break && finding.kind() != ChangeKind::Addition && !is_allowed {
-            broken.insert(finding.element.clone());
-        }
-    }
-    findings.retain(|finding| {
-        *finding.rule != number_reused::RULE || !broken.contains(&finding.element)
-    });
 }
 
 /// Returns the other files in which the main violation's rule reports an error or warning against the same

@@ -245,3 +245,17 @@ pub struct InnerProperty {
     /// The property that differs.
     pub property: Property,
 }
+
+impl ChangeKind {
+    /// Returns what the `changes` of one finding do to its element.
+    pub(crate) fn of(changes: &[Change]) -> Self {
+        // A member that only one of two different types has was neither added nor removed.
+        if changes
+            .iter()
+            .any(|change| change.property == Property::UsedType)
+        {
+            return Self::Other;
+        }
+        changes.first().map_or(Self::Other, Change::kind)
+    }
+}

@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::acceptance::{Acceptance, SuppressionKey};
-use super::change::{Change, ChangeKind, Property};
+use super::change::{Change, ChangeKind};
 use super::fix::Fix;
 use super::help::Help;
 use super::impact::Impact;
@@ -77,15 +77,7 @@ impl Finding {
 
     /// Classifies the finding by its most important change, regardless of rule and level.
     pub(crate) fn kind(&self) -> ChangeKind {
-        // A member that only one of two different types has was neither added nor removed.
-        if self
-            .changes
-            .iter()
-            .any(|change| change.property == Property::UsedType)
-        {
-            return ChangeKind::Other;
-        }
-        self.changes.first().map_or(ChangeKind::Other, Change::kind)
+        ChangeKind::of(&self.changes)
     }
 
     /// Returns the acceptance, or `None` if the finding is not accepted.

@@ -40,56 +40,51 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     }
     let bindings = declarations.map(bindings);
     let new_routes = resolve_all(pools.new, declarations.new, &bindings.new);
-    let resolve_old = |route| ResolvedRoute::new(pools.old, declarations.old, route);
 
-    // A repair corrects names. If a body becomes the whole message, clients must send other JSON.
-    let has_whole_body = routes(pools.new, declarations.new)
-        .iter()
-        .any(|route| route.body == HttpBody::WholeMessage);
-    let is_repair = |route: &Route| {
-        let widens_body = has_whole_body && route.body.field().is_some();
-        !widens_body && !route.missing_fields(pools.old, declarations.old).is_empty()
-    };
-
-    let mut lost = Vec::new();
-    let mut missing_fields = Vec::new();
-    let mut kept_texts = HashSet::default();
-    let mut has_duplicate = false;
-    let mut first_consequence = None;
+    let mut broken = Vec::new();
+    let mut kept = HashSet::default();
     for binding in &bindings.old {
         // We cannot tell which requests a malformed route accepted, so it is never reported as
         // broken.
         if let Binding::Valid(route) = binding
-            && !is_repair(route)
-            && let Some(request) = first_broken_request(&resolve_old(route), &new_routes)
+            && !can_be_repaired(route, pools, declarations)
+            && let old = ResolvedRoute::new(pools.old, declarations.old, route)
+            && let Some(request) = first_broken_request(&old, &new_routes)
         {
-            lost.push(binding);
-            has_duplicate |= new_routes
-                .iter()
-                .any(|new| new.route.covers(route) && route.covers(new.route));
-            missing_fields.extend(route.missing_fields(pools.new, declarations.new));
-            if first_consequence.is_none() {
-                first_consequence = Some(request.describe(&pools.old.full_name(methods.old)));
-            }
+            broken.push(request);
         } else {
-            kept_texts.insert(binding.to_string());
+            kept.insert(binding.to_string());
         }
     }
-    // If no request broke, there is nothing to report.
-    let consequence = first_consequence?;
+    let consequence = broken.first()?.describe(&pools.old.full_name(methods.old));
 
-    let is_new = |binding: &&Binding| !kept_texts.contains(&binding.to_string());
-    let instead: Vec<&Binding> = bindings.new.iter().filter(is_new).collect();
+    let lost = || broken.iter().map(|request| request.old_route);
+    let missing_fields = lost().flat_map(|route| route.missing_fields(pools.new, declarations.new));
+    let has_duplicate = lost()
+        .cartesian_product(&new_routes)
+        .any(|(old, new)| new.route.covers(old) && old.covers(new.route));
+    let mut instead = bindings.new.iter().collect_vec();
+    instead.retain(|binding| !kept.contains(&binding.to_string()));
     Some(BrokenRoutes {
-        missing_fields: missing_fields.into_iter().unique().map_into().collect(),
-        has_duplicate,
-        is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         routes: OldNew {
-            old: lost.iter().map(ToString::to_string).collect(),
+            old: lost().map(ToString::to_string).collect(),
             new: instead.iter().map(ToString::to_string).collect(),
         },
+        missing_fields: missing_fields.unique().map_into().collect(),
+        has_duplicate,
+        is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         consequence,
     })
+}
+
+/// Whether an old `route` names a field that its method lacks, so that a change only corrects that name. It does more
+/// if the body becomes the whole message, because clients must then send other JSON.
+fn can_be_repaired(route: &Route, pools: OldNew<&Pool>, methods: OldNew<&Method>) -> bool {
+    if route.missing_fields(pools.old, methods.old).is_empty() {
+        return false;
+    }
+    let mut new_routes = routes(pools.new, methods.new).into_iter();
+    route.body.field().is_none() || new_routes.all(|new| new.body != HttpBody::WholeMessage)
 }
 
 /// Whether the new version of a method serves a request that the old version does not, meaning that
