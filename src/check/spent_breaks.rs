@@ -130,23 +130,16 @@ fn changes_made_by(context: &CheckContext<'_>, index: usize) -> Vec<MadeChange> 
     violations.map(MadeChange::of).collect()
 }
 
-/// Returns the releases up to a baseline that is named alone: the contents that git has for it, or else the versions
-/// beside it. If neither shows one, an accepted break applies, as it does to a baseline that is downloaded.
+/// Returns the releases up to a baseline that is named alone. If nothing shows one, an accepted break applies, as it
+/// does to a baseline that is downloaded.
 fn earlier_releases(context: &CheckContext<'_>, accept_files: &[&Path]) -> Vec<Source> {
     let [baseline, _] = &context.history.versions[..] else {
         return Vec::new();
     };
-    let Some(place) = baseline.place() else {
-        return Vec::new();
-    };
-    let overwritten = match accept_files {
-        [] => Vec::new(),
-        _ => source::overwritten_releases(&place, accept_files).unwrap_or_default(),
-    };
-    if overwritten.len() > 1 {
-        return overwritten;
-    }
-    source::releases_beside(&place)
+    let place = baseline.place();
+    place.map_or_else(Vec::new, |place| {
+        source::earlier_releases(&place, accept_files)
+    })
 }
 
 /// Returns the changes that each of the `releases` but the first made to its predecessor.

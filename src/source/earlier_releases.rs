@@ -1,22 +1,52 @@
 //! Finds the releases before a saved baseline that is named alone.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use itertools::Itertools;
 
 use super::arguments::Source;
 use super::plan::VersionName;
 use crate::model::{Result, with_slashes};
-use crate::vfs::{GitPath, Revision, TrackedPath, TreePath};
+use crate::vfs::{GitPath, LoggedCommit, Repository, Revision, TrackedPath, TreePath};
+
+/// Returns the releases up to `baseline`, oldest first: the contents that git has for it since the first of the
+/// `accept_files`, or else the versions beside it. A symlink such as `latest` stands for its target.
+pub fn earlier_releases(baseline: &TreePath, accept_files: &[&Path]) -> Vec<Source> {
+    let beside_target = symlink_target(baseline).map(|target| releases_beside(&target));
+    if let Some(releases) = beside_target.filter(|releases| releases.len() > 1) {
+        return releases;
+    }
+    let overwritten = overwritten_releases(baseline, accept_files).unwrap_or_default();
+    if overwritten.len() > 1 {
+        return overwritten;
+    }
+    releases_beside(baseline)
+}
+
+/// Returns the real place of `baseline`, if it leads through a symlink in its repository.
+fn symlink_target(baseline: &TreePath) -> Option<TreePath> {
+    let TreePath { tree, path } = baseline;
+    let mut ancestors = own_ancestors(baseline);
+    if !ancestors.any(|ancestor| tree.is_symlink(ancestor) == Ok(true)) {
+        return None;
+    }
+    Some(tree.at(tree.relative(&tree.real_path(path).ok()??)))
+}
+
+/// Returns the path of `baseline` and its directories. One around the repository, such as `job-41`, is beside other
+/// checkouts, and does not count.
+fn own_ancestors(baseline: &TreePath) -> impl Iterator<Item = &Path> {
+    let tracked = baseline.tree.track(&baseline.path).ok().flatten();
+    let depth = tracked.map_or(2, |tracked| tracked.path.iter().count());
+    baseline.path.ancestors().take(depth)
+}
 
 /// Returns the numbered versions up to `baseline`, oldest first: for `history/v3/order.proto`, the `order.proto` of each
 /// directory from `history/v1` to `history/v3`.
-pub fn releases_beside(baseline: &TreePath) -> Vec<Source> {
+fn releases_beside(baseline: &TreePath) -> Vec<Source> {
     let numbered = |path| Some((path, VersionName::of_path(path)?));
-    // A numbered directory around the repository, such as `job-41`, is beside other checkouts.
-    let tracked = baseline.tree.track(&baseline.path).ok().flatten();
-    let depth = tracked.map_or(2, |tracked| tracked.path.iter().count());
-    let Some((last, name)) = baseline.path.ancestors().take(depth).find_map(numbered) else {
+    let Some((last, name)) = own_ancestors(baseline).find_map(numbered) else {
         return Vec::new();
     };
     let inside = baseline.path.strip_prefix(last).unwrap_or(last);
@@ -40,8 +70,11 @@ pub fn releases_beside(baseline: &TreePath) -> Vec<Source> {
 }
 
 /// Returns the contents that `baseline` has had since the first commit of one of `files`, oldest first. They start
-/// with the one that it had before that commit. The `files` are paths on disk.
-pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<Source>> {
+/// with the one that it had before that commit, and follow its moves. The `files` are paths on disk.
+fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<Source>> {
+    if files.is_empty() {
+        return Ok(Vec::new());
+    }
     let Some(tracked) = baseline.tree.track(&baseline.path)? else {
         return Ok(Vec::new());
     };
@@ -56,33 +89,72 @@ pub fn overwritten_releases(baseline: &TreePath, files: &[&Path]) -> Result<Vec<
         .iter()
         .filter_map(|file| repository.path_from_top(file));
     let files = files.map(|file| with_slashes(&file)).collect_vec();
-    let saved = with_slashes(&path);
-    let is_directory = baseline.is_dir()?;
-    let paths = files
-        .iter()
-        .chain([&saved])
-        .map(String::as_str)
-        .collect_vec();
+    let is_tree = baseline.is_dir()?;
 
-    let log = repository.log_of_files(&commit, &paths)?;
-    let Some(first) = log
-        .iter()
-        .rposition(|commit| commit.files.iter().any(|file| files.contains(&file.path)))
-    else {
-        return Ok(Vec::new());
-    };
-    // All older commits in the log changed the baseline.
-    let releases = log
-        .iter()
-        .take(first + 2)
-        .filter(|commit| commit.files.iter().any(|file| !files.contains(&file.path)));
-    let mut sources = releases
-        .map(|commit| Source::Git {
-            revision: Revision::Commit(commit.id.clone()),
-            path: Some(GitPath::OnDisk(repository.directory().join(&path))),
-            is_tree: is_directory,
+    let mut releases = Vec::new();
+    let mut wanted = 0;
+    let mut next = Some((commit, with_slashes(&path)));
+    while let Some((start, saved)) = next.take() {
+        let paths = files.iter().chain([&saved]).map(String::as_str);
+        for commit in repository.log_of_files(&start, &paths.collect_vec())? {
+            let step = BaselineStep::of(&repository, &commit, &saved)?;
+            if step.is_release {
+                releases.push(Source::Git {
+                    revision: Revision::Commit(commit.id.clone()),
+                    path: Some(GitPath::OnDisk(repository.directory().join(&saved))),
+                    is_tree,
+                });
+            }
+            if commit.files.iter().any(|file| files.contains(&file.path)) {
+                wanted = releases.len() + 1;
+            }
+            next = commit.parent.zip(step.moved_from);
+            if next.is_some() {
+                break;
+            }
+        }
+    }
+    releases.truncate(wanted);
+    releases.reverse();
+    Ok(releases)
+}
+
+/// What one commit did to a saved baseline.
+struct BaselineStep {
+    /// Whether it changed the content.
+    is_release: bool,
+    moved_from: Option<String>,
+}
+
+impl BaselineStep {
+    fn of(repository: &Arc<Repository>, commit: &LoggedCommit, saved: &str) -> Result<Self> {
+        let mut files = commit.files.iter().collect_vec();
+        files.retain(|file| Path::new(&file.path).starts_with(saved));
+        let in_place = Self {
+            is_release: !files.is_empty(),
+            moved_from: None,
+        };
+        let only_adds = in_place.is_release && files.iter().all(|file| file.ids.old.is_none());
+        let Some(parent) = commit.parent.as_deref().filter(|_| only_adds) else {
+            return Ok(in_place);
+        };
+        let (before, after) = (repository.snapshot(parent)?, commit.snapshot(repository));
+        if before.exists(saved.as_ref())? {
+            return Ok(in_place);
+        }
+
+        // If `baseline/shop/a.proto` became `released/shop/a.proto`, then `released` was `baseline`.
+        let changed = repository.files_changed_between([parent, &commit.id].into())?;
+        let former = files.iter().find_map(|file| {
+            let inside = file.path.strip_prefix(saved)?;
+            file.moved_from(&changed)?.path.strip_suffix(inside)
+        });
+        let Some(former) = former else {
+            return Ok(in_place);
+        };
+        Ok(Self {
+            is_release: before.object_id(former.as_ref())? != after.object_id(saved.as_ref())?,
+            moved_from: Some(former.to_owned()),
         })
-        .collect_vec();
-    sources.reverse();
-    Ok(sources)
+    }
 }

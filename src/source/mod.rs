@@ -26,7 +26,7 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
     place_of,
 };
-pub use earlier_releases::{overwritten_releases, releases_beside};
+pub use earlier_releases::earlier_releases;
 pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
 pub use plan::{

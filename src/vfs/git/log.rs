@@ -45,6 +45,14 @@ impl ChangedFile {
     pub fn is_link(&self) -> bool {
         self.ids.old.is_none() && self.ids.new.is_none()
     }
+
+    /// Returns the file that this added one probably was: one of the same content or name that its commit deleted.
+    pub fn moved_from<'f>(&self, changed: &'f [Self]) -> Option<&'f Self> {
+        let id = self.ids.new.as_ref()?;
+        let deleted = || changed.iter().filter(|file| file.ids.new.is_none());
+        let identical = deleted().find(|file| file.ids.old.as_ref() == Some(id));
+        identical.or_else(|| deleted().find(|file| file_name(&file.path) == file_name(&self.path)))
+    }
 }
 
 impl LoggedCommit {
@@ -108,7 +116,24 @@ impl Repository {
         let patterns = suffixes
             .iter()
             .map(|suffix| format!(":(icase)*{}", globset::escape(suffix)));
-        let patterns = patterns.collect_vec();
+        self.log_of_patterns(start, &patterns.collect_vec())
+    }
+
+    /// Like [`Self::log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
+    pub fn log_of_directories(
+        &self,
+        start: &str,
+        directories: &[String],
+        suffix: &str,
+    ) -> Result<Vec<LoggedCommit>> {
+        let patterns = directories.iter().map(|directory| {
+            let files = Path::new(&globset::escape(directory)).join(format!("*{suffix}"));
+            format!(":(glob){}", with_slashes(&files))
+        });
+        self.log_of_patterns(start, &patterns.collect_vec())
+    }
+
+    fn log_of_patterns(&self, start: &str, patterns: &[String]) -> Result<Vec<LoggedCommit>> {
         let patterns = patterns.iter().map(String::as_str).collect_vec();
         let mut args = vec!["--no-literal-pathspecs"];
         args.extend(log_args(&["--first-parent"], start, &patterns));
@@ -130,25 +155,18 @@ impl Repository {
         let mut next = Some((start.to_owned(), path));
         while let Some((start, path)) = next.take() {
             for commit in self.log_of_files(&start, &[&path])? {
-                let Some(ChangedFile {
-                    ids: OldNew { old, new: Some(id) },
-                    ..
-                }) = commit.files.first()
-                else {
+                let Some(file) = commit.files.first() else {
                     continue;
                 };
-                if seen.insert(Arc::clone(id)) {
+                if let Some(id) = &file.ids.new
+                    && seen.insert(Arc::clone(id))
+                {
                     states.push((commit.snapshot(self), path.clone()));
                 }
-                if let (None, Some(parent)) = (old, &commit.parent) {
+                if let (None, Some(parent)) = (&file.ids.old, &commit.parent) {
                     let changed = self.files_changed_between([&**parent, &commit.id].into())?;
-                    let mut deleted = changed.into_iter().filter(|file| file.ids.new.is_none());
-                    let moved_from = deleted.find(|file| {
-                        file.ids.old.as_ref() == Some(id)
-                            || file_name(&file.path) == file_name(&path)
-                    });
-                    if let Some(moved_from) = moved_from {
-                        next = Some((parent.clone(), moved_from.path));
+                    if let Some(former) = file.moved_from(&changed) {
+                        next = Some((parent.clone(), former.path.clone()));
                         break;
                     }
                 }
