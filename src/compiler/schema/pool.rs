@@ -254,10 +254,26 @@ impl Pool {
             .collect()
     }
 
-    /// Returns all request types and the types reachable from them.
-    pub fn types_in_requests(&self) -> HashSet<Target> {
-        let requests = self.methods().map(|method| method.request);
-        self.reachable_types(requests).into_iter().collect()
+    /// Returns the types that are reachable from a request, also from one of the `directory` that this pool is a part of.
+    /// Only follows the fields that `fields_of` returns for a message.
+    pub fn types_in_requests(
+        &self,
+        directory: Option<&Self>,
+        fields_of: &impl Fn(&Self, MessageId) -> Vec<&Field>,
+    ) -> HashSet<Target> {
+        let mut starts: Vec<_> = self.methods().map(|method| method.request).collect();
+        if let Some(directory) = directory {
+            let types = directory.types_in_requests(None, fields_of).into_iter();
+            let names: HashSet<_> = types
+                .filter_map(|used| directory.target_name(used))
+                .collect();
+            starts.extend(
+                self.message_ids()
+                    .filter(|&id| names.contains(&*self[id].name)),
+            );
+        }
+        let fields_of = |id| fields_of(self, id);
+        HashSet::from_iter(self.search_types(starts, usize::MAX, fields_of))
     }
 
     /// Returns the types that are named like the `types` of the `other` pool, and all that are reachable from them.
@@ -284,6 +300,15 @@ impl Pool {
         starts: impl IntoIterator<Item = MessageId>,
         limit: usize,
     ) -> Vec<Target> {
+        self.search_types(starts, limit, |id| &self[id].fields)
+    }
+
+    fn search_types<'p, F: IntoIterator<Item = &'p Field>>(
+        &self,
+        starts: impl IntoIterator<Item = MessageId>,
+        limit: usize,
+        fields_of: impl Fn(MessageId) -> F,
+    ) -> Vec<Target> {
         let mut seen = HashSet::default();
         let mut reached = Vec::new();
         for start in starts.into_iter().map(Target::Message) {
@@ -301,7 +326,7 @@ impl Pool {
             let Target::Message(message) = current else {
                 continue;
             };
-            for field in &self[message].fields {
+            for field in fields_of(message) {
                 let used = self.used_type(field);
                 if used != Target::Scalar && seen.insert(used) {
                     reached.push(used);

@@ -35,6 +35,7 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         violations,
         validator: Validator::new(diff.pools),
         in_requests: OnceCell::new(),
+        validated: HashMap::default(),
     };
     for types in diff.all_type_diffs() {
         let owners = types.members.as_ref().map(|members| members.owner);
@@ -54,6 +55,8 @@ struct ValidationCheck<'c, 'a, 'r> {
     validator: Validator<'a>,
     /// The old version's types that are reachable from a request.
     in_requests: OnceCell<HashSet<Target>>,
+    /// By the option of a library, the new version's types that it validates as part of a request.
+    validated: HashMap<&'static str, HashSet<Target>>,
 }
 
 impl ValidationCheck<'_, '_, '_> {
@@ -69,7 +72,7 @@ impl ValidationCheck<'_, '_, '_> {
             (Some(ElementId::Message(_)), _) if self.validator.requires_new_fields(messages) => {
                 let strictness = self.validator.message(messages);
                 return self.report_addition(
-                    messages.old,
+                    messages,
                     edit.node,
                     Some(edit),
                     strictness,
@@ -84,7 +87,7 @@ impl ValidationCheck<'_, '_, '_> {
                 let strictness = self.validator.added_field(messages.old, new);
                 let behaviors = pools.new.field(new).map(|field| field.behaviors);
                 return self.report_addition(
-                    messages.old,
+                    messages,
                     edit.node,
                     Some(edit),
                     strictness,
@@ -142,7 +145,7 @@ impl ValidationCheck<'_, '_, '_> {
             }) {
                 self.report(node, edit, strictness);
             } else {
-                self.report_addition(messages.old, node, edit, strictness, Behaviors::default());
+                self.report_addition(messages, node, edit, strictness, Behaviors::default());
             }
         }
     }
@@ -176,11 +179,11 @@ impl ValidationCheck<'_, '_, '_> {
         }
     }
 
-    /// Reports a new field, or a oneof of new fields, in the `old` message. If that is part of a request, and no
+    /// Reports a new field, or a oneof of new fields, in one of `messages`. If that is validated as part of a request, and no
     /// longer valid without the addition, every old call fails.
     fn report_addition(
         &mut self,
-        old: MessageId,
+        messages: OldNew<MessageId>,
         node: NodePair,
         edit: Option<&Edit>,
         strictness: Strictness,
@@ -188,13 +191,30 @@ impl ValidationCheck<'_, '_, '_> {
     ) {
         let pools = self.diff.pools;
         match strictness {
-            Strictness::Tighter(proof) if self.is_in_request(Target::Message(old)) => {
+            Strictness::Tighter(proof)
+                if self.is_in_request(Target::Message(messages.old))
+                    && self.is_validated(messages.new, proof.option) =>
+            {
                 let violation = || tighter_violation(pools, node, edit, proof.clone());
                 self.violations
                     .add_with_harm(violation, harm_of_requiring(behaviors));
             }
             _ => self.report(node, edit, strictness),
         }
+    }
+
+    /// Whether the library of `option` reaches the `new` message from a request. `IGNORE_ALWAYS` on a field stops it.
+    fn is_validated(&mut self, new: MessageId, option: &'static str) -> bool {
+        let validated = self.validated.entry(option).or_insert_with(|| {
+            let directory = (self.violations.options().directory)().map(|directory| directory.new);
+            self.diff
+                .pools
+                .new
+                .types_in_requests(directory.as_deref(), &|pool, message| {
+                    validation::validated_fields(pool, message, option)
+                })
+        });
+        validated.contains(&Target::Message(new))
     }
 
     fn is_in_request(&self, old: Target) -> bool {

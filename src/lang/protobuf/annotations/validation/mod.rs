@@ -29,8 +29,10 @@ use strum::VariantArray;
 
 use self::answer::Inclusion;
 use self::family::Family;
+use self::read::{FieldRules, MessageRules};
 pub use self::validator::Validator;
 use crate::compiler::descriptor::options::WrittenOptions;
+use crate::compiler::schema::{Field, MessageId, Pool};
 use crate::model::OldNew;
 
 /// How new rules compare with the old ones.
@@ -93,6 +95,19 @@ impl Strictness {
             (_, other) => *self = other,
         }
     }
+}
+
+/// Returns the fields of a message whose own messages are validated by the library that defines `option`.
+pub fn validated_fields<'p>(pool: &'p Pool, message: MessageId, option: &str) -> Vec<&'p Field> {
+    let rules = MessageRules::read(&pool[message]);
+    let skips = |field: &Field| {
+        let skipped_by = FieldRules::read(pool, &rules, field).skipped_by;
+        skipped_by.is_some_and(|family| family.options().any(|known| known == option))
+    };
+    let fields = pool[message].fields.iter();
+    fields
+        .filter(|field| pool.used_type(field).message().is_some() && !skips(field))
+        .collect()
 }
 
 /// Whether a declaration has a validation option. Does not parse option values.

@@ -66,12 +66,10 @@ impl RuleOptions<'_> {
 
     /// Returns the types of the `old` version that are part of a request.
     pub fn types_in_requests(&self, old: &Pool) -> HashSet<Target> {
-        let mut types = old.types_in_requests();
-        if let Some(directory) = (self.directory)() {
-            let in_requests = directory.old.types_in_requests();
-            types.extend(old.reachable_from_namesakes(&directory.old, &in_requests));
-        }
-        types
+        let directory = (self.directory)().map(|directory| directory.old);
+        old.types_in_requests(directory.as_deref(), &|pool, id| {
+            Vec::from_iter(&pool[id].fields)
+        })
     }
 }
 
