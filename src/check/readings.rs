@@ -32,6 +32,8 @@ impl OtherBreaks {
 
         match &reading.premise {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
+            // The check of the history itself reports what cannot be compared.
+            Premise::EmptyBaseline => findings.retain(|finding| finding.cause.is_none()),
             Premise::RivalImport { help } => {
                 // The baseline was built, so a rival with which it does not compile is not the imported file.
                 let baseline = reading.history.full_versions().iter().rev().nth(1);

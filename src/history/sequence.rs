@@ -55,6 +55,9 @@ pub enum Premise {
     RivalImport { help: String },
     /// The programs in use were built from the saved baseline as it was before the branch edited it.
     UneditedBaseline,
+    /// A path that the baseline lacks was empty there. A new file breaks no reader, but it can repeat a route of its
+    /// directory, or bring back a deleted message.
+    EmptyBaseline,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

@@ -5,12 +5,13 @@
 //! that cannot compile, through no fault of the change, gives way to another.
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use super::job::JobLoader;
 use super::rivals::Rivals;
 use super::save_commits::SaveCommits;
 use super::{rivals, saved_imports};
-use crate::history::{History, LoadedVersion, Premise, Reading};
+use crate::history::{History, LoadedVersion, NewSchema, Premise, Reading};
 use crate::lang::Mode;
 use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
@@ -75,6 +76,7 @@ impl<'a> ReadingLoader<'a> {
                 history: other,
             });
         }
+        readings.extend(with_empty_baseline(&history));
         history.readings = readings;
         history.notes.violations.extend(doubts.violations);
         if let Some(unedited) = &job.with_unedited_baseline {
@@ -115,6 +117,36 @@ impl<'a> ReadingLoader<'a> {
         let context = self.context.preferring(preferred);
         JobLoader::new(&context, self.options).load(job)
     }
+}
+
+/// Returns the reading that compares Protobuf files with a commit that lacks their path.
+fn with_empty_baseline(history: &History) -> Option<Reading> {
+    let ([proposed], Some(NewSchema::NotInGit)) =
+        (history.full_versions(), history.provenance.why_new)
+    else {
+        return None;
+    };
+    proposed.schemas()?.protobuf()?;
+    let base = history.provenance.base.as_ref()?;
+    let tree = proposed.tree.as_ref()?.workspace().snapshot(base);
+    let origin = base.origin(&tree.path_of(&proposed.version.origin)?);
+
+    let empty = LoadedVersion {
+        commit: Some(base.clone()),
+        tree: Some(tree),
+        ..LoadedVersion::empty(origin)
+    };
+    let mut reading = History {
+        versions: vec![empty, proposed.clone()],
+        provenance: history.provenance.clone(),
+        exclusions: Arc::clone(&history.exclusions),
+        ..History::default()
+    };
+    reading.provenance.why_new = None;
+    Some(Reading {
+        premise: Premise::EmptyBaseline,
+        history: reading,
+    })
 }
 
 fn compiles(history: &History) -> bool {

@@ -32,13 +32,14 @@ impl ProtobufEngine {
 
         let in_git = trees.old.path_of(checked)?;
         let old = read_beside(trees.old, &in_git, self.options.max_size);
+        let new = read_beside(trees.new, checked.path().as_ref(), self.options.max_size);
         let has_service = |text: &ArchivedText| {
-            Path::new(&*text.path) != in_git && memmem::find(&text.bytes, b"service").is_some()
+            Path::new(&*text.path).file_name() != in_git.file_name()
+                && memmem::find(&text.bytes, b"service").is_some()
         };
-        if !old.iter().any(has_service) {
+        if !old.iter().chain(&new).any(has_service) {
             return None;
         }
-        let new = read_beside(trees.new, checked.path().as_ref(), self.options.max_size);
         Some(OldNew { old, new }.map(|texts| Arc::clone(link_texts(texts).pool())))
     }
 }

@@ -6,7 +6,6 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use foldhash::HashMap;
-use indexmap::IndexMap;
 
 use super::option_changed;
 use super::prelude::*;
@@ -71,16 +70,18 @@ fn shadowings_in(
         let methods = pool.method_ids();
         methods.map(|id| (pool.full_name(id), id)).collect()
     });
-    let originals: IndexMap<_, _> = methods
+    let originals: HashMap<_, _> = methods
         .iter()
         .filter_map(|&id| Some((*by_name.new.get(&pool.full_name(id))?, id)))
         .collect();
 
-    let methods: Vec<_> = originals.keys().copied().collect();
+    // The other files can have new routes too. They come first, so that the checked file is the one to repeat them.
+    let mut methods: Vec<_> = directory.new.method_ids().collect();
+    methods.sort_by_key(|id| originals.contains_key(id));
     let predecessor = |id| by_name.old.get(&directory.new.full_name(id)).copied();
     let found = http::shadowed_routes(directory, &methods, predecessor).shadowings;
-    let with_method = |shadowing: Shadowing| (originals[&shadowing.method], shadowing);
-    found.into_iter().map(with_method).collect()
+    let with_method = |shadowing: Shadowing| Some((*originals.get(&shadowing.method)?, shadowing));
+    found.into_iter().filter_map(with_method).collect()
 }
 
 /// Maps each matched method to its old version.
@@ -107,8 +108,8 @@ fn shadowing_violation(
     routed: &Pool,
 ) -> ProtobufViolation {
     let change = Change::added(Property::option(http::OPTION), &shadowing.route);
-    let hosts =
-        [shadowing.method, shadowing.shadowed_method].map(|method| default_host(routed, method));
+    let hosts = [shadowing.method, shadowing.shadowed_method]
+        .map(|method| http::default_host(routed, method));
     let have_other_hosts = matches!(&hosts, [Some(new), Some(old)] if new != old);
     // Whatever the gateway, only one of two identical routes can be reached.
     let is_unreachable = shadowing.is_identical && !have_other_hosts;
@@ -120,13 +121,6 @@ fn shadowing_violation(
     // Use a dedicated deduplication key, because the method may also have lost a route, which is a
     // separate finding.
     violation.with_dedup_key(DedupKey::Rule(RULE.id))
-}
-
-/// Returns the host that the service of `method` names, if any.
-fn default_host(pool: &Pool, method: ElementId) -> Option<String> {
-    let options = pool.options(pool.enclosing(method)?).read();
-    let host = options.get("(google.api.default_host)");
-    host.is_set().then(|| host.to_string())
 }
 
 fn reordering_violation(pools: OldNew<&Pool>, reordering: Reordering) -> ProtobufViolation {

@@ -10,6 +10,7 @@
 
 mod template;
 mod route;
+mod gateways;
 mod broken;
 mod shadowed;
 mod routed_types;
@@ -17,6 +18,7 @@ mod routed_types;
 mod tests;
 
 pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route, gains_body};
+pub use gateways::{Gateway, default_host};
 pub use route::{OPTION, has_route};
 pub use routed_types::RoutedTypes;
 pub use shadowed::{

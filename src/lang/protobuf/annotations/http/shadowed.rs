@@ -2,13 +2,15 @@
 //!
 //! When two routes match, gateways disagree on whether the first, the last or the most specific
 //! wins. Partial overlaps, such as a new `/orders/search` next to `/orders/{id}`, are common and
-//! only count if their order changes. Routes in other packages are ignored, since they are usually
-//! served separately.
+//! only count if their order changes. Routes are only compared if one [`Gateway`] serves both.
 
 use std::cell::OnceCell;
+use std::rc::Rc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
+use super::gateways::Gateway;
 use super::route::{Route, has_route, routes};
 use crate::compiler::schema::{ElementId, Pool};
 use crate::model::OldNew;
@@ -29,8 +31,8 @@ pub struct ShadowedRoutes {
     pub unchecked: Vec<ElementId>,
 }
 
-/// A new or widened route that matches every request to an existing route. Both method ids refer to
-/// the new version.
+/// A new or widened route that matches every request to an existing route, or is identical to another new
+/// one. Both method ids refer to the new version.
 #[derive(Clone, Debug)]
 pub struct Shadowing {
     /// The method with the new route.
@@ -39,7 +41,7 @@ pub struct Shadowing {
     pub route: String,
     /// The method that may become unreachable.
     pub shadowed_method: ElementId,
-    /// The shadowed route, as declared in the old version.
+    /// The shadowed route, as declared in the old version, if that has it.
     pub shadowed_route: String,
     /// A request that matches both routes: `GET /v1/orders/abc/total`.
     pub request: String,
@@ -47,8 +49,22 @@ pub struct Shadowing {
     pub is_identical: bool,
 }
 
-/// Finds new or widened routes that start to shadow an existing route of another method in the same
-/// package. An existing route is one from the old version that its method still serves.
+impl Shadowing {
+    fn new((method, route): (ElementId, &Route), (other, shadowed): (ElementId, &Route)) -> Self {
+        Self {
+            method,
+            route: route.to_string(),
+            shadowed_method: other,
+            shadowed_route: shadowed.to_string(),
+            request: shadowed.request(shadowed.path.example()),
+            is_identical: shadowed.covers(route),
+        }
+    }
+}
+
+/// Finds new or widened routes that start to shadow an existing route of another method of the same
+/// gateway. An existing route is one from the old version that its method still serves. Of two identical new routes,
+/// the one that comes later in `methods` shadows the other.
 ///
 /// `methods` lists the methods that were added or whose options changed. `old_version_of` must
 /// accept any method in the new version.
@@ -76,13 +92,11 @@ pub fn shadowed_routes(
 
 /// Returns the old methods with a route that a method of another name has gained.
 pub fn methods_with_taken_routes(pools: OldNew<&Pool>) -> HashSet<ElementId> {
-    // An example request identifies a route, whatever its variables are called.
     let OldNew { old, mut new } = pools.map(|pool| {
         let mut methods: HashMap<_, Vec<_>> = HashMap::default();
         for id in pool.method_ids() {
             for route in routes_of(pool, id) {
-                let request = format!("{} {}", route.method, route.path.example());
-                let key = (request, pool.full_name(id));
+                let key = (example_request(&route), pool.full_name(id));
                 methods.entry(key).or_default().push(id);
             }
         }
@@ -95,6 +109,11 @@ pub fn methods_with_taken_routes(pools: OldNew<&Pool>) -> HashSet<ElementId> {
         .iter()
         .filter(|((request, _), _)| gained.contains(request));
     taken.flat_map(|(_, ids)| ids).copied().collect()
+}
+
+/// Identifies a route, whatever its variables are called.
+fn example_request(route: &Route) -> String {
+    format!("{} {}", route.method, route.path.example())
 }
 
 /// A route that moved behind an overlapping route of the same service.
@@ -148,11 +167,13 @@ fn kept_routes(pools: OldNew<&Pool>, method: OldNew<ElementId>) -> Vec<Route> {
     old
 }
 
-/// An index of the old routes in packages that may have gained routes.
+/// An index of the routes of the gateways that may have gained routes.
 struct ShadowSearch<'p> {
     pools: OldNew<&'p Pool>,
-    /// The old routes, keyed by the name of their package in the new version.
-    packages: HashMap<&'p str, Vec<ServedRoute>>,
+    /// The old routes, by the gateway that serves their method in the new version.
+    old_routes: HashMap<Gateway, Vec<ServedRoute>>,
+    /// The first new route with each [example request](example_request), and its method.
+    new_routes: HashMap<(Gateway, String), (ElementId, Rc<Route>)>,
     allowance: WorkAllowance,
 }
 
@@ -182,65 +203,62 @@ impl ServedRoute {
 }
 
 impl<'p> ShadowSearch<'p> {
-    /// Collects the old routes in the packages that contain `methods`.
+    /// Collects the old routes of the gateways that serve `methods`.
     fn new(
         pools: OldNew<&'p Pool>,
         methods: &[ElementId],
         old_version_of: impl Fn(ElementId) -> Option<ElementId>,
     ) -> Self {
-        let wanted_packages: HashSet<&str> = methods
+        let mut old_routes: HashMap<Gateway, Vec<ServedRoute>> = methods
             .iter()
-            .map(|id| package_of(pools.new, *id))
+            .flat_map(|&method| Gateway::of_method(pools.new, method))
+            .map(|gateway| (gateway, Vec::new()))
+            .collect();
+        let new_by_old: HashMap<ElementId, ElementId> = pools
+            .new
+            .method_ids()
+            .filter_map(|new_method| Some((old_version_of(new_method)?, new_method)))
             .collect();
 
-        let mut new_by_old = HashMap::default();
-        for new_method in pools.new.method_ids() {
-            if wanted_packages.contains(package_of(pools.new, new_method))
-                && let Some(old_method) = old_version_of(new_method)
-            {
-                new_by_old.insert(old_method, new_method);
-            }
-        }
-
-        let mut packages: HashMap<&str, Vec<ServedRoute>> = HashMap::default();
         for old_method in pools.old.method_ids() {
             let new_method = new_by_old.get(&old_method).copied();
             // The routes of a moved method belong to its new package.
-            let package = match new_method {
-                Some(new_method) => package_of(pools.new, new_method),
-                None => package_of(pools.old, old_method),
+            let gateways = match new_method {
+                Some(new_method) => Gateway::of_method(pools.new, new_method),
+                None => Gateway::of_method(pools.old, old_method),
             };
-            if !wanted_packages.contains(package) {
-                continue;
-            }
-            for route in routes_of(pools.old, old_method) {
-                packages.entry(package).or_default().push(ServedRoute {
-                    route,
-                    old_method,
-                    new_method,
-                    current_method: OnceCell::new(),
-                });
+            for gateway in &gateways {
+                let Some(served) = old_routes.get_mut(gateway) else {
+                    continue;
+                };
+                for route in routes_of(pools.old, old_method) {
+                    served.push(ServedRoute {
+                        route,
+                        old_method,
+                        new_method,
+                        current_method: OnceCell::new(),
+                    });
+                }
             }
         }
 
         Self {
             pools,
-            packages,
+            old_routes,
+            new_routes: HashMap::default(),
             allowance: WorkAllowance { left: MAX_WORK },
         }
     }
 
-    /// Returns an entry for each new route of `method` that shadows another method's route in the
-    /// same package. `old_method` is the old version of `method`, if any.
+    /// Returns an entry for each new route of `method` that shadows another method's route.
+    /// `old_method` is the old version of `method`, if any.
     fn shadowings_by(
         &mut self,
         method: ElementId,
         old_method: Option<ElementId>,
     ) -> Result<Vec<Shadowing>, TooManyRoutes> {
         let pools = self.pools;
-        let Some(served) = self.packages.get(package_of(pools.new, method)) else {
-            return Ok(Vec::new());
-        };
+        let gateways = Gateway::of_method(pools.new, method);
         let earlier_routes = match old_method {
             Some(old_method) => routes_of(pools.old, old_method),
             None => Vec::new(),
@@ -252,39 +270,63 @@ impl<'p> ShadowSearch<'p> {
             if !is_new_or_wider {
                 continue;
             }
-            let mut covered = self.allowance.covered_by(&route, served)?;
+            let mut covered = Vec::new();
+            for gateway in &gateways {
+                let served = &self.old_routes[gateway];
+                covered.extend(self.allowance.covered_by(&route, served)?);
+            }
             if is_inherited(pools, method, &route, &covered) {
+                // Only one method can take over a route, unless several had it.
+                let equal = covered.iter().filter(|other| other.route.covers(&route));
+                if equal.map(|other| other.old_method).all_equal() {
+                    shadowings.extend(self.add_new_route(method, route, &gateways));
+                }
                 continue;
             }
 
             // An identical route is the one to name.
             covered.sort_by_cached_key(|other| !other.route.covers(&route));
+            let mut candidates = Vec::new();
             for other in covered {
                 // Skip the method's own routes and any routes that it already shadowed.
-                if has_same_name(pools, other.old_method, method)
-                    || self.allowance.any_covers(&earlier_routes, &other.route)?
+                if !has_same_name(pools, other.old_method, method)
+                    && !self.allowance.any_covers(&earlier_routes, &other.route)?
+                    && let Some(shadowed) = other.current_method(pools.new)
                 {
-                    continue;
+                    candidates.push(Shadowing::new((method, &route), (shadowed, &other.route)));
+                    break;
                 }
-                let Some(shadowed_method) = other.current_method(pools.new) else {
-                    continue;
-                };
-                shadowings.push(Shadowing {
-                    method,
-                    route: route.to_string(),
-                    shadowed_method,
-                    shadowed_route: other.route.to_string(),
-                    request: other.route.request(other.route.path.example()),
-                    is_identical: other.route.covers(&route),
-                });
-                break;
             }
+            candidates.extend(self.add_new_route(method, route, &gateways));
+            let candidates = candidates.into_iter();
+            shadowings.extend(candidates.min_by_key(|shadowing| !shadowing.is_identical));
         }
         Ok(shadowings)
     }
+
+    /// Records a new `route` of `method`. Returns a shadowing if another method has gained the same one.
+    fn add_new_route(
+        &mut self,
+        method: ElementId,
+        route: Route,
+        gateways: &[Gateway],
+    ) -> Option<Shadowing> {
+        let (pool, route) = (self.pools.new, Rc::new(route));
+        for gateway in gateways {
+            let (first, other) = self
+                .new_routes
+                .entry((gateway.clone(), example_request(&route)))
+                .or_insert_with(|| (method, Rc::clone(&route)));
+            let is_identical = route.covers(other) && other.covers(&route);
+            if is_identical && pool.full_name(*first) != pool.full_name(method) {
+                return Some(Shadowing::new((method, &route), (*first, other)));
+            }
+        }
+        None
+    }
 }
 
-/// Whether a route is new to its method but not to the package, because the file was copied, the
+/// Whether a route is new to its method but not to the gateway, because the file was copied, the
 /// method was renamed, or the route moved from another method. `covered` lists the old routes that
 /// `route` covers.
 fn is_inherited(
@@ -303,10 +345,6 @@ fn is_inherited(
 fn has_same_name(pools: OldNew<&Pool>, old: ElementId, new: ElementId) -> bool {
     pools.old.simple_name(old) == pools.new.simple_name(new)
         && pools.old.full_name(old) == pools.new.full_name(new)
-}
-
-fn package_of(pool: &Pool, method: ElementId) -> &str {
-    &pool[pool.file(method)].package
 }
 
 fn routes_of(pool: &Pool, method: ElementId) -> Vec<Route> {

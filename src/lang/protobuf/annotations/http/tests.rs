@@ -241,9 +241,20 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
             "A get: '/a/*:run' | B get: '/a/**'",
             "",
         ),
-        // Nothing is reported if the covered route was added, was removed, or belongs to the same
+        (
+            "A get: '/a'",
+            "A get: '/a' | B get: '/b' | C get: '/b'",
+            "C B GET /b",
+        ),
+        ("A get: '/a'", "B get: '/a' | C get: '/a'", "C B GET /a"),
+        ("A get: '/a' | B get: '/a'", "C get: '/a' | D get: '/a'", ""),
+        // Nothing is reported if a narrower route was added, was removed, or belongs to the same
         // method.
-        ("A get: '/a'", "A get: '/a' | B get: '/b' | C get: '/b'", ""),
+        (
+            "A get: '/a'",
+            "A get: '/a' | B get: '/b/c' | C get: '/b/*'",
+            "",
+        ),
         ("A get: '/a'", "A get: '/b' | B get: '/a/**'", ""),
         ("A get: '/a'", "B get: '/a/**'", ""),
         (

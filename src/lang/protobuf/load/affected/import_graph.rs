@@ -11,6 +11,7 @@ use foldhash::{HashMap, HashSet};
 use crate::compiler::{Extends, FileHeader, import_root};
 use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::protobuf::SourceText;
+use crate::lang::protobuf::annotations::http::Gateway;
 use crate::lang::protobuf::load::resolver::{ImportResolver, NamedFile};
 use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::resolution::Resolution;
@@ -47,6 +48,8 @@ pub(super) struct GraphFile {
     /// The size of the larger version, in bytes.
     pub(super) size: u64,
     pub(super) packages: OldNew<Option<String>>,
+    /// The gateways that serve the HTTP routes of the new version.
+    pub(super) gateways: Vec<Gateway>,
     /// The kind of messages that the file extends. If its versions differ, the kind with the
     /// greater impact is used.
     pub(super) extends: Extends,
@@ -324,6 +327,7 @@ impl GraphBuilder<'_> {
 
         let file = &mut self.files[index];
         file.size = scan.size;
+        file.gateways.clone_from(&scan.gateways);
         file.is_changed = scan.is_changed;
         file.is_unscanned = !scan.is_changed && headers.new.is_none();
         file.packages = headers.map(|header| Some(header?.package.clone()));
@@ -407,6 +411,7 @@ enum FileTexts {
 struct FileScan {
     /// The header of each version, or `None` if the file is missing or unreadable in that version.
     headers: OldNew<Option<Arc<FileHeader>>>,
+    gateways: Vec<Gateway>,
     is_changed: bool,
     /// The size of the larger version, in bytes.
     size: u64,
@@ -437,6 +442,7 @@ impl FileScan {
     fn unchanged(text: Option<&[u8]>) -> Self {
         let header = text.map(|text| Arc::new(FileHeader::scan(text)));
         Self {
+            gateways: gateways_in(text, header.as_deref()),
             headers: OldNew {
                 old: header.clone(),
                 new: header,
@@ -448,10 +454,19 @@ impl FileScan {
 
     fn changed(texts: OldNew<Option<&[u8]>>) -> Self {
         let sizes = texts.map(|text| text.unwrap_or_default().len() as u64);
+        let headers = texts.map(|text| Some(Arc::new(FileHeader::scan(text?))));
         Self {
-            headers: texts.map(|text| Some(Arc::new(FileHeader::scan(text?)))),
+            gateways: gateways_in(texts.new, headers.new.as_deref()),
+            headers,
             is_changed: true,
             size: sizes.old.max(sizes.new),
         }
     }
+}
+
+fn gateways_in(text: Option<&[u8]>, header: Option<&FileHeader>) -> Vec<Gateway> {
+    let file = text.zip(header);
+    file.map_or_else(Vec::new, |(text, header)| {
+        Gateway::in_text(text, &header.package)
+    })
 }

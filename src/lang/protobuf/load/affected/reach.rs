@@ -12,9 +12,10 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
         return chosen.contains;
     }
 
-    // Detecting moves, package renames and shadowed routes requires whole packages.
-    let changed = files.iter().filter(|file| file.is_changed);
-    let changed_packages: HashSet<&str> = changed.flat_map(packages).collect();
+    // Detecting moves and package renames requires whole packages, and shadowed routes all routes of a gateway.
+    let changed = || files.iter().filter(|file| file.is_changed);
+    let changed_packages: HashSet<&str> = changed().flat_map(packages).collect();
+    let changed_gateways: HashSet<_> = changed().flat_map(|file| &file.gateways).collect();
     // The well-known files are only checked in full if the input contains no other files, so
     // every file must be parsed to find out.
     if changed_packages.contains("google.protobuf") {
@@ -24,7 +25,11 @@ pub(super) fn files_to_parse(files: &[GraphFile]) -> Vec<bool> {
     for (index, file) in files.iter().enumerate() {
         // An extension affects its extendee, even though the extendee's file does not import it.
         let is_needed = file.extends != Extends::Nothing
-            || packages(file).any(|package| changed_packages.contains(package));
+            || packages(file).any(|package| changed_packages.contains(package))
+            || file
+                .gateways
+                .iter()
+                .any(|gateway| changed_gateways.contains(gateway));
         if is_needed {
             chosen.add(index);
         }
