@@ -131,26 +131,47 @@ impl EngineOptions {
         }
     }
 
-    /// Opens the git history of the new version, unless that is a numbered one, which has its past beside it.
+    /// Opens the git history of the new version, unless that is a numbered one, which has its past beside it. A set that
+    /// was built outside the repository has the history of its baseline.
     pub fn archive_of_sources(&self, indices: OldNew<usize>) -> Result<Option<Archive>> {
-        let (trees, new) = (self.trees_of(indices), &self.versions[indices.new]);
-        match (FileTree::archive(trees), trees.new) {
-            (None, Some(tree)) if new.number.is_none() && tree.is_disk_or_index() => {
-                tree.archive_of_saved(new.origin.path().as_ref())
-            }
-            (of_commit, _) => Ok(of_commit),
+        let of_commit = FileTree::archive(self.trees_of(indices));
+        if of_commit.is_some() || self.versions[indices.new].number.is_some() {
+            return Ok(of_commit);
         }
+        for index in [indices.new, indices.old] {
+            if let Some(tree) = self.trees[index]
+                .as_ref()
+                .filter(|tree| tree.is_disk_or_index())
+                && let path = self.versions[index].origin.path()
+                && let Some(archive) = tree.archive_of_saved(path.as_ref())?
+            {
+                return Ok(Some(archive));
+            }
+        }
+        Ok(None)
     }
 
-    /// Returns the commit where the branch starts, if a version is on disk or in the index.
-    pub fn branch_start(&self, index: usize) -> Result<Option<Arc<str>>> {
-        let Some(tree) = self.trees[index]
-            .as_ref()
-            .filter(|tree| tree.is_disk_or_index())
-        else {
-            return Ok(None);
+    /// Returns the commit of `archive` where the branch starts, unless the new version is a commit.
+    pub fn branch_start(
+        &self,
+        indices: OldNew<usize>,
+        archive: &Archive,
+    ) -> Result<Option<Arc<str>>> {
+        let OldNew { old, new } = self.trees_of(indices);
+        let mut tracked = match new {
+            Some(new) if !new.is_disk_or_index() => return Ok(None),
+            Some(new) => new.track(self.versions[indices.new].origin.path().as_ref())?,
+            None => None,
         };
-        let Some(tracked) = tree.track(self.versions[index].origin.path().as_ref())? else {
+        // A set can come from a pipe, or from a directory outside the repository.
+        if tracked.is_none()
+            && let Some(old) = old
+        {
+            tracked = old
+                .workspace()
+                .try_track(archive.repository().directory())?;
+        }
+        let Some(tracked) = tracked else {
             return Ok(None);
         };
         Ok(tracked

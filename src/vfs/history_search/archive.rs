@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use crate::model::{
     ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
 };
@@ -16,6 +18,9 @@ const MAX_BYTES: usize = 64 << 20;
 
 /// The maximum number of `git log` invocations.
 const MAX_LOGS: usize = 500;
+
+/// The maximum number of branches of one stack that are searched, newest first.
+const MAX_RELATED_BRANCHES: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
 /// number of diffs.
@@ -32,6 +37,7 @@ pub enum ReadPurpose {
 }
 
 /// One version of a file.
+#[derive(Clone)]
 pub struct ArchivedText {
     /// The path relative to the repository root.
     pub path: Arc<str>,
@@ -99,11 +105,18 @@ impl Archive {
         }
     }
 
-    /// Like [`Self::path_of_checked`], if the baseline is a commit that has no file there.
-    pub fn path_of_added(&self, file: &Origin) -> Option<String> {
-        let path = self.path_of_checked(file)?;
-        let id = self.repository.file_id(&self.baseline_commit()?, &path);
-        matches!(id, Ok(None)).then_some(path)
+    /// Returns an archive of the same commits, with limits of its own.
+    #[must_use]
+    pub fn restarted(&self) -> Self {
+        let (repository, base) = (Arc::clone(&self.repository), Arc::clone(&self.base));
+        Self {
+            is_saved: self.is_saved,
+            ..Self::new(repository, base, self.checked.clone())
+        }
+    }
+
+    pub fn repository(&self) -> &Arc<Repository> {
+        &self.repository
     }
 
     /// Returns the commit that the baseline is, unless it is a saved copy.
@@ -141,6 +154,29 @@ impl Archive {
         OtherBranches::find(&self.repository, self.checked(), &self.base)
     }
 
+    /// Returns the IDs of some other branches that have the first commit of the checked one, as in a stack of branches.
+    pub fn related_branches(&self) -> Result<Vec<String>> {
+        let checked = self.checked_commit()?;
+        let range = format!("{}..{checked}", self.base);
+        let own_commits = self
+            .repository
+            .output(&["rev-list", "--first-parent", &range, "--"])?;
+        let Some(first) = own_commits.lines().last() else {
+            return Ok(Vec::new());
+        };
+        let tips = self.repository.output(&[
+            "for-each-ref",
+            "--format=%(objectname)",
+            "--sort=-committerdate",
+            "--contains",
+            first,
+            "refs/heads",
+            "refs/remotes",
+        ])?;
+        let others = tips.lines().filter(|tip| **tip != *checked).unique();
+        Ok(others.take(MAX_RELATED_BRANCHES).map_into().collect())
+    }
+
     /// Returns the commit where the checked branch left the baseline, if the baseline has advanced.
     pub(in crate::vfs) fn fork_point(&self) -> Result<Option<Snapshot>> {
         self.repository.fork_point_with(&self.base, self.checked())
@@ -172,13 +208,30 @@ impl Archive {
     /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
     /// if data is missing or a limit is reached.
     pub(super) fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
+        self.run_log(|repository| repository.log_of_files(start, paths))
+    }
+
+    /// Like [`Self::log`], for the files with a `suffix` that are directly in one of `directories`.
+    pub fn log_of_directories(
+        &mut self,
+        range: &str,
+        directories: &[String],
+        suffix: &str,
+    ) -> Result<Option<Vec<LoggedCommit>>> {
+        self.run_log(|repository| repository.log_of_directories(range, directories, suffix))
+    }
+
+    fn run_log(
+        &mut self,
+        log: impl FnOnce(&Repository) -> Result<Vec<LoggedCommit>>,
+    ) -> Result<Option<Vec<LoggedCommit>>> {
         // A log is useless once the file versions that it lists can no longer be read.
         if self.log_count >= MAX_LOGS || self.is_exhausted(ReadPurpose::Version) {
             self.note_limit();
             return Ok(None);
         }
         self.log_count += 1;
-        self.if_available(self.repository.log_of_files(start, paths))
+        self.if_available(log(&self.repository))
     }
 
     /// Lists the files that differ between two commits. Returns `None` if data is missing or a
@@ -264,6 +317,11 @@ impl Archive {
             self.missing_from_clone = Some(incomplete);
         }
         Ok(())
+    }
+
+    /// Whether something could not be read, because the clone lacks it or a limit was reached.
+    pub fn is_incomplete(&self) -> bool {
+        self.has_reached_limit || self.missing_from_clone.is_some()
     }
 
     /// Returns why the search was incomplete, preferring a cause that the user can fix.

@@ -110,6 +110,14 @@ impl<'a> CommitRange<'a> {
             excluded: Some(excluded),
         }
     }
+
+    /// Returns the argument for `git log`.
+    pub fn argument(self) -> String {
+        match self.excluded {
+            Some(excluded) => format!("{excluded}..{}", self.last),
+            None => self.last.to_owned(),
+        }
+    }
 }
 
 impl Archive {
@@ -169,10 +177,11 @@ impl<T: Trace> CommitWalk<'_, T> {
 
     fn run(&mut self, LogQuery { start, mut files }: LogQuery<T::Declaration>) -> Result<()> {
         let paths: Vec<&str> = files.keys().map(|path| &**path).collect();
-        let range = match self.excluded {
-            Some(excluded) => format!("{excluded}..{start}"),
-            None => start,
-        };
+        let range = CommitRange {
+            last: &start,
+            excluded: self.excluded,
+        }
+        .argument();
         for commit in self.archive.log(&range, &paths)?.unwrap_or_default() {
             let Some(parent) = &commit.parent else {
                 if files.values().flatten().any(Followed::is_present) {

@@ -1,24 +1,26 @@
 //! Runs the stages of a comparison: match, diff, search git history, apply the rules.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::sync::Arc;
 
 use super::history_search::{ForkPoints, SearchResult, VersionedDeclaration, search_history};
 use super::node::EngineNode;
-use super::reuse::find_reuse_in_git;
+use super::reuse::{ends_before, find_reuse_in_git};
 use super::rule_results::RuleResults;
 use super::{ProtobufEngine, ProtobufVersion};
 use crate::compiler::schema::{Pool, Reserved, Target};
+use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
-use crate::lang::protobuf::compare::diff::{Diff, Earlier};
-use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching};
+use crate::lang::protobuf::compare::diff::{Diff, Earlier, TypeDiff};
+use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching, Member};
 use crate::lang::protobuf::load::files::FileSet;
 use crate::lang::protobuf::rules::number_reused;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::{added, not_compared};
-use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
+use crate::model::{Diagnostics, ErrorKind, Incomplete, InputError, Level, OldNew, Result};
 
 const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
     and a descriptor; to include them, use the same kind of input on both sides";
@@ -110,10 +112,10 @@ impl ProtobufEngine {
                 !(counts_additions && *rule == added::RULE) && request.is_wanted(rule)
             },
             is_enforced: &|rule| request.levels.enforces(rule),
-            earlier: &|types| self.other_versions_of(request, types, earlier_in_git),
+            earlier: &|types| self.other_versions_of(request, types, &earlier_in_git),
             find_reuse: &|types, member| {
                 self.find_reuse(request, types, member).or_else(|| {
-                    find_reuse_in_git(request, earlier_in_git, diff.pools.old, types.old, member)
+                    find_reuse_in_git(request, &earlier_in_git, diff.pools.old, types.old, member)
                 })
             },
             directory: &|| directory.clone(),
@@ -180,15 +182,16 @@ impl ProtobufEngine {
     }
 
     /// Searches other commits for versions of the changed types. This only runs for the proposed version of a
-    /// check, starting from the latest existing version. A consumer does not edit the schema, so it needs no
+    /// check and for each step of an audit, starting from the latest existing version. A consumer does not edit the schema, so it needs no
     /// search. Also returns a violation for each type whose past the clone hides.
     fn search_git(
         &self,
         request: &ComparisonRequest<'_>,
         diff: &Diff<'_>,
         diagnostics: &mut Diagnostics,
-    ) -> (&[Earlier], Vec<ProtobufViolation>) {
-        let is_needed = self.options.is_proposed(request.indices.new)
+    ) -> (Cow<'_, [Earlier]>, Vec<ProtobufViolation>) {
+        let is_audit = self.options.mode == Mode::Audit;
+        let is_needed = (is_audit || self.options.is_proposed(request.indices.new))
             && request.is_latest()
             && request.applies_edit_rules;
         let search = match self.sources(request.indices.old) {
@@ -196,31 +199,29 @@ impl ProtobufEngine {
                 let new = self.sources(request.indices.new).unwrap_or(&self.no_files);
                 search_history(&self.options, request.indices, OldNew { old, new }, diff)
             }
-            _ => return (&[], Vec::new()),
+            _ => return Default::default(),
         };
-        let SearchResult {
-            earlier,
-            missing_branch,
-            missing_past,
-        } = search.unwrap_or_else(|error| {
+        let found = search.unwrap_or_else(|error| {
             diagnostics.push(error);
             SearchResult::default()
         });
 
-        let is_undecided = missing_past
-            .as_ref()
-            .is_some_and(|past| request.levels.needs_past(&number_reused::RULE, past));
-        let mut violations = Vec::new();
-        // Fetching a branch also fetches the older commits.
-        if let Some(missing) = missing_branch.or(missing_past) {
-            if is_undecided {
-                violations = number_reused::with_hidden_past(diff, &missing);
-            }
-            if violations.is_empty() {
-                diagnostics.extend([missing]);
-            }
+        let violations = with_hidden_past(request, diff, &found);
+        if violations.is_empty() {
+            diagnostics.extend(
+                found
+                    .missing_branch
+                    .or(found.missing_past)
+                    .or(found.missing_landed),
+            );
         }
-        (self.earlier_in_git.get_or_init(|| earlier), violations)
+        if is_audit {
+            return (found.earlier.into(), violations);
+        }
+        (
+            self.earlier_in_git.get_or_init(|| found.earlier).into(),
+            violations,
+        )
     }
 
     /// Returns the members that the fix for `node` should reserve, excluding any added by another
@@ -301,6 +302,37 @@ impl ProtobufEngine {
                     `--root NEW_NAME --profile wire`";
         Some(InputError::new(ErrorKind::NothingToCompare, &new.origin, message).help(help))
     }
+}
+
+/// Reports each type with a new number or name that only the commits that the clone lacks could show to be reused.
+fn with_hidden_past(
+    request: &ComparisonRequest<'_>,
+    diff: &Diff<'_>,
+    found: &SearchResult,
+) -> Vec<ProtobufViolation> {
+    let matters = |missing: &&Incomplete| request.levels.needs_past(&number_reused::RULE, missing);
+    let past = found.missing_past.as_ref().filter(matters);
+    let landed = found.missing_landed.as_ref().filter(matters);
+    let Some(missing) = past.or(landed) else {
+        return Vec::new();
+    };
+
+    let is_hidden = |types: &TypeDiff<'_>, member: Member<'_>| {
+        let OldNew { old, new } = &types.members;
+        let Some(former) = old.numbered(member.number) else {
+            return past.is_some();
+        };
+        // An alias leaves the former name at its number.
+        let is_renamed = new
+            .named(former.name)
+            .is_none_or(|kept| kept.number != member.number);
+        is_renamed
+            && landed.is_some()
+            && ends_before(&found.earlier, diff.pools.old, types.ids.old, former)
+    };
+    // Fetching a branch also fetches the older commits.
+    let missing = found.missing_branch.as_ref().unwrap_or(missing);
+    number_reused::with_hidden_past(diff, missing, is_hidden)
 }
 
 /// Whether any changed file has errors in either version.

@@ -12,6 +12,7 @@ use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::{Diff, SwitchDiff};
 use crate::lang::protobuf::compare::matching::{Member, Members};
+use crate::lang::protobuf::load::files::RenamedPackages;
 use crate::lang::protobuf::{Earlier, Matching, Occasion};
 use crate::model::OldNew;
 use crate::vfs::{Cache, memoized};
@@ -21,6 +22,8 @@ type Predecessors = HashMap<Target, Target>;
 
 /// Maps each type to the types of the previous version from which a field or a method switched to it.
 type FormerTypes = HashMap<Target, Vec<Target>>;
+
+type DeletedTypes = HashMap<Arc<str>, Target>;
 
 /// The types of a version, by [`ProtobufEngine::lookup_key`].
 type TypeIndex = HashMap<TypeAddress, Target>;
@@ -35,6 +38,8 @@ type Step = OldNew<usize>;
 pub(super) struct Lineage {
     predecessors: Cache<Step, Arc<Predecessors>>,
     former_types: Cache<Step, Arc<FormerTypes>>,
+    renamed_packages: Cache<Step, Arc<RenamedPackages>>,
+    deleted_types: Cache<Step, Arc<DeletedTypes>>,
     types: Cache<usize, Arc<TypeIndex>>,
 }
 
@@ -94,7 +99,11 @@ impl ProtobufEngine {
             current = current.and_then(|later| self.predecessors(step).get(&later).copied());
             if current.is_none() {
                 // A type that was removed and later restored can only be found by name.
-                current = self.find_type(old, last_seen.clone()?);
+                let address = last_seen.as_mut()?;
+                current = self.find_type(old, address.clone()).or_else(|| {
+                    address.name = self.renamed_packages(step).former_name(&address.name);
+                    self.deleted_types(step).get(&address.name).copied()
+                });
                 if current
                     .is_some_and(|namesake| self.only_shares_name(step, namesake, (&start, target)))
                 {
@@ -110,6 +119,25 @@ impl ProtobufEngine {
                 pool,
                 target: current,
             })
+        })
+    }
+
+    fn renamed_packages(&self, step: Step) -> Arc<RenamedPackages> {
+        memoized(&self.lineage.renamed_packages, step, || {
+            let pools = self.pools(step).unwrap_or_default();
+            Arc::new(RenamedPackages::between(pools.as_ref().map(Arc::as_ref)))
+        })
+    }
+
+    /// Returns the types that only the old version of `step` has, by their full names. One of them can come back in
+    /// any file, whereas a type that lives on would only have gained a copy.
+    fn deleted_types(&self, step: Step) -> Arc<DeletedTypes> {
+        memoized(&self.lineage.deleted_types, step, || {
+            let pool = self.pool(step.old).unwrap_or_default();
+            let kept: HashSet<Target> = self.predecessors(step).values().copied().collect();
+            let deleted = pool.types().filter(|target| !kept.contains(target));
+            let entry = |target| Some((TypeAddress::of(&pool, target)?.name, target));
+            Arc::new(deleted.filter_map(entry).collect())
         })
     }
 

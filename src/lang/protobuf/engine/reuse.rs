@@ -239,18 +239,11 @@ pub(super) fn find_reuse_in_git(
 /// Whether the commits between the two versions show that the number of `member` was free, after the `old` type had
 /// another member at it. A member that was only removed and restored, before or after a rename, is no other one.
 fn was_freed(in_git: &[Earlier], pool: &Pool, old: Target, member: Member<'_>) -> bool {
-    let former = Members::of(pool, old).and_then(|members| members.numbered(member.number));
-    let (Some(former), Some(address)) = (former, TypeAddress::of(pool, old)) else {
+    let Some(former) = Members::of(pool, old).and_then(|members| members.numbered(member.number))
+    else {
         return false;
     };
-    let versions = in_git
-        .iter()
-        .filter(|version| matches!(version.occasion, Occasion::Landed));
-    let mut names = versions.filter_map(|version| {
-        let (_, target) = version.types.iter().find(|(start, _)| *start == address)?;
-        let members = Members::of(&version.pool, *target);
-        Some(members.and_then(|members| Some(members.numbered(member.number)?.name)))
-    });
+    let mut names = landed_names(in_git, pool, old, member.number);
 
     // The versions come newest first, so this ends at the last one in which the number was free.
     let mut own_names: HashSet<&str> = names.by_ref().map_while(|name| name).collect();
@@ -258,4 +251,37 @@ fn was_freed(in_git: &[Earlier], pool: &Pool, old: Target, member: Member<'_>) -
     let mut before = names.flatten();
     !own_names.contains(former.name)
         && before.find(|name| *name == former.name || own_names.contains(name)) == Some(former.name)
+}
+
+/// Whether the commits that were found `in_git` end before the `former` member of the `old` type, whose number has another
+/// name now. The missing ones could then show that the number was free.
+pub(super) fn ends_before(
+    in_git: &[Earlier],
+    pool: &Pool,
+    old: Target,
+    former: Member<'_>,
+) -> bool {
+    let mut names = landed_names(in_git, pool, old, former.number).peekable();
+    names.peek().is_some() && names.all(|name| name != Some(former.name))
+}
+
+/// Returns the name that a `number` of the `old` type had in each commit between the two versions, newest first.
+fn landed_names<'e>(
+    in_git: &'e [Earlier],
+    pool: &Pool,
+    old: Target,
+    number: i32,
+) -> impl Iterator<Item = Option<&'e str>> {
+    let address = TypeAddress::of(pool, old);
+    let versions = in_git
+        .iter()
+        .filter(|version| matches!(version.occasion, Occasion::Landed));
+    versions.filter_map(move |version| {
+        let (_, target) = version
+            .types
+            .iter()
+            .find(|(start, _)| Some(start) == address.as_ref())?;
+        let members = Members::of(&version.pool, *target);
+        Some(members.and_then(|members| Some(members.numbered(number)?.name)))
+    })
 }

@@ -4,7 +4,7 @@
 //! This rule is shared by all languages. See `model/rules/NAME_REUSED.md`.
 
 use super::prelude::*;
-use crate::lang::protobuf::compare::diff::{BranchPrecedent, UsedMembers};
+use crate::lang::protobuf::compare::diff::{BranchPrecedent, MemberHistory, UsedMembers};
 pub use crate::model::rules::name_reused::RULE;
 
 /// The reason an added member's name is unavailable.
@@ -26,8 +26,9 @@ pub(super) fn check(
 ) {
     for types in &diff.types {
         for (edit, member) in diff.added_members(types) {
-            let conflict = find_conflict(&types.members, member, used_members).or_else(|| {
-                conflict_with_key(&types.members.old, member, used_members)
+            let history = used_members.of(&member);
+            let conflict = find_conflict(&types.members, member, history).or_else(|| {
+                conflict_with_key(&types.members.old, member, history)
                     .filter(|_| is_json(types.ids.old))
             });
             if let Some(conflict) = conflict {
@@ -52,23 +53,24 @@ pub(super) fn check(
 fn find_conflict(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    used_members: &UsedMembers,
+    history: &MemberHistory,
 ) -> Option<NameConflict> {
     // If the name exists in the old version, the reading rules report the renumbering.
     if members.old.named(member.name).is_some() {
         return None;
     }
-    conflict_with_past(members, member, used_members)
-        .or_else(|| conflict_with_branch(members, member, used_members))
+    conflict_with_past(members, member, history)
+        .or_else(|| conflict_with_branch(members, member, history))
 }
 
 /// Checks whether an added member's name was previously reserved or used with a different number.
 fn conflict_with_past(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    used_members: &UsedMembers,
+    history: &MemberHistory,
 ) -> Option<NameConflict> {
-    let reason = match used_members.of_name(&member) {
+    let past = history.past().of_name.as_ref();
+    let reason = match past {
         Some(past) if past.member.number == member.number => return None,
         Some(past) => format!("had number {} {}", past.member.number, past.when),
         None if members.old.reserved.has_name(member.name) => "was reserved".to_owned(),
@@ -77,8 +79,7 @@ fn conflict_with_past(
 
     let statement = members.new.reserving(&[], &[member.name]).concat();
     let help = format!("use a new name and add `{statement}`");
-    let is_harmful =
-        used_members.of_name(&member).is_some() || !members.old.reserved.has_number(member.number);
+    let is_harmful = past.is_some() || !members.old.reserved.has_number(member.number);
     Some(NameConflict {
         reason,
         help,
@@ -90,9 +91,10 @@ fn conflict_with_past(
 fn conflict_with_key(
     old: &Members<'_>,
     member: Member<'_>,
-    used_members: &UsedMembers,
+    history: &MemberHistory,
 ) -> Option<NameConflict> {
-    let past = used_members.of_key(&member)?;
+    let on_branch = history.before_tips.of_key.as_ref();
+    let past = history.past().of_key.as_ref().or(on_branch)?;
     // If the key exists in the old version, the rules about JSON compare the two fields.
     if past.member.number == member.number || old.with_key_of(member).is_some() {
         return None;
@@ -104,17 +106,17 @@ fn conflict_with_key(
     })
 }
 
-/// Checks whether another branch reserves an added member's name or uses it with a different
+/// Checks whether another branch reserves an added member's name, or has used it with a different
 /// number.
 fn conflict_with_branch(
     members: &OldNew<Members<'_>>,
     member: Member<'_>,
-    used_members: &UsedMembers,
+    history: &MemberHistory,
 ) -> Option<NameConflict> {
     // A removed member can be restored even though other branches still reserve its name.
     let was_reserved = members.old.reserved.has_name(member.name);
 
-    for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
+    for BranchPrecedent { branch, precedent } in &history.at_tips {
         if let Some(other) = &precedent.with_name
             && other.number != member.number
         {
@@ -133,7 +135,13 @@ fn conflict_with_branch(
             });
         }
     }
-    None
+
+    let past = history.before_tips.of_name.as_ref()?;
+    (past.member.number != member.number).then(|| NameConflict {
+        reason: format!("had number {} {}", past.member.number, past.when),
+        help: "use a new name".to_owned(),
+        is_harmful: true,
+    })
 }
 
 fn describe(context: &Context<'_, '_>, number: i32, conflict: &NameConflict) -> Description {

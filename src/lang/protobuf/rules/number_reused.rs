@@ -5,7 +5,9 @@
 use super::prelude::*;
 use crate::compiler::schema::Reserved;
 use crate::lang::InheritedReuse;
-use crate::lang::protobuf::compare::diff::{BranchPrecedent, FormerMember, UsedMembers};
+use crate::lang::protobuf::compare::diff::{
+    BranchPrecedent, FormerMember, MemberHistory, TypeDiff, UsedMembers,
+};
 use crate::lang::protobuf::rules::violation::Reuse;
 use crate::model::rules::not_compared;
 pub use crate::model::rules::number_reused::RULE;
@@ -60,7 +62,12 @@ fn check_recreated(
 ) {
     let nothing_reserved = Reserved::default();
     for member in members.iter() {
-        let past = used_members.of_number(&member);
+        let history = used_members.of(&member);
+        let past = history
+            .past()
+            .of_number
+            .as_ref()
+            .or(history.before_tips.of_number.as_ref());
         if past.is_some_and(|past| member.is_unset_like(&past.member.name)) {
             continue;
         }
@@ -117,13 +124,17 @@ pub(super) fn check_former_owners(diff: &Diff<'_>, violations: &mut Collector<'_
     }
 }
 
-/// Reports each type that has a new number, although its past is `missing`.
-pub fn with_hidden_past(diff: &Diff<'_>, missing: &Incomplete) -> Vec<ProtobufViolation> {
+/// Reports each type with an added member whose past `is_hidden`, because commits are `missing`.
+pub fn with_hidden_past(
+    diff: &Diff<'_>,
+    missing: &Incomplete,
+    is_hidden: impl Fn(&TypeDiff<'_>, Member<'_>) -> bool,
+) -> Vec<ProtobufViolation> {
     let mut violations = Vec::new();
     for types in &diff.types {
         let mut changes = Vec::new();
         for (edit, member) in diff.added_members(types) {
-            if types.members.old.numbered(member.number).is_none() {
+            if is_hidden(types, member) {
                 changes.push(
                     Change::added(Property::Number, member.number)
                         .inside(edit.node.element(diff.pools)),
@@ -214,15 +225,19 @@ impl AddedMember<'_, '_> {
             return None;
         }
         let named_again = used_members
-            .of_number(&self.member)
+            .of(&self.member)
+            .past()
+            .of_number
+            .as_ref()
             .and_then(|past| self.siblings.named(&past.member.name));
         let added = match named_again {
             Some(member) if member.number == number => Self { member, ..self },
             _ => self,
         };
+        let history = used_members.of(&added.member);
         added
-            .conflict_with_past(new_pool, used_members)
-            .or_else(|| added.conflict_with_branch(new_pool, used_members))
+            .conflict_with_past(new_pool, history)
+            .or_else(|| added.conflict_with_branch(new_pool, history))
     }
 
     /// Returns a closure that describes a conflict. The closure outlives `used_members`, so it copies
@@ -234,15 +249,20 @@ impl AddedMember<'_, '_> {
     ) -> impl Fn(&mut Context<'_, '_>) -> Description + use<> {
         let number = self.member.number;
         let highest = used_members.highest_number(self.siblings);
-        let needs = if self.has_known_name(used_members) {
+        let history = used_members.of(&self.member);
+        let needs = if self.has_known_name(history) {
             "a new name and a new number"
         } else {
             "a new number"
         };
-        let past = used_members.of_number(&self.member);
-        let former_name = past.map(|past| past.member.name.clone());
+        let former_name = history
+            .past()
+            .of_number
+            .as_ref()
+            .map(|past| past.member.name.clone());
         let was_reserved = self.old_reserved.has_number(number)
-            || used_members.reservation(&self.member).is_some();
+            || history.past().reservation.is_some()
+            || history.before_tips.reservation.is_some();
 
         move |context| {
             let example = context.example_number_above(highest);
@@ -271,13 +291,13 @@ impl AddedMember<'_, '_> {
 
     /// Whether another version uses or reserves the member's name. If so, changing only the number
     /// would result in a reused name.
-    fn has_known_name(self, used_members: &UsedMembers) -> bool {
-        let mut on_branches = used_members.on_branches(&self.member).iter();
-        let is_on_branch = on_branches.any(|on_branch| {
+    fn has_known_name(self, history: &MemberHistory) -> bool {
+        let is_on_branch = history.at_tips.iter().any(|on_branch| {
             on_branch.precedent.with_name.is_some() || on_branch.precedent.reserves_name
         });
         is_on_branch
-            || used_members.of_name(&self.member).is_some()
+            || history.past().of_name.is_some()
+            || history.before_tips.of_name.is_some()
             || self.old_reserved.has_name(self.member.name)
     }
 
@@ -285,10 +305,10 @@ impl AddedMember<'_, '_> {
     fn conflict_with_past(
         self,
         new_pool: &Pool,
-        used_members: &UsedMembers,
+        history: &MemberHistory,
     ) -> Option<NumberConflict> {
         let Self { member, .. } = self;
-        let past = used_members.of_number(&member);
+        let past = history.past().of_number.as_ref();
         // If the name was reserved too, the member is probably back from a past that no version shows.
         let (reason, is_harmful) = if let Some(past) = past {
             let other = name_if_different(&past.member, member, new_pool)?;
@@ -297,7 +317,7 @@ impl AddedMember<'_, '_> {
             let has_name = self.old_reserved.has_name(member.name);
             ("was reserved".to_owned(), !has_name)
         } else {
-            let when = used_members.reservation(&member)?;
+            let when = history.past().reservation.as_ref()?;
             (format!("was reserved {when}"), true)
         };
 
@@ -318,18 +338,18 @@ impl AddedMember<'_, '_> {
     fn conflict_with_branch(
         self,
         new_pool: &Pool,
-        used_members: &UsedMembers,
+        history: &MemberHistory,
     ) -> Option<NumberConflict> {
         let Self { member, .. } = self;
         let conflict = |reason| NumberConflict {
             reason,
             further_help: String::new(),
-            is_harmful: !used_members.was_on_both_branches(&member),
+            is_harmful: !history.was_on_both_branches(),
         };
 
         // A removed member can be restored even though other branches still reserve its number.
         let was_reserved = self.old_reserved.has_number(member.number);
-        for BranchPrecedent { branch, precedent } in used_members.on_branches(&member) {
+        for BranchPrecedent { branch, precedent } in &history.at_tips {
             if let Some(former) = &precedent.with_number
                 && let Some(other) = name_if_different(former, member, new_pool)
             {
@@ -340,9 +360,13 @@ impl AddedMember<'_, '_> {
             }
         }
 
-        let (former, branch) = used_members.last_on_branch(&member)?;
-        let other = name_if_different(former, member, new_pool)?;
-        Some(conflict(format!("was {other} on {branch}")))
+        if let Some(past) = &history.before_tips.of_number {
+            let other = name_if_different(&past.member, member, new_pool)?;
+            return Some(conflict(format!("was {other} {}", past.when)));
+        }
+        let is_restored = was_reserved || history.past().of_number.as_ref().is_some();
+        let when = history.before_tips.reservation.as_ref()?;
+        (!is_restored).then(|| conflict(format!("was reserved {when}")))
     }
 }
 

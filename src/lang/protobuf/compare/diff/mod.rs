@@ -25,7 +25,9 @@ pub use build::changed_types;
 pub use edit::{Edit, LocatedChange, NodePair};
 pub use fields::field_changes;
 pub use types::oneof_membership;
-pub use used_members::{BranchPrecedent, Earlier, FormerMember, Occasion, UsedMembers};
+pub use used_members::{
+    BranchPrecedent, Earlier, FormerMember, MemberHistory, Occasion, UsedMembers,
+};
 pub use values::{default_texts, enum_default_texts, enum_type, type_texts};
 
 use super::matching::{Matching, Member, Members};

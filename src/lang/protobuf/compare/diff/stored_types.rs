@@ -10,6 +10,7 @@ use foldhash::HashSet;
 
 use super::Diff;
 use crate::compiler::schema::{ElementId, MessageId, Pool, Target};
+use crate::wording::simple_name;
 
 impl Diff<'_> {
     /// Returns the added messages and enums that no method or older message uses, unless the old version has their
@@ -36,10 +37,13 @@ impl Diff<'_> {
         pool.types().filter(is_stored).collect()
     }
 
-    /// Returns the types of an `earlier` version that a method used, or a message that the old version still has.
+    /// Returns the types of an `earlier` version that a method used, or a message that the old version still has. Its package
+    /// may have been renamed since.
     pub(super) fn types_used_in_earlier(&self, earlier: &Pool) -> HashSet<Target> {
-        let old_names: HashSet<&str> = self.pools.old.type_names().collect();
-        used_types(earlier, |id| old_names.contains(&*earlier[id].name))
+        let old_names: HashSet<&str> = self.pools.old.type_names().map(simple_name).collect();
+        used_types(earlier, |id| {
+            old_names.contains(simple_name(&earlier[id].name))
+        })
     }
 }
 

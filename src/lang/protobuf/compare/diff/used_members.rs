@@ -39,6 +39,8 @@ pub enum Occasion {
     BeforeTip(Arc<str>),
     /// After the old version, on the way to the new one.
     BeforeNew,
+    /// After the old version, on one of the branches that share commits with the new one, which the number tells apart.
+    Related(usize),
     /// Like [`Self::BeforeNew`], but before the start of the branch.
     Landed,
 }
@@ -117,7 +119,7 @@ pub struct Precedent {
     pub reserves_name: bool,
 }
 
-/// A member from a version older than the baseline.
+/// A member from a version that is past.
 #[derive(Debug)]
 pub struct PastMember {
     pub member: FormerMember,
@@ -136,29 +138,46 @@ pub struct BranchPrecedent {
     pub precedent: Precedent,
 }
 
-/// Previous and concurrent uses of each added member's number and name.
+/// The latest uses of an added member's number and name in one stretch of history.
 #[derive(Debug, Default)]
-pub struct UsedMembers {
-    by_number: HashMap<ElementId, PastMember>,
-    by_name: HashMap<ElementId, PastMember>,
-    by_key: HashMap<ElementId, PastMember>,
-    /// When each added member's number was last reserved. See [`Occasion::Past`].
-    reservations: HashMap<ElementId, Arc<str>>,
-    on_branches: HashMap<ElementId, Vec<BranchPrecedent>>,
-    /// The last member that another branch had at each added member's number, with the name of that branch.
-    last_on_branches: HashMap<ElementId, (FormerMember, Arc<str>)>,
-    /// The added types that an earlier version had, and that may have been stored by themselves.
-    pub recreated: IndexSet<Target>,
-    /// The names and types that each added member's number has had since the old version, on other branches and on this one.
-    recent_names: HashMap<ElementId, RecentNames>,
-    /// For each new type, the highest number used or reserved in any other version.
-    highest_numbers: HashMap<ElementId, i32>,
+pub struct PastUses {
+    pub of_number: Option<PastMember>,
+    pub of_name: Option<PastMember>,
+    /// The field with the same JSON key.
+    pub of_key: Option<PastMember>,
+    /// When the number was last reserved for what may be another member. See [`Occasion::Past`].
+    pub reservation: Option<Arc<str>>,
 }
 
+/// Previous and concurrent uses of one added member's number and name.
+#[derive(Debug, Default)]
+pub struct MemberHistory {
+    before_baseline: PastUses,
+    /// The uses on the way from the baseline to the tips of other branches.
+    pub before_tips: PastUses,
+    pub at_tips: Vec<BranchPrecedent>,
+    /// The uses in the sources before they first reserved the number, which a saved baseline does not show.
+    before_reservation: Option<PastUses>,
+    recent_names: RecentNames,
+}
+
+/// The names and types that a number has had since the old version.
 #[derive(Debug, Default)]
 struct RecentNames {
     on_other_branches: HashSet<String>,
     on_this_branch: HashSet<String>,
+    on_related_branches: HashMap<usize, HashSet<String>>,
+}
+
+/// Previous and concurrent uses of each added member's number and name.
+#[derive(Debug, Default)]
+pub struct UsedMembers {
+    histories: HashMap<ElementId, MemberHistory>,
+    no_history: MemberHistory,
+    /// The added types that an earlier version had, and that may have been stored by themselves.
+    pub recreated: IndexSet<Target>,
+    /// For each new type, the highest number used or reserved in any other version.
+    highest_numbers: HashMap<ElementId, i32>,
 }
 
 impl UsedMembers {
@@ -240,44 +259,101 @@ impl UsedMembers {
 
         for added_member in added {
             let precedent = Precedent::find(diff, added_member, former, &version.pool);
-            let held_by = precedent.with_number.as_ref();
-            let held_by = held_by.map(|former| declaration(&former.simple_type, &former.name));
-            let recent = self.recent_names.entry(added_member.id).or_default();
-            let simple_type = added_member.simple_type(diff.pools.new);
-            recent
-                .on_this_branch
-                .insert(declaration(&simple_type, added_member.name));
-            match &version.occasion {
-                Occasion::Past(when) => {
-                    self.add_past(added_member, diff.pools.new, precedent, when);
-                }
-                Occasion::Branch(branch) => {
-                    recent.on_other_branches.extend(held_by);
-                    let branch = Arc::clone(branch);
-                    let known = self.on_branches.entry(added_member.id).or_default();
-                    known.push(BranchPrecedent { branch, precedent });
-                }
-                Occasion::BeforeTip(branch) => {
-                    recent.on_other_branches.extend(held_by);
-                    if let Some(member) = precedent.with_number {
-                        let last = self.last_on_branches.entry(added_member.id);
-                        last.or_insert_with(|| (member, Arc::clone(branch)));
-                    }
-                }
-                Occasion::BeforeNew => recent.on_this_branch.extend(held_by),
-                Occasion::Landed => {}
-            }
+            let history = self.histories.entry(added_member.id).or_default();
+            history.add(added_member, diff.pools.new, precedent, &version.occasion);
         }
     }
 
-    /// Records members from a past version, unless a more recent use is already known.
-    fn add_past(
+    pub fn of(&self, member: &Member<'_>) -> &MemberHistory {
+        self.histories.get(&member.id).unwrap_or(&self.no_history)
+    }
+
+    /// Returns the highest number used or reserved in any other version of a `new` type, or 0.
+    pub fn highest_number(&self, new: &Members<'_>) -> i32 {
+        let highest = self.highest_numbers.get(&new.owner);
+        highest.copied().unwrap_or_default()
+    }
+}
+
+impl MemberHistory {
+    /// Records the next older version of an `occasion`.
+    fn add(
         &mut self,
         added: Member<'_>,
         new_pool: &Pool,
         precedent: Precedent,
-        when: &Arc<str>,
+        occasion: &Occasion,
     ) {
+        let held_by = precedent.with_number.as_ref();
+        let held_by = held_by.map(|former| declaration(&former.simple_type, &former.name));
+        let recent = &mut self.recent_names;
+        let own_name = declaration(&added.simple_type(new_pool), added.name);
+        recent.on_this_branch.insert(own_name);
+
+        match occasion {
+            Occasion::Past(when) => self.before_baseline.add(added, new_pool, precedent, when),
+            Occasion::Branch(branch) => {
+                recent.on_other_branches.extend(held_by);
+                let branch = Arc::clone(branch);
+                self.at_tips.push(BranchPrecedent { branch, precedent });
+            }
+            Occasion::BeforeTip(branch) => {
+                recent.on_other_branches.extend(held_by);
+                let when = format!("on {branch}").into();
+                self.before_tips.add(added, new_pool, precedent, &when);
+            }
+            Occasion::BeforeNew => recent.on_this_branch.extend(held_by),
+            // If the member has another number there, it gave way to the one at this number, and was not renamed.
+            Occasion::Related(index) => {
+                if precedent
+                    .with_name
+                    .is_none_or(|namesake| namesake.number == added.number)
+                {
+                    let names = recent.on_related_branches.entry(*index).or_default();
+                    names.extend(held_by);
+                }
+            }
+            Occasion::Landed if precedent.reserves_number => {
+                self.before_reservation = Some(PastUses::default());
+            }
+            Occasion::Landed => {
+                if let Some(uses) = &mut self.before_reservation {
+                    uses.add(added, new_pool, precedent, &"before it was reserved".into());
+                }
+            }
+        }
+    }
+
+    /// Returns the uses before the baseline. The sources stand in for a baseline whose own past lacks the number.
+    pub fn past(&self) -> &PastUses {
+        match &self.before_reservation {
+            Some(uses) if uses.of_number.is_some() && self.before_baseline.of_number.is_none() => {
+                uses
+            }
+            _ => &self.before_baseline,
+        }
+    }
+
+    /// Whether another branch has, or had, the member at its number, under any name that this branch or a related one has
+    /// given it. It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
+    pub fn was_on_both_branches(&self) -> bool {
+        let RecentNames {
+            on_other_branches,
+            on_this_branch,
+            on_related_branches,
+        } = &self.recent_names;
+        let related = on_related_branches
+            .values()
+            .filter(|names| !names.is_disjoint(on_this_branch));
+        related
+            .chain([on_this_branch])
+            .any(|names| !names.is_disjoint(on_other_branches))
+    }
+}
+
+impl PastUses {
+    /// Records members from a past version, unless a more recent use is already known.
+    fn add(&mut self, added: Member<'_>, new_pool: &Pool, precedent: Precedent, when: &Arc<str>) {
         let past = |member| PastMember {
             member,
             when: Arc::clone(when),
@@ -286,70 +362,22 @@ impl UsedMembers {
         };
         if let Some(member) = precedent.with_number {
             let is_same = member.may_be(added, new_pool);
-            let latest = self
-                .by_number
-                .entry(added.id)
-                .or_insert_with(|| past(member));
+            let latest = self.of_number.get_or_insert_with(|| past(member));
             latest.is_restored |= is_same && !latest.has_reached_start;
-        } else if let Some(latest) = self.by_number.get_mut(&added.id) {
+        } else if let Some(latest) = &mut self.of_number {
             latest.has_reached_start = true;
         }
         if let Some(member) = precedent.with_name {
-            self.by_name.entry(added.id).or_insert_with(|| past(member));
+            self.of_name.get_or_insert_with(|| past(member));
         }
         if let Some(member) = precedent.with_key {
-            self.by_key.entry(added.id).or_insert_with(|| past(member));
+            self.of_key.get_or_insert_with(|| past(member));
         }
         // A reservation with the member's name was for this member. And teams reserve ranges for future use, and drop
         // them all at once.
         if precedent.reserves_number && !precedent.reserves_name && !precedent.reserves_neighbor {
-            let reservation = self.reservations.entry(added.id);
-            reservation.or_insert_with(|| Arc::clone(when));
+            self.reservation.get_or_insert_with(|| Arc::clone(when));
         }
-    }
-
-    /// Whether another branch has, or had, `member` at its number, under any name that this branch has given it.
-    /// It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
-    pub fn was_on_both_branches(&self, member: &Member<'_>) -> bool {
-        self.recent_names
-            .get(&member.id)
-            .is_some_and(|names| !names.on_other_branches.is_disjoint(&names.on_this_branch))
-    }
-
-    /// Returns the most recent past member with the same number as `member`.
-    pub fn of_number(&self, member: &Member<'_>) -> Option<&PastMember> {
-        self.by_number.get(&member.id)
-    }
-
-    /// Returns the most recent past member with the same name as `member`.
-    pub fn of_name(&self, member: &Member<'_>) -> Option<&PastMember> {
-        self.by_name.get(&member.id)
-    }
-
-    /// Returns how other branches use the number and name of `member`.
-    pub fn on_branches(&self, member: &Member<'_>) -> &[BranchPrecedent] {
-        self.on_branches.get(&member.id).map_or(&[], Vec::as_slice)
-    }
-
-    /// Returns the most recent past field with the same JSON key as `member`.
-    pub fn of_key(&self, member: &Member<'_>) -> Option<&PastMember> {
-        self.by_key.get(&member.id)
-    }
-
-    /// Returns when the number of `member` was last reserved for what may be another member.
-    pub fn reservation(&self, member: &Member<'_>) -> Option<&Arc<str>> {
-        self.reservations.get(&member.id)
-    }
-
-    /// Returns the last member that another branch has had at the number of `member`, and the name of that branch.
-    pub fn last_on_branch(&self, member: &Member<'_>) -> Option<&(FormerMember, Arc<str>)> {
-        self.last_on_branches.get(&member.id)
-    }
-
-    /// Returns the highest number used or reserved in any other version of a `new` type, or 0.
-    pub fn highest_number(&self, new: &Members<'_>) -> i32 {
-        let highest = self.highest_numbers.get(&new.owner);
-        highest.copied().unwrap_or_default()
     }
 }
 

@@ -9,32 +9,38 @@
 //! | `texts` | parses the files that an [`Archive`] reads from other commits |
 //! | `moves` | finds types that were moved or renamed between commits |
 //! | `past` | traces types back from the baseline |
-//! | `sets` | does that for a descriptor set |
+//! | `deleted` | finds the files that once declared an added type |
+//! | `sets` | traces types back through a committed descriptor set |
 //! | `tips` | finds types on the branches that the change will be merged with |
 //! | `fork` | distinguishes the branch's removals from another branch's additions |
 
 mod texts;
 mod moves;
 mod past;
+mod deleted;
 mod sets;
 mod tips;
 mod fork;
 
+use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
+use deleted::SearchedPackage;
 use foldhash::{HashMap, HashSet};
 pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
 use texts::TrackedType;
 pub use texts::link_texts;
 
-use crate::compiler::schema::{Pool, Target};
-use crate::lang::engine::EngineOptions;
+use crate::compiler::schema::{ElementId, Pool, Target};
+use crate::lang::copies::is_archived;
+use crate::lang::engine::{EngineOptions, Mode};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::TypeDiff;
 use crate::lang::protobuf::compare::matching::Members;
 use crate::lang::protobuf::{Diff, Earlier, FileSet, Occasion};
-use crate::model::{Incomplete, OldNew, Origin, Result};
+use crate::model::{Incomplete, OldNew, Origin, Result, is_test_or_third_party};
 use crate::vfs::{Archive, BranchTip, CommitRange, Presence};
 
 /// The result of searching git history for other versions of the changed types.
@@ -46,40 +52,33 @@ pub struct SearchResult {
     pub missing_branch: Option<Incomplete>,
     /// Set if the clone lacks some of the types' past, or a limit was reached.
     pub missing_past: Option<Incomplete>,
+    /// Like `missing_past`, for the commits between the baseline and the start of the branch.
+    pub missing_landed: Option<Incomplete>,
 }
 
 /// Searches other commits for the types with added members, whose numbers may have been used before, and for those
 /// with a retyped field, where the help suggests an unused number. Also searches for added types that existed before.
+///
+/// An audit has the earlier versions itself, and only lacks the commits between them.
 pub fn search_history(
     options: &EngineOptions,
     indices: OldNew<usize>,
     files: OldNew<&FileSet>,
     diff: &Diff<'_>,
 ) -> Result<SearchResult> {
-    let with_added_members = diff.old_types_with_added_members();
-    let retyped = diff.old_types_with_retyped_fields();
-    let types = with_added_members.iter().chain(&retyped).unique();
-    let types = addresses(diff.pools.old, types);
-    let added = addresses(diff.pools.new, &diff.added_stored_types());
     let search = Search {
         options,
         indices,
         files,
         diff,
     };
-
-    let mut result = search.changed_types(&types)?;
-    result.earlier.extend(search.added_types(&added)?);
-    if has_renamed_member(diff) {
-        let landed = search.landed_commits()?;
-        result.earlier.extend(landed.earlier);
-        result.missing_past = result.missing_past.or(landed.missing_past);
+    let mut result = SearchResult::default();
+    if options.mode == Mode::Check {
+        result = search.changed_types()?;
+        result.earlier.extend(search.added_types()?);
     }
-
-    // Missing history can only affect findings if members were added.
-    if with_added_members.is_empty() {
-        result.missing_branch = None;
-        result.missing_past = None;
+    if needs_landed_commits(diff) {
+        search.add_landed_commits(&mut result)?;
     }
     Ok(result)
 }
@@ -92,8 +91,12 @@ struct Search<'s, 'd> {
 }
 
 impl Search<'_, '_> {
-    /// Finds `types` before the baseline, and on other branches. The baseline must be a commit, or be saved in git.
-    fn changed_types(&self, types: &[TypeAddress]) -> Result<SearchResult> {
+    /// Finds the changed types before the baseline, and on other branches. The baseline must be a commit, or be saved in git.
+    fn changed_types(&self) -> Result<SearchResult> {
+        let with_added_members = self.diff.old_types_with_added_members();
+        let retyped = self.diff.old_types_with_retyped_fields();
+        let types = with_added_members.iter().chain(&retyped).unique();
+        let types = &addresses(self.diff.pools.old, types);
         let mut result = SearchResult::default();
         let Some(mut archive) = self.archive_for(types)? else {
             return Ok(result);
@@ -108,46 +111,125 @@ impl Search<'_, '_> {
                 let on_branch = search_branch(&mut archive, tip, &tracked)?;
                 result.earlier.extend(on_branch);
             }
-            // Earlier names on this branch can show that both branches have the same member.
             if has_taken_number(&result.earlier, self.diff) {
-                let (checked, base) = (archive.checked_commit()?, Arc::clone(&archive.base));
-                let commits = CommitRange::between(&base, &checked);
-                let versions = self.new_types_in(&mut archive, commits, &Occasion::BeforeNew)?;
-                result.earlier.extend(versions);
+                result.earlier.extend(self.own_names(&mut archive)?);
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
             result.earlier.extend(before);
             result.missing_branch = branches.incomplete;
         } else if let Some(path) = self.path_of_set(&archive) {
-            result.earlier = sets::search(&mut archive, &path, old, types, Presence::Present)?;
+            result.earlier =
+                sets::before_baseline(&mut archive, &path, old, types, Presence::Present)?;
         }
         result.missing_past = archive.into_incomplete();
+
+        // Missing history can only affect findings if members were added.
+        if with_added_members.is_empty() {
+            result.missing_branch = None;
+            result.missing_past = None;
+        }
         Ok(result)
     }
 
-    /// Finds the `added` types before the baseline. Few have a past, so it does not matter if the clone hides that.
-    fn added_types(&self, added: &[TypeAddress]) -> Result<Vec<Earlier>> {
-        let Some(mut archive) = self.archive_for(added)? else {
+    /// Finds the new types in the commits of this branch, and of those that share commits with it. Their names can show
+    /// that the target branch has the same member: a branch below this one may have renamed it before it was squashed.
+    fn own_names(&self, archive: &mut Archive) -> Result<Vec<Earlier>> {
+        let (checked, base) = (archive.checked_commit()?, Arc::clone(&archive.base));
+        let commits = CommitRange::between(&base, &checked);
+        let mut earlier = self.new_types_in(archive, commits, &Occasion::BeforeNew)?;
+        for (index, tip) in archive.related_branches()?.iter().enumerate() {
+            let commits = CommitRange::between(&base, tip);
+            earlier.extend(self.new_types_in(archive, commits, &Occasion::Related(index))?);
+        }
+        Ok(earlier)
+    }
+
+    /// Finds the added types where they were deleted: before the baseline, or on another branch since. Few have a past,
+    /// so it does not matter if the clone hides that.
+    fn added_types(&self) -> Result<Vec<Earlier>> {
+        let added = self.diff.added_stored_types();
+        let addresses = addresses(self.diff.pools.new, &added);
+        let Some(mut archive) = self.archive_for(&addresses)? else {
             return Ok(Vec::new());
         };
-        let OldNew { old, new } = self.files;
         if let Some(path) = self.path_of_set(&archive) {
-            return sets::search(&mut archive, &path, old, added, Presence::Absent);
+            let old = self.files.old;
+            return sets::before_baseline(&mut archive, &path, old, &addresses, Presence::Absent);
         }
-        let added = track(added, |file| match origin_of(old, file) {
-            Some(origin) => archive.path_of(origin),
-            None => archive.path_of_added(origin_of(new, file)?),
+
+        let (base, tips) = (Arc::clone(&archive.base), archive.other_branches()?.tips);
+        let on_branches = tips.iter().map(|tip| {
+            let occasion = Occasion::BeforeTip(tip.name.as_str().into());
+            (CommitRange::between(&base, &tip.id), Some(occasion))
         });
-        past::before_deletion(&mut archive, &added)
+        let packages = self.packages_of(&added, &archive);
+        let mut earlier = Vec::new();
+        for (commits, occasion) in on_branches.chain([(CommitRange::up_to(&base), None)]) {
+            let found = deleted::former_places(&archive, commits, packages.clone())?;
+            earlier.extend(past::before_deletion(
+                &mut archive,
+                commits,
+                &found,
+                occasion,
+            )?);
+        }
+        Ok(earlier)
+    }
+
+    /// Groups the `added` types by package, and finds the files and names that each package has in the baseline.
+    fn packages_of(&self, added: &[Target], archive: &Archive) -> Vec<SearchedPackage> {
+        let Self { diff, files, .. } = self;
+        let mut packages: BTreeMap<&str, SearchedPackage> = BTreeMap::new();
+        for &target in added {
+            if let Some(id) = ElementId::from_target(target)
+                && let Some(address) = TypeAddress::of(diff.pools.new, target)
+            {
+                let name = &*diff.pools.new[diff.pools.new.file(id)].package;
+                let path = self.path_in_baseline(&address.file, archive);
+                packages
+                    .entry(name)
+                    .or_default()
+                    .add_type(name, address, path);
+            }
+        }
+
+        let successors: HashMap<_, _> = diff
+            .matching
+            .files
+            .iter()
+            .map(|ids| (ids.old, ids.new))
+            .collect();
+        for &id in files.old.own_files() {
+            let file = &files.old.pool()[id];
+            let now = successors
+                .get(&id)
+                .map_or(file, |&new| &diff.pools.new[new]);
+            // Files without a package have nothing in common, and neither has a fixture with production code.
+            let is_related = !now.package.is_empty() && !files.old.is_auxiliary(id);
+            if is_related && let Some(package) = packages.get_mut(&*now.package) {
+                package.add_file(&file.package, self.path_in_baseline(&file.name, archive));
+            }
+        }
+        packages.into_values().collect()
+    }
+
+    /// Returns the path that a `file` has in the baseline, or would have if that is a commit.
+    fn path_in_baseline(&self, file: &str, archive: &Archive) -> Option<String> {
+        if let Some(origin) = origin_of(self.files.old, file) {
+            return archive.path_of(origin);
+        }
+        archive.baseline_commit()?;
+        archive.path_of_checked(origin_of(self.files.new, file)?)
     }
 
     /// Finds the new types in the commits from the baseline to the start of the branch. The branch's own commits do not
     /// count, because a squash or a merge would hide them.
-    fn landed_commits(&self) -> Result<SearchResult> {
+    fn add_landed_commits(&self, result: &mut SearchResult) -> Result<()> {
         let Some(mut archive) = self.options.archive_of_sources(self.indices)? else {
-            return Ok(SearchResult::default());
+            return Ok(());
         };
-        let start = match self.options.branch_start(self.indices.new)? {
+        let known_start = self.options.branch_start(self.indices, &archive)?;
+        let start = match known_start.clone() {
             Some(start) => start,
             None => archive.checked_commit()?,
         };
@@ -159,38 +241,65 @@ impl Search<'_, '_> {
         let is_same_path = archive.path_of(old) == archive.path_of_checked(new);
         let base = archive.baseline_commit().filter(|_| is_same_path);
         if base.as_ref() == Some(&start) {
-            return Ok(SearchResult::default());
+            return Ok(());
         }
         let commits = CommitRange {
             last: &start,
             excluded: base.as_deref(),
         };
-        Ok(SearchResult {
-            earlier: self.new_types_in(&mut archive, commits, &Occasion::Landed)?,
-            missing_branch: None,
-            missing_past: archive.into_incomplete(),
-        })
+        result
+            .earlier
+            .extend(self.new_types_in(&mut archive, commits, &Occasion::Landed)?);
+
+        // A shallow clone can hide where a branch left `origin/main`. The commits that it lacks are then the branch's own.
+        let is_against_target = known_start.is_none()
+            && matches!(old, Origin::Commit { revision, .. } if archive.repository().is_branch(revision)?);
+        if !is_against_target {
+            result.missing_landed = archive.into_incomplete();
+        }
+        Ok(())
     }
 
-    /// Follows the types with added members back through `commits`, from where the new version has them.
+    /// Follows the types with added members back through `commits`, from where the new version has them. For a descriptor
+    /// set, that is in its sources, or else in the set itself.
     fn new_types_in(
         &self,
         archive: &mut Archive,
         commits: CommitRange<'_>,
         occasion: &Occasion,
     ) -> Result<Vec<Earlier>> {
-        let Self { diff, files, .. } = self;
+        let new = self.files.new;
+        if new.has_sources() {
+            let types = self.track_new(|file| archive.path_of_checked(origin_of(new, file)?));
+            return past::within(archive, commits, &types, occasion);
+        }
+
+        let listing = archive.repository().snapshot(commits.last)?.all_files()?;
+        let types = self.track_new(|file| source_of(file, listing.paths()));
+        match archive.path_of_checked(&self.options.versions[self.indices.new].origin) {
+            Some(path) if types.is_empty() => {
+                let types = self.track_new(|_| Some(path.clone()));
+                sets::within(archive, commits, (new, &path), &types, occasion)
+            }
+            _ => past::within(archive, commits, &types, occasion),
+        }
+    }
+
+    /// Returns a starting point for each type with added members whose new file has a path in the repository.
+    fn track_new(&self, path_of: impl Fn(&str) -> Option<String>) -> Vec<TrackedType> {
+        let pools = self.diff.pools;
         let locate = |types: &TypeDiff<'_>| {
-            let address = TypeAddress::of(diff.pools.new, types.ids.new)?;
-            let path = archive.path_of_checked(origin_of(files.new, &address.file)?)?;
+            let address = TypeAddress::of(pools.new, types.ids.new)?;
+            let path = path_of(&address.file)?;
             Some(TrackedType {
-                start: TypeAddress::of(diff.pools.old, types.ids.old)?,
+                start: TypeAddress::of(pools.old, types.ids.old)?,
                 ..TrackedType::new(address, &path)
             })
         };
-        let types = diff.types_with_added_members().filter_map(locate);
-        let types = types.collect_vec();
-        past::within(archive, commits, &types, occasion)
+        self.diff
+            .types_with_added_members()
+            .filter_map(locate)
+            .collect()
     }
 
     fn archive_for(&self, types: &[TypeAddress]) -> Result<Option<Archive>> {
@@ -231,12 +340,27 @@ fn search_branch(
     Ok(earlier)
 }
 
-/// Whether a number has another name now, so that it may have been freed and reused.
-fn has_renamed_member(diff: &Diff<'_>) -> bool {
+/// Whether the baseline has the number of an added member. If it has another name there, it may have been freed and reused
+/// since. If it is reserved, only the sources may know for which member.
+fn needs_landed_commits(diff: &Diff<'_>) -> bool {
     diff.types.iter().any(|types| {
         let mut added = diff.added_members(types);
-        added.any(|(_, member)| types.members.old.numbered(member.number).is_some())
+        added.any(|(_, member)| is_taken(&types.members.old, member.number))
     })
+}
+
+fn is_taken(members: &Members<'_>, number: i32) -> bool {
+    members.numbered(number).is_some() || members.reserved.has_number(number)
+}
+
+/// Returns the one of `paths` that the file `name` of a descriptor set was probably built from. `proto/a.proto` is more
+/// likely than a copy in `archive/a.proto` or `history/v1/a.proto`.
+fn source_of<'p>(name: &str, paths: impl Iterator<Item = &'p str>) -> Option<String> {
+    let is_copy = |path: &str| is_archived(path.as_ref()) || is_test_or_third_party(path, "");
+    let sources = paths.filter(|path| Path::new(path).ends_with(name));
+    sources
+        .min_by_key(|path| (is_copy(path), path.len()))
+        .map(str::to_owned)
 }
 
 /// Whether one of the `versions` uses or reserves the number of an added member.
@@ -250,12 +374,7 @@ fn has_taken_number(versions: &[Earlier], diff: &Diff<'_>) -> bool {
         let types = version.types.iter();
         types.filter_map(|(_, target)| Members::of(&version.pool, *target))
     });
-    types.any(|members| {
-        let is_taken = |&number: &i32| {
-            members.numbered(number).is_some() || members.reserved.has_number(number)
-        };
-        numbers.iter().any(is_taken)
-    })
+    types.any(|members| numbers.iter().any(|&number| is_taken(&members, number)))
 }
 
 /// Gives each of the `types` the place that it has in the `found` files of another commit, if it is among them.

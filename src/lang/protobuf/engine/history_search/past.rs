@@ -34,21 +34,28 @@ pub(super) fn before_baseline(
     Ok(past.earlier)
 }
 
-/// Like [`before_baseline`], for `added` types, which the baseline lacks.
+/// Returns the versions of `added` types before each of `commits`, the last of which lacks them. Without an `occasion`,
+/// those are before the baseline.
 pub(super) fn before_deletion(
     archive: &mut Archive,
+    commits: CommitRange<'_>,
     added: &[TrackedType],
+    occasion: Option<Occasion>,
 ) -> Result<Vec<Earlier>> {
-    let base = Arc::clone(&archive.base);
-    let mut past = Past::default();
+    let mut past = Past {
+        occasion,
+        ..Past::default()
+    };
     let followed = added
         .iter()
         .map(|tracked| follow(tracked).with_presence(Presence::Absent));
-    archive.walk(CommitRange::up_to(&base), &mut past, followed)?;
+    archive.walk(commits, &mut past, followed)?;
 
-    let renamed = renamed_namesakes(archive, added, &past.last_seen)?;
+    let surviving = surviving_namesakes(archive, added, &past.last_seen)?;
     for version in &mut past.earlier {
-        version.types.retain(|(start, _)| !renamed.contains(start));
+        version
+            .types
+            .retain(|(start, _)| !surviving.contains(start));
     }
     Ok(past.earlier)
 }
@@ -81,9 +88,9 @@ fn follow(tracked: &TrackedType) -> Followed<TrackedType> {
     Followed::new(tracked.clone(), &tracked.place.file)
 }
 
-/// Returns the `added` types whose name belonged to a type that was renamed, and not deleted. If `Address` became
+/// Returns the `added` types whose name belonged to a type that lives on, and was not deleted. If `Address` became
 /// `PostalAddress`, its data went with it, and a new `Address` never reads that data.
-fn renamed_namesakes(
+fn surviving_namesakes(
     archive: &mut Archive,
     added: &[TrackedType],
     last_seen: &HashMap<TypeAddress, String>,
@@ -93,7 +100,7 @@ fn renamed_namesakes(
         .filter_map(|tracked| Some((last_seen.get(&tracked.start)?, tracked)))
         .into_group_map();
 
-    let mut renamed = HashSet::default();
+    let mut surviving = HashSet::default();
     for (commit, namesakes) in by_commit {
         let Some(parent) = archive.first_parent(commit)? else {
             continue;
@@ -101,19 +108,17 @@ fn renamed_namesakes(
         let commits = OldNew::from([&*parent, commit]);
         let moved = moves::find(archive, commits, SearchedCommit::New, &namesakes)?;
         for tracked in namesakes {
-            let successor = moved.counterparts.get(&tracked.place);
-            let name = successor.and_then(|&target| moved.pool.target_name(target));
-            if name.is_some_and(|name| name != &*tracked.place.name) {
-                renamed.insert(tracked.start.clone());
+            if moved.counterparts.contains_key(&tracked.place) {
+                surviving.insert(tracked.start.clone());
             }
         }
     }
-    Ok(renamed)
+    Ok(surviving)
 }
 
 /// The names and digests of the top-level declarations that may contain the followed types, and of all
 /// `extend` blocks in the same file. Also the names of the declarations that use those types.
-type TypeDigests = Vec<(FullName, u64)>;
+pub(super) type TypeDigests = Vec<(FullName, u64)>;
 
 #[derive(Default)]
 struct Past {
@@ -243,7 +248,7 @@ impl Past {
     }
 }
 
-fn type_digests(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
+pub(super) fn type_digests(text: &[u8], simple_names: &HashSet<&str>) -> TypeDigests {
     let file = scan_file(text);
     let mut digests = TypeDigests::new();
     for scanned in &file.types {

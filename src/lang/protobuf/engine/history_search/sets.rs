@@ -4,33 +4,56 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
+use super::texts::TrackedType;
 use crate::compiler::schema::Target;
 use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::load::files::RenamedPackages;
 use crate::lang::protobuf::load::files::descriptor_set;
 use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, PackageHistory};
 use crate::model::{OldNew, Origin, Result};
 use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Trace};
 
 /// Returns the versions of some types in the earlier contents of the file of `baseline` at `path`, newest first.
-pub(super) fn search(
+pub(super) fn before_baseline(
     archive: &mut Archive,
     path: &str,
     baseline: &FileSet,
     types: &[TypeAddress],
     in_baseline: Presence,
 ) -> Result<Vec<Earlier>> {
-    let followed = types.iter().map(|start| {
-        let (start, name) = (start.clone(), Arc::clone(&start.name));
-        Followed::new(SetType { start, name }, path).with_presence(in_baseline)
-    });
-    let mut past = PastSets {
-        baseline,
-        later: None,
-        earlier: Vec::new(),
-    };
+    let followed = types
+        .iter()
+        .map(|start| follow(start, &start.name, path).with_presence(in_baseline));
+    let mut past = PastSets::new(baseline, None);
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut past, followed)?;
     Ok(past.earlier)
+}
+
+/// Like [`super::past::within`], for the `types` of a `set` that is committed at `path`.
+pub(super) fn within(
+    archive: &mut Archive,
+    commits: CommitRange<'_>,
+    (set, path): (&FileSet, &str),
+    types: &[TrackedType],
+    occasion: &Occasion,
+) -> Result<Vec<Earlier>> {
+    let Some(text) = archive.read_at(commits.last, path)? else {
+        return Ok(Vec::new());
+    };
+    let followed = types
+        .iter()
+        .map(|tracked| follow(&tracked.start, &tracked.place.name, path));
+    let mut followed: Vec<_> = followed.collect();
+    let mut past = PastSets::new(set, Some(occasion.clone()));
+    past.search_version(text, &mut followed, commits.last);
+    archive.walk(commits, &mut past, followed)?;
+    Ok(past.earlier)
+}
+
+fn follow(start: &TypeAddress, name: &Arc<str>, path: &str) -> Followed<SetType> {
+    let (start, name) = (start.clone(), Arc::clone(name));
+    Followed::new(SetType { start, name }, path)
 }
 
 struct SetType {
@@ -41,10 +64,24 @@ struct SetType {
 }
 
 struct PastSets<'a> {
-    baseline: &'a FileSet,
+    /// The compared set, from which the walk starts.
+    start: &'a FileSet,
     /// The set that was visited last, if any.
     later: Option<FileSet>,
+    /// The occasion of all versions, unless they are before the baseline.
+    occasion: Option<Occasion>,
     earlier: Vec<Earlier>,
+}
+
+impl<'a> PastSets<'a> {
+    fn new(start: &'a FileSet, occasion: Option<Occasion>) -> Self {
+        Self {
+            start,
+            later: None,
+            occasion,
+            earlier: Vec::new(),
+        }
+    }
 }
 
 impl Trace for PastSets<'_> {
@@ -59,8 +96,15 @@ impl Trace for PastSets<'_> {
         let Ok(set) = descriptor_set::read(text.bytes, &Origin::Path(text.path.to_string())) else {
             return;
         };
-        let later = self.later.as_ref().unwrap_or(self.baseline);
+        let later = self.later.as_ref().unwrap_or(self.start);
         let pool = set.pool();
+        let packages = RenamedPackages::between([&**pool, later.pool()].into());
+        for absent in followed
+            .iter_mut()
+            .filter(|followed| !followed.is_present())
+        {
+            absent.declaration.name = packages.former_name(&absent.declaration.name);
+        }
         // A type that was removed and came back is only found by its name, and a renamed one only by its match.
         let mut by_name: HashMap<&str, Target> = pool
             .types()
@@ -96,12 +140,16 @@ impl Trace for PastSets<'_> {
                 types.push((followed.declaration.start.clone(), target));
             } else {
                 followed.presence = Presence::Absent;
+                types.push((followed.declaration.start.clone(), Target::Scalar));
             }
         }
         self.earlier.push(Earlier {
             pool: Arc::clone(pool),
             types,
-            occasion: Occasion::until(commit),
+            occasion: self
+                .occasion
+                .clone()
+                .unwrap_or_else(|| Occasion::until(commit)),
         });
         self.later = Some(set);
     }

@@ -11,6 +11,6 @@ pub mod descriptor_set;
 mod packages;
 
 pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
-pub use packages::{Package, PackageHistory};
+pub use packages::{Package, PackageHistory, RenamedPackages};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;

@@ -4,10 +4,11 @@
 use std::hash::Hash;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::file_set::FileSet;
-use crate::compiler::schema::File;
+use crate::compiler::schema::{File, Pool};
+use crate::model::{OldNew, file_name};
 
 /// A package among production files, or among the others. A fixture does not keep a package alive.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
@@ -54,6 +55,47 @@ impl PackageHistory {
     /// Like [`Self::existed_together`], but for file names.
     pub fn files_existed_together(&self, one: &str, other: &str) -> bool {
         self.files.overlap(&one.into(), &other.into())
+    }
+}
+
+/// The packages that one version renamed, by their new names. This tells what a type that neither version has would have
+/// been called.
+pub struct RenamedPackages(HashMap<Arc<str>, Arc<str>>);
+
+impl RenamedPackages {
+    /// Takes a new package for a renamed one if it has a file of the same name as a package that is gone.
+    pub fn between(pools: OldNew<&Pool>) -> Self {
+        let packages = pools
+            .map(|pool| -> HashSet<_> { pool.files.iter().map(|file| &file.package).collect() });
+        let gone: HashMap<_, _> = pools
+            .old
+            .files
+            .iter()
+            .filter(|file| !packages.new.contains(&file.package))
+            .map(|file| (file_name(&file.name), &file.package))
+            .collect();
+
+        let mut renamed = HashMap::default();
+        for file in &pools.new.files {
+            if !packages.old.contains(&file.package)
+                && let Some(&former) = gone.get(file_name(&file.name))
+            {
+                renamed.insert(Arc::clone(&file.package), Arc::clone(former));
+            }
+        }
+        Self(renamed)
+    }
+
+    /// Returns the full `name` of a type in the old version.
+    pub fn former_name(&self, name: &str) -> Arc<str> {
+        for (dot, _) in name.rmatch_indices('.') {
+            if let Some(former) = self.0.get(&name[..dot]) {
+                return format!("{former}{}", &name[dot..])
+                    .trim_start_matches('.')
+                    .into();
+            }
+        }
+        name.into()
     }
 }
 
