@@ -172,10 +172,13 @@ struct ShadowSearch<'p> {
     pools: OldNew<&'p Pool>,
     /// The old routes, by the gateway that serves their method in the new version.
     old_routes: HashMap<Gateway, Vec<ServedRoute>>,
-    /// The first new route with each [example request](example_request), and its method.
-    new_routes: HashMap<(Gateway, String), (ElementId, Rc<Route>)>,
+    /// The first new route with each [example request](example_request).
+    new_routes: HashMap<(Gateway, String), NewRoute>,
     allowance: WorkAllowance,
 }
+
+/// A method, and a route that it has gained.
+type NewRoute = (ElementId, Rc<Route>);
 
 /// A route of the old version.
 struct ServedRoute {

@@ -161,12 +161,12 @@ pub struct MemberHistory {
     recent_names: RecentNames,
 }
 
-/// The names and types that a number has had since the old version.
+/// The names and types that a number has had on each branch since the old version.
 #[derive(Debug, Default)]
 struct RecentNames {
-    on_other_branches: HashSet<String>,
-    on_this_branch: HashSet<String>,
-    on_related_branches: HashMap<usize, HashSet<String>>,
+    other_branches: HashSet<String>,
+    this_branch: HashSet<String>,
+    related_branches: HashMap<usize, HashSet<String>>,
 }
 
 /// Previous and concurrent uses of each added member's number and name.
@@ -288,28 +288,28 @@ impl MemberHistory {
         let held_by = held_by.map(|former| declaration(&former.simple_type, &former.name));
         let recent = &mut self.recent_names;
         let own_name = declaration(&added.simple_type(new_pool), added.name);
-        recent.on_this_branch.insert(own_name);
+        recent.this_branch.insert(own_name);
 
         match occasion {
             Occasion::Past(when) => self.before_baseline.add(added, new_pool, precedent, when),
             Occasion::Branch(branch) => {
-                recent.on_other_branches.extend(held_by);
+                recent.other_branches.extend(held_by);
                 let branch = Arc::clone(branch);
                 self.at_tips.push(BranchPrecedent { branch, precedent });
             }
             Occasion::BeforeTip(branch) => {
-                recent.on_other_branches.extend(held_by);
+                recent.other_branches.extend(held_by);
                 let when = format!("on {branch}").into();
                 self.before_tips.add(added, new_pool, precedent, &when);
             }
-            Occasion::BeforeNew => recent.on_this_branch.extend(held_by),
+            Occasion::BeforeNew => recent.this_branch.extend(held_by),
             // If the member has another number there, it gave way to the one at this number, and was not renamed.
             Occasion::Related(index) => {
                 if precedent
                     .with_name
                     .is_none_or(|namesake| namesake.number == added.number)
                 {
-                    let names = recent.on_related_branches.entry(*index).or_default();
+                    let names = recent.related_branches.entry(*index).or_default();
                     names.extend(held_by);
                 }
             }
@@ -338,16 +338,16 @@ impl MemberHistory {
     /// given it. It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
     pub fn was_on_both_branches(&self) -> bool {
         let RecentNames {
-            on_other_branches,
-            on_this_branch,
-            on_related_branches,
+            other_branches,
+            this_branch,
+            related_branches,
         } = &self.recent_names;
-        let related = on_related_branches
+        let related = related_branches
             .values()
-            .filter(|names| !names.is_disjoint(on_this_branch));
+            .filter(|names| !names.is_disjoint(this_branch));
         related
-            .chain([on_this_branch])
-            .any(|names| !names.is_disjoint(on_other_branches))
+            .chain([this_branch])
+            .any(|names| !names.is_disjoint(other_branches))
     }
 }
 
