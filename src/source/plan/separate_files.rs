@@ -70,36 +70,45 @@ pub(super) fn is_set_without_sources(
     path: &Path,
     change: FileChange,
 ) -> bool {
-    let OldNew { old, new } = &diff.roots;
-    let changed_sets = |wanted: FileChange| {
-        let files = diff.files.all();
-        files.filter_map(move |(file, change)| {
-            (change == wanted && is_set_name(file)).then_some(file)
-        })
-    };
-    let without_sources = |side: &TreePath| {
-        let mut names = top_files(context, &side.join(path));
-        names.retain(|name| !has_source(side, name) && !has_source(new, name));
-        names
-    };
-
     match change {
         _ if !is_set_name(path) => false,
         // A new set has no earlier version, unless it has moved.
-        FileChange::Added if changed_sets(FileChange::Deleted).next().is_none() => false,
-        FileChange::Added | FileChange::Edited => !without_sources(new).is_empty(),
-        // The schema lives on if the set has moved, or was the oldest version of a history.
-        FileChange::Deleted => {
-            let lost = without_sources(old);
-            let directory = new.join(path.with_file_name(""));
-            let beside = new.tree.list(&directory.path).unwrap_or_default();
-            let beside = beside.iter().map(|child| new.tree.at(&child.path));
-            let mut others = changed_sets(FileChange::Added)
-                .map(|file| new.join(file))
-                .chain(beside.filter(|file| is_set_name(&file.path)));
-            !lost.is_empty() && others.all(|other| top_files(context, &other).is_disjoint(&lost))
+        FileChange::Added if changed_sets(diff, FileChange::Deleted).next().is_none() => false,
+        FileChange::Added | FileChange::Edited => {
+            let top = &diff.roots.new;
+            let names = top_files(context, &top.join(path));
+            names.iter().any(|name| !has_source(top, name))
+        }
+        FileChange::Deleted => was_last_record(context, diff, path),
+    }
+}
+
+/// Whether the deleted set at `path` had a schema that is now gone. It lives on if the set has moved, or was the
+/// oldest version of a history.
+fn was_last_record(context: &LoadContext<'_>, diff: &TreeDiff, path: &Path) -> bool {
+    let OldNew { old, new } = &diff.roots;
+    let mut lost = top_files(context, &old.join(path));
+    lost.retain(|name| !has_source(old, name) && !has_source(new, name));
+    if lost.is_empty() {
+        return false;
+    }
+
+    let directory = new.join(path.with_file_name(""));
+    let mut others =
+        Vec::from_iter(changed_sets(diff, FileChange::Added).map(|file| new.join(file)));
+    for child in new.tree.list(&directory.path).unwrap_or_default() {
+        if is_set_name(&child.path) {
+            others.push(new.tree.at(child.path));
         }
     }
+    others
+        .iter()
+        .all(|other| top_files(context, other).is_disjoint(&lost))
+}
+
+fn changed_sets(diff: &TreeDiff, wanted: FileChange) -> impl Iterator<Item = &Path> {
+    let files = diff.files.all();
+    files.filter_map(move |(file, change)| (change == wanted && is_set_name(file)).then_some(file))
 }
 
 /// Returns the files of the set at `place` that no other one imports. The rest can be libraries that the build

@@ -116,12 +116,6 @@ impl Plan {
             return Ok(outside);
         };
         let claims = Claims::new(self);
-        let has_no_subject = |file: &ChangedSchema<'_>| {
-            matches!(
-                claims.status(file),
-                Some(FileStatus::Skipped(SkipReason::NoSubject))
-            )
-        };
 
         let (mut checked, mut left_out) = (Vec::new(), Vec::new());
         let mut has_changed_library = false;
@@ -130,7 +124,9 @@ impl Plan {
             |file: &Path| is_schema(file) || may_hold_avro(file) || is_set_name(file);
         for file in self.outside_subjects(may_be_schema) {
             let is_set = || is_set_without_sources(&context, diff, file.path, file.change);
-            if !has_no_subject(&file) || !(file.is_schema() || is_set()) || !diff.differs(file.path)
+            if !claims.has_no_subject(&file)
+                || !(file.is_schema() || is_set())
+                || !diff.differs(file.path)
             {
                 continue;
             }
@@ -150,38 +146,9 @@ impl Plan {
             left_out.push(file.location);
         }
         if has_changed_library {
-            let TreePath { tree, path } = &diff.roots.new;
-            let root = tree.location(path);
-            for listed in tree.files_below(path)? {
-                let file =
-                    ChangedSchema::new(diff, &root, listed.name.as_ref(), FileChange::Edited);
-                let is_candidate =
-                    is_schema(file.path) && has_no_subject(&file) && !file.is_exempt(project);
-                if is_candidate && !is_allowed(&file.origin()) {
-                    checked.push(file.location);
-                }
-            }
+            checked.extend(claims.unclaimed_schemas(diff, project, &is_allowed)?);
         }
-
-        let claimed = claims
-            .by_location
-            .keys()
-            .chain(&left_out)
-            .map(PathBuf::as_path);
-        let taken = claimed.chain(claims.skipped.keys().copied());
-        let above_taken: HashSet<_> = taken.flat_map(Path::ancestors).collect();
-        let is_free = |path: &&Path| path.starts_with(project) && !above_taken.contains(path);
-        for file in &checked {
-            let outermost = file.ancestors().take_while(is_free).last().unwrap_or(file);
-            // One Avro file cannot be checked once it is gone. Its new name is, and so are the schemas that used it.
-            let is_gone = file
-                .strip_prefix(diff.roots.new.location())
-                .is_ok_and(|path| diff.files.is_deleted(path));
-            let is_protobuf = Language::of(file) == Some(Language::Protobuf) || is_set_name(file);
-            if outermost != file || !is_gone || is_protobuf {
-                outside.checked.insert(relative_to_here(outermost));
-            }
-        }
+        outside.checked = claims.outermost_free_paths(diff, project, &checked, &left_out);
         Ok(outside)
     }
 
@@ -451,6 +418,66 @@ impl<'p> Claims<'p> {
                     .push(Claim { subject, job, only });
             }
         }
+    }
+
+    fn has_no_subject(&self, file: &ChangedSchema<'_>) -> bool {
+        matches!(
+            self.status(file),
+            Some(FileStatus::Skipped(SkipReason::NoSubject))
+        )
+    }
+
+    /// Returns the locations of all production schemas in the `project` that belong to no subject, changed or not.
+    fn unclaimed_schemas(
+        &self,
+        diff: &TreeDiff,
+        project: &Path,
+        is_allowed: impl Fn(&Origin) -> bool,
+    ) -> Result<Vec<PathBuf>> {
+        let TreePath { tree, path } = &diff.roots.new;
+        let root = tree.location(path);
+        let mut locations = Vec::new();
+        for listed in tree.files_below(path)? {
+            let file = ChangedSchema::new(diff, &root, listed.name.as_ref(), FileChange::Edited);
+            let is_candidate =
+                is_schema(file.path) && self.has_no_subject(&file) && !file.is_exempt(project);
+            if is_candidate && !is_allowed(&file.origin()) {
+                locations.push(file.location);
+            }
+        }
+        Ok(locations)
+    }
+
+    /// Widens each of the `files` to the largest directory that has nothing claimed, skipped or `left_out`.
+    fn outermost_free_paths(
+        &self,
+        diff: &TreeDiff,
+        project: &Path,
+        files: &[PathBuf],
+        left_out: &[PathBuf],
+    ) -> BTreeSet<PathBuf> {
+        let claimed = self
+            .by_location
+            .keys()
+            .chain(left_out)
+            .map(PathBuf::as_path);
+        let taken = claimed.chain(self.skipped.keys().copied());
+        let above_taken: HashSet<_> = taken.flat_map(Path::ancestors).collect();
+        let is_free = |path: &&Path| path.starts_with(project) && !above_taken.contains(path);
+
+        let mut paths = BTreeSet::new();
+        for file in files {
+            let outermost = file.ancestors().take_while(is_free).last().unwrap_or(file);
+            // One Avro file cannot be checked once it is gone. Its new name is, and so are the schemas that used it.
+            let is_gone = file
+                .strip_prefix(diff.roots.new.location())
+                .is_ok_and(|path| diff.files.is_deleted(path));
+            let is_protobuf = Language::of(file) == Some(Language::Protobuf) || is_set_name(file);
+            if outermost != file || !is_gone || is_protobuf {
+                paths.insert(relative_to_here(outermost));
+            }
+        }
+        paths
     }
 
     /// Gives each candidate its status. Drops duplicates, and edited files whose contents are equal.

@@ -72,6 +72,8 @@ fn redeclared_types(
     OldNew { old, new }: OldNew<&FileSet>,
 ) -> Vec<FileViolation> {
     let (old_pool, pool) = (&**old.pool(), &**new.pool());
+
+    // These names were unknown, and no longer are.
     let mut resolved = first_users(old_pool);
     let unknown = first_users(pool).into_iter();
     let still_unknown: HashSet<_> = unknown
@@ -83,33 +85,7 @@ fn redeclared_types(
         return Vec::new();
     }
 
-    let missing = old.imports().filter(|import| import.is_missing);
-    let missing: HashSet<_> = missing.map(|import| &import.written).collect();
-    let found = new
-        .imports()
-        .filter(|import| missing.contains(&import.written));
-    let found: Vec<_> = found
-        .filter_map(|import| Some(&pool[pool.file_named(&import.path)?]))
-        .collect();
-    let mut libraries = pool.imported_by(found.iter().copied());
-    libraries.extend(found.iter().map(|file| &*file.name));
-
-    let old_names: HashSet<_> = old_pool
-        .types()
-        .filter(|&used| !old_pool.is_unknown_type(used))
-        .filter_map(|used| old_pool.target_name(used))
-        .collect();
-    let mut added: HashMap<&str, ElementId> = HashMap::default();
-    for used in used_types(engine, indices.new, new) {
-        if let (Some(name), Some(id)) = (pool.target_name(used), ElementId::from_target(used))
-            && !pool.is_unknown_type(used)
-            && !old_names.contains(name)
-            && !libraries.contains(&*pool[pool.file(id)].name)
-        {
-            added.insert(name, id);
-        }
-    }
-
+    let mut added = added_types(engine, indices.new, OldNew { old, new });
     let mut violations = Vec::new();
     for (used, user) in resolved {
         let imports = old_pool[old_pool.file(user)].imports.iter();
@@ -149,4 +125,48 @@ fn used_types(engine: &ProtobufEngine, index: usize, files: &FileSet) -> Vec<Tar
         .map(|field| field.target)
         .chain(payloads.map(Target::Message))
         .collect()
+}
+
+/// Returns the types in use that only the new version declares, by their full names.
+fn added_types<'s>(
+    engine: &ProtobufEngine,
+    new_index: usize,
+    OldNew { old, new }: OldNew<&'s FileSet>,
+) -> HashMap<&'s str, ElementId> {
+    let (old_pool, pool) = (&**old.pool(), &**new.pool());
+    let libraries = newly_found_files(OldNew { old, new });
+    let old_names: HashSet<_> = old_pool
+        .types()
+        .filter(|&used| !old_pool.is_unknown_type(used))
+        .filter_map(|used| old_pool.target_name(used))
+        .collect();
+
+    let mut added = HashMap::default();
+    for used in used_types(engine, new_index, new) {
+        if let (Some(name), Some(id)) = (pool.target_name(used), ElementId::from_target(used))
+            && !pool.is_unknown_type(used)
+            && !old_names.contains(name)
+            && !libraries.contains(&*pool[pool.file(id)].name)
+        {
+            added.insert(name, id);
+        }
+    }
+    added
+}
+
+/// Returns the imports that only the new version finds, and the files that they import.
+fn newly_found_files(OldNew { old, new }: OldNew<&FileSet>) -> HashSet<&str> {
+    let pool = new.pool();
+    let missing = old.imports().filter(|import| import.is_missing);
+    let missing: HashSet<_> = missing.map(|import| &import.written).collect();
+    let found = new
+        .imports()
+        .filter(|import| missing.contains(&import.written));
+    let found: Vec<_> = found
+        .filter_map(|import| Some(&pool[pool.file_named(&import.path)?]))
+        .collect();
+
+    let mut libraries = pool.imported_by(found.iter().copied());
+    libraries.extend(found.iter().map(|file| &*file.name));
+    libraries
 }

@@ -1,7 +1,8 @@
 //! Finds invalid files and unresolved types.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
-
+use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -38,6 +39,7 @@ pub(super) fn validate(
     }
 
     let test_only = test_only_broken_files(new);
+    // An error that an existing version already had, even at another path, is not the change's fault.
     let mut unchanged = HashSet::default();
     for index in existing {
         let Some(old) = engine.files(index) else {
@@ -51,12 +53,7 @@ pub(super) fn validate(
             }
             continue;
         }
-        let added = new
-            .texts
-            .keys()
-            .filter(|name| !old.texts.contains_key(*name));
-        let added_by_text =
-            LazyCell::new(|| added.into_group_map_by(|name| new.text(name).map(with_lf)));
+        let added_by_text = LazyCell::new(|| added_files_by_text(OldNew { old, new }));
         let was_test_only = LazyCell::new(|| test_only_broken_files(old));
         for file in old.broken() {
             if old.has_same_text(new, &file.name) {
@@ -65,13 +62,11 @@ pub(super) fn validate(
                 && let Some(moved) = added_by_text.get(&old.text(&file.name).map(with_lf))
             {
                 // The errors of a test file start to matter when it moves into production.
-                let was_production = !was_test_only.contains(&*file.name);
-                unchanged.extend(
-                    moved
-                        .iter()
-                        .copied()
-                        .filter(|&name| was_production || test_only.contains(&**name)),
-                );
+                for &name in moved {
+                    if !was_test_only.contains(&*file.name) || test_only.contains(&**name) {
+                        unchanged.insert(name);
+                    }
+                }
             } else if !new.is_broken(&file.name) {
                 validation.invalid_files.push(InvalidFile {
                     is_test_only: was_test_only.contains(&*file.name),
@@ -216,4 +211,15 @@ fn test_only_broken_files(files: &FileSet) -> HashSet<&str> {
     }
 
     &candidates - &files.imported_by_production()
+}
+
+/// Groups the files that only `new` has by their contents, which shows where a file has moved.
+fn added_files_by_text(
+    OldNew { old, new }: OldNew<&FileSet>,
+) -> HashMap<Option<Cow<'_, [u8]>>, Vec<&Arc<str>>> {
+    let added = new
+        .texts
+        .keys()
+        .filter(|name| !old.texts.contains_key(*name));
+    added.into_group_map_by(|name| new.text(name).map(with_lf))
 }

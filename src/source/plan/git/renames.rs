@@ -51,40 +51,54 @@ pub fn former_home(
     roots: &[String],
     json: &JsonSchemas,
 ) -> Result<Option<PathBuf>> {
+    let mut gained = BTreeSet::new();
+    let mut lost = Vec::new();
+    for (file, _) in diff.files.all() {
+        if !is_schema(file) && !json.contains(&diff.roots.new.join(file)) {
+            continue;
+        }
+        let flow = TypeFlow::scan(context, diff, file, Language::of_schema(file))?;
+        lost.extend(among_roots(flow.lost, roots).map(|name| (name, file)));
+        if file.starts_with(checked) {
+            gained.extend(among_roots(flow.gained, roots));
+        }
+    }
+
+    // A root that only moved within the checked path has not come from elsewhere.
+    for (name, file) in &lost {
+        if file.starts_with(checked) {
+            gained.remove(name);
+        }
+    }
+
+    let mut homes = Vec::new();
+    for (name, file) in lost {
+        if gained.contains(&name) && !is_test_or_third_party(&with_slashes(file), "") {
+            homes.push(file);
+        }
+    }
+    if !homes.is_empty() && gained.len() < roots.len() {
+        homes.push(checked);
+    }
+    Ok(common_ancestor(&homes).map(Path::to_owned))
+}
+
+/// Keeps the full `names` that one of the `roots` means. A root can be a simple name.
+fn among_roots(
+    names: impl IntoIterator<Item = String>,
+    roots: &[String],
+) -> impl Iterator<Item = String> {
     let is_root = |name: &String| {
         roots
             .iter()
             .any(|root| root == name || root == simple_name(name))
     };
-    let (mut gained, mut lost) = (BTreeSet::new(), Vec::new());
-    for (file, _) in diff.files.all() {
-        if is_schema(file) || json.contains(&diff.roots.new.join(file)) {
-            let flow = TypeFlow::scan(context, diff, file, Language::of_schema(file))?;
-            lost.extend(
-                flow.lost
-                    .into_iter()
-                    .filter(is_root)
-                    .map(|name| (name, file)),
-            );
-            if file.starts_with(checked) {
-                gained.extend(flow.gained.into_iter().filter(is_root));
-            }
-        }
-    }
-    for (name, _) in lost.iter().filter(|(_, file)| file.starts_with(checked)) {
-        gained.remove(name);
-    }
+    names.into_iter().filter(is_root)
+}
 
-    lost.retain(|(name, file)| {
-        gained.contains(name) && !is_test_or_third_party(&with_slashes(file), "")
-    });
-    let mut homes: Vec<_> = lost.iter().map(|(_, file)| *file).collect();
-    if !homes.is_empty() && gained.len() < roots.len() {
-        homes.push(checked);
-    }
-    let mut around = homes.first().into_iter().flat_map(|home| home.ancestors());
-    let common = around.find(|path| homes.iter().all(|home| home.starts_with(path)));
-    Ok(common.map(Path::to_owned))
+fn common_ancestor<'p>(paths: &[&'p Path]) -> Option<&'p Path> {
+    let mut ancestors = paths.first()?.ancestors();
+    ancestors.find(|ancestor| paths.iter().all(|path| path.starts_with(ancestor)))
 }
 
 /// Returns a file's old path or, for a directory, the directory most of its files came from.

@@ -349,33 +349,36 @@ impl FileSet {
     }
 
     /// Returns the names of the files in this set that `other` imports, directly or not, but lacks.
-    ///
-    /// A file in a package of `other` does not count: it was deleted, and an import of it was forgotten. The
-    /// same goes for a file whose package `other` has renamed.
     fn imports_missing_from(&self, other: &Self) -> HashSet<&str> {
-        let names: HashSet<_> = other.pool.files.iter().map(|file| &file.name).collect();
-        let packages: HashSet<_> = other.production_files().map(|file| &file.package).collect();
-        let is_missing = |&id: &FileId| {
-            let file = &self.pool[id];
-            !names.contains(&file.name) && !packages.contains(&file.package)
-        };
-        let imported_now: HashSet<_> = other.imports().map(|import| &import.path).collect();
-        let is_renamed = |id: FileId| {
-            imported_now.contains(&self.pool[id].name) && self.is_renamed_in(id, other)
-        };
-        let missing = self
-            .pool
-            .file_ids()
-            .filter(is_missing)
-            .filter(|&id| !is_renamed(id));
-        let missing = missing.map(|id| &self.pool[id]).collect_vec();
-
+        let missing = self.files_missing_from(other);
         let mut imported = other.imports_outside_drafts(self);
         let direct = missing.iter().filter(|file| imported.contains(&*file.name));
         imported.extend(self.pool.imported_by(direct.copied()));
 
         let missing = missing.into_iter().map(|file| &*file.name);
         missing.filter(|name| imported.contains(name)).collect()
+    }
+
+    /// Returns the files for which `other` has neither the name nor the package.
+    ///
+    /// A file in a package of `other` does not count: it was deleted, and an import of it was forgotten. The
+    /// same goes for a file whose package `other` has renamed.
+    fn files_missing_from(&self, other: &Self) -> Vec<&File> {
+        let names: HashSet<_> = other.pool.files.iter().map(|file| &file.name).collect();
+        let packages: HashSet<_> = other.production_files().map(|file| &file.package).collect();
+        let imported: HashSet<_> = other.imports().map(|import| &import.path).collect();
+
+        let mut missing = Vec::new();
+        for id in self.pool.file_ids() {
+            let file = &self.pool[id];
+            if names.contains(&file.name) || packages.contains(&file.package) {
+                continue;
+            }
+            if !(imported.contains(&file.name) && self.is_renamed_in(id, other)) {
+                missing.push(file);
+            }
+        }
+        missing
     }
 
     /// Returns the imported paths, except those of drafts: the excluded files that `set` lacks. Nobody
