@@ -70,10 +70,10 @@ def wide(messages=5000, fields=10):
     return Pair(old, new, [], tuple(map(str, folders)))
 
 
-def images():
+def images(form="binpb"):
     """The same as images from buf."""
     pair = wide()
-    old, new = (folder + ".binpb" for folder in pair.peers)
+    old, new = (f"{folder}.{form}" for folder in pair.peers)
     for folder, image in zip(pair.peers, (old, new)):
         command = [measure.native_buf(), "build", folder, "-o", image]
         subprocess.run(command, check=True, env=measure.environment())

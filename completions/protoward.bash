@@ -873,7 +873,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__init)
-            opts="-n -h --print --help"
+            opts="-n -h --print --standalone --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0

@@ -177,6 +177,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         &'protoward;init'= {
             cand -n 'Print the file instead of writing it'
             cand --print 'Print the file instead of writing it'
+            cand --standalone 'Translate the buf files once, so that the settings work without them'
             cand -h 'Print help (see more with ''--help'')'
             cand --help 'Print help (see more with ''--help'')'
         }

@@ -111,7 +111,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'C
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
-descriptor-set\t'An encoded `FileDescriptorSet`'
+descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
@@ -222,7 +222,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d '
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
-descriptor-set\t'An encoded `FileDescriptorSet`'
+descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
@@ -278,7 +278,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Ch
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
-descriptor-set\t'An encoded `FileDescriptorSet`'
+descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
@@ -425,7 +425,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'C
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
-descriptor-set\t'An encoded `FileDescriptorSet`'
+descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
@@ -451,7 +451,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -s h -l help 
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l root -d 'Show only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
-descriptor-set\t'An encoded `FileDescriptorSet`'
+descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a protocol or IDL'"
@@ -469,6 +469,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s q -l qui
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s v -l verbose -d 'List all changes, and the inputs that were read'
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand init" -s n -l print -d 'Print the file instead of writing it'
+complete -c protoward -n "__fish_protoward_using_subcommand init" -l standalone -d 'Translate the buf files once, so that the settings work without them'
 complete -c protoward -n "__fish_protoward_using_subcommand init" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand explain" -l color -d 'When to use colors' -r -f -a "auto\t''
 always\t''

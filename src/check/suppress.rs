@@ -18,7 +18,8 @@ use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::settings_changed;
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
-    ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, Status, SuppressionKey,
+    ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, SourcePath, Status,
+    SuppressionKey, with_slashes,
 };
 use crate::source::{Source, is_named_like_version};
 use crate::vfs::buf::is_enforced_by_buf;
@@ -138,6 +139,14 @@ impl<'a> Suppressor<'a> {
     }
 
     fn is_enforced(&self, result: &ComparisonResult, file: &SourceFile) -> bool {
+        if self
+            .subject
+            .inputs
+            .share
+            .is_enforced(&file.path, &file.namespace)
+        {
+            return true;
+        }
         let indices = OldNew {
             old: result.existing.unwrap_or(result.proposed),
             new: result.proposed,
@@ -422,9 +431,16 @@ impl<'a> Suppressor<'a> {
         suppression_key: &SuppressionKey,
     ) -> Vec<Origin> {
         let mut files = suppression_key.files.clone();
-        // A declaration in a descriptor has no source file, but its location includes a file name.
-        if files.is_empty() {
-            files.extend(group.location().map(|location| location.file));
+        // A declaration in a descriptor set has no source file, but the set has a name for it.
+        let main = group.main();
+        let in_set = main
+            .violation
+            .node
+            .new_file()
+            .filter(|_| self.new_file(main).is_none());
+        let has_sources = |file: &Origin| !self.sources_of(file).is_empty();
+        if files.is_empty() || in_set.as_ref().is_some_and(has_sources) {
+            files.extend(in_set.or_else(|| Some(group.location()?.file)));
         }
         files.extend(
             group
@@ -444,6 +460,9 @@ impl<'a> Suppressor<'a> {
         if old.commit.is_some() || !(old.has_source_files() || new.has_source_files()) {
             return Some(file);
         }
+        if !old.has_source_files() {
+            return (!self.sources_of(&file).is_empty()).then_some(file);
+        }
 
         old.schemas()?
             .directory
@@ -461,16 +480,42 @@ impl<'a> Suppressor<'a> {
         let mut common: Option<HashSet<usize>> = None;
         for file in files {
             if !self.entries_by_file.contains_key(&file) {
-                let paths = self.paths_of(&file);
-                let entries = paths
-                    .iter()
-                    .flat_map(|path| self.allowed_paths.entries_matching(path));
-                self.entries_by_file.insert(file.clone(), entries.collect());
+                let entries = self.entries_for(&file);
+                self.entries_by_file.insert(file.clone(), entries);
             }
             let entries = &self.entries_by_file[&file];
             common = Some(common.map_or_else(|| entries.clone(), |common| &common & entries));
         }
         common.unwrap_or_default()
+    }
+
+    /// Returns the indices of the allow entries that match a path of `file`, or all of its sources.
+    fn entries_for(&self, file: &Origin) -> HashSet<usize> {
+        let matching = |path: &str| self.allowed_paths.entries_matching(path).collect();
+        let sources = self.sources_of(file).iter();
+        let by_source = sources.map(|source| matching(&with_slashes(&source.in_project)));
+        let common = by_source.reduce(|one: HashSet<usize>, other| &one & &other);
+
+        let mut entries = common.unwrap_or_default();
+        for path in self.paths_of(file) {
+            entries.extend(matching(&path));
+        }
+        entries
+    }
+
+    /// Returns the sources that a file of a set or of a saved copy stands for.
+    fn sources_of(&self, file: &Origin) -> &'a [SourcePath] {
+        let path = Path::new(file.path());
+        let versions = self.history.versions.iter().rev();
+        let directories = versions.filter(|loaded| loaded.has_source_files());
+        let names = directories.flat_map(|loaded| path.strip_prefix(loaded.version.origin.path()));
+        let share = &self.subject.inputs.share;
+        let mut found = names
+            .chain([path])
+            .map(|name| share.sources_of(&with_slashes(name)));
+        found
+            .find(|sources| !sources.is_empty())
+            .unwrap_or_default()
     }
 
     /// Returns the paths that settings can use for `file`: relative to the settings directory (or
@@ -561,10 +606,12 @@ fn deleted_files(group: &ViolationGroup<'_>) -> Option<Vec<Origin>> {
     if group.change_class() != Some(ChangeClass::FileDeleted) {
         return None;
     }
-    let locations = group
-        .errors_and_warnings()
-        .filter_map(|leveled| leveled.violation.node.old_location());
-    Some(locations.map(|location| location.file).collect())
+    let violations = group.errors_and_warnings();
+    Some(
+        violations
+            .filter_map(|leveled| leveled.violation.node.old_file())
+            .collect(),
+    )
 }
 
 /// Whether `patterns` select an element. Wildcards must also match its old name, or renaming a

@@ -411,6 +411,14 @@ pub fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
     }
 
     let proposed = &context.version(context.last()).origin;
+    // The other subjects of a shared input still have a result.
+    if !context.subject.inputs.share.foreign.is_empty() {
+        let name = context.subject.name.as_deref();
+        let files = name.map_or("outside the subjects".to_owned(), |name| {
+            format!("of `{name}`")
+        });
+        return Some(Diagnostic::note(format!("all files {files} are excluded")));
+    }
     Some(match context.options.mode {
         Mode::Check => Diagnostic::note(format!(
             "all files are excluded, so nothing in `{proposed}` is checked"

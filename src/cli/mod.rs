@@ -74,11 +74,21 @@ fn run_command(mut command: Command) -> anyhow::Result<Verdict> {
         Command::Diff(args) => diff::run(&args),
         Command::Audit(args) => audit::run(&args),
         Command::Inspect(args) => inspect::run(&args),
-        Command::Init { print: true } => {
-            print(&init::preview()?, Syntax::Toml)?;
+        Command::Init {
+            print: only_prints,
+            standalone,
+        } => {
+            let form = if standalone {
+                init::Form::Standalone
+            } else {
+                init::Form::Extending
+            };
+            if !only_prints {
+                return succeed_with(&init::run(form)?);
+            }
+            print(&init::preview(form)?, Syntax::Toml)?;
             Ok(Verdict::Compatible)
         }
-        Command::Init { print: false } => succeed_with(&init::run()?),
         Command::Explain { rule, color } => {
             let style = Stream::Stdout.style(color, Verbosity::Normal);
             succeed_with(&explain::run(&rule.join(" "), style)?)

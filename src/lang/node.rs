@@ -75,6 +75,11 @@ pub trait Node: Any + Send + Sync {
     /// Returns the position in the proposed version.
     fn new_location(&self) -> Option<Location>;
 
+    /// Like [`Self::old_file`], for the proposed version.
+    fn new_file(&self) -> Option<Origin> {
+        Some(self.new_location()?.file)
+    }
+
     /// Returns the files that declare the element, followed by the files that use it. The list may
     /// stop at the first production file, and is empty if the users are unknown.
     fn affected_files(&self) -> Vec<SourceFile>;

@@ -1,7 +1,7 @@
 //! Patterns for `--exclude` and for the paths in `[[allow]]`.
 
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use foldhash::HashMap;
 use globset::{Glob, GlobBuilder, GlobSet};
@@ -10,6 +10,7 @@ use regex_lite::Regex;
 
 use super::error::InvalidValue;
 use super::origin::with_slashes;
+use super::share::{Share, SourcePath};
 use crate::wording;
 
 /// The `--exclude` pattern that matches alpha, beta and test packages.
@@ -80,6 +81,7 @@ pub struct Exclusions {
     /// The files of saved releases that would stand in for changed sources, relative to the repository. The
     /// user did not exclude them, so reports do not count them.
     saved_copies: HashMap<String, SavedCopy>,
+    share: Arc<Share>,
 }
 
 /// What a branch does to a file of a saved release or an export. Either way, no type lives on in that file.
@@ -93,7 +95,7 @@ pub enum SavedCopy {
 
 impl Exclusions {
     /// Compiles the patterns. Fails if a path is not a valid glob.
-    pub fn new(patterns: &[String]) -> Result<Self, InvalidValue> {
+    pub fn new(patterns: &[String], share: Arc<Share>) -> Result<Self, InvalidValue> {
         let mut paths = Vec::new();
         let mut namespaces = Vec::new();
         for pattern in patterns {
@@ -108,6 +110,7 @@ impl Exclusions {
         Ok(Self {
             paths,
             namespaces,
+            share,
             ..Self::default()
         })
     }
@@ -205,10 +208,31 @@ impl Exclusions {
             .any(|index| !self.ignored.contains(&index))
     }
 
-    /// Whether a pattern matches an entry of the checked directory: either its `name` in there, or its path
-    /// in the repository. That path can be slow to find, so `from_top` is only called if it matters.
+    /// Whether an entry of the checked directory is [foreign](Share::foreign), or a pattern matches it: by its `name`
+    /// in there, by its path in the repository, or by the paths of its sources. The path in the repository can be
+    /// slow to find, so `from_top` is only called if it matters.
     pub fn excludes_entry(&self, name: &str, from_top: impl FnOnce() -> PathBuf) -> bool {
-        self.has_paths() && (self.excludes_relative_path(name) || self.excludes_path(&from_top()))
+        let matches = || {
+            self.excludes_relative_path(name)
+                || self.excludes_sources_of(name)
+                || self.excludes_path(&from_top())
+        };
+        self.is_foreign(name) || (self.has_paths() && matches())
+    }
+
+    pub fn is_foreign(&self, name: &str) -> bool {
+        self.share.foreign.contains(name)
+    }
+
+    /// All sources must match, or excluding a backup would exclude the files that it has copies of. A directory that
+    /// the user names although it is excluded must not be emptied through its sources.
+    fn excludes_sources_of(&self, name: &str) -> bool {
+        let is_excluded = |SourcePath { path, checked, .. }: &SourcePath| {
+            let inside = path.strip_prefix(checked).unwrap_or(path);
+            !self.patterns_for_entry(checked, inside).is_empty()
+        };
+        let sources = self.share.sources_of(name);
+        !self.includes_named_directory() && !sources.is_empty() && sources.iter().all(is_excluded)
     }
 
     /// Whether `file` is an unchanged saved copy, or matches a pattern either as it is or relative to the
@@ -221,6 +245,12 @@ impl Exclusions {
             }
     }
 
+    /// Whether `file` is checked, or is another subject's, whose types the checked files may use.
+    pub fn may_affect_check(&self, file: &Path, checked: &Path) -> bool {
+        let name = file.strip_prefix(checked).unwrap_or(file);
+        !self.excludes_file(file, checked) || self.is_foreign(&with_slashes(name))
+    }
+
     pub fn excludes_namespace(&self, namespace: &str) -> bool {
         self.namespaces
             .iter()
@@ -231,10 +261,12 @@ impl Exclusions {
     }
 }
 
-/// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
+/// Whether buf calls a package unstable: it has several components, and the last is a version such as `v1alpha1`,
+/// `v2p1beta` or `v1test`, whose numbers start at 1.
 pub fn is_unstable(package: &str) -> bool {
-    static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
-        LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
+    static VERSION: LazyLock<Result<Regex, regex_lite::Error>> = LazyLock::new(|| {
+        Regex::new(r"\.v0*[1-9]\d*((p0*[1-9]\d*)?(alpha|beta)(0*[1-9]\d*)?|test\w*)$")
+    });
 
     VERSION.as_ref().is_ok_and(|regex| regex.is_match(package))
 }

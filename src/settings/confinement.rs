@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use itertools::chain;
 
-use super::file::parse;
+use super::file::{parse, parse_in};
 use super::layer::Settings;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::shell::CommandLine;
@@ -146,7 +146,7 @@ fn merged_settings(file: &SettingsFile, inputs: &Inputs) -> Result<Vec<Settings>
     let mut merged = Vec::new();
     for commit in merged_commits(&tracked, inputs)? {
         match commit.read(&tracked.path, MaxSize::default()) {
-            Ok(bytes) => merged.extend(parse(&bytes, &file.path, inputs)),
+            Ok(bytes) => merged.extend(parse_in(Some(&commit), &bytes, &file.path, inputs)),
             Err(error) if error.kind == ErrorKind::Git => return Err(error),
             Err(_) => {}
         }

@@ -8,11 +8,13 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
+use super::buf::Extended;
 use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{
     BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin, PathPatterns,
 };
 use crate::source::{Inputs, NameResolver, Source};
+use crate::vfs::Snapshot;
 
 pub const FILE_NAME: &str = "protoward.toml";
 
@@ -34,6 +36,16 @@ const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"regist
 ///
 /// Returns the first error, with its location.
 pub fn parse(bytes: &[u8], path: &Path, inputs: &Inputs) -> Result<Settings, InputError> {
+    parse_in(None, bytes, path, inputs)
+}
+
+/// Like [`parse`], but reads the files in `extends` from `commit`, if there is one.
+pub fn parse_in(
+    commit: Option<&Snapshot>,
+    bytes: &[u8],
+    path: &Path,
+    inputs: &Inputs,
+) -> Result<Settings, InputError> {
     let file = SettingsText {
         origin: path.into(),
         bytes: bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes),
@@ -41,6 +53,12 @@ pub fn parse(bytes: &[u8], path: &Path, inputs: &Inputs) -> Result<Settings, Inp
     };
 
     let mut top = file.deserialize()?;
+    top.against = NameResolver::new(inputs, &[])
+        .relative_to(file.directory)
+        .resolve_all(&top.against)?;
+    if !top.extends.is_empty() {
+        Extended::new(&top, path, inputs)?.merge_into(&mut top, commit)?;
+    }
     file.resolve_revisions(&mut top, inputs)?;
     file.check_top(&top)?;
     file.check_subjects(&top)?;
@@ -114,6 +132,11 @@ impl SettingsText<'_> {
             if !subject.subject.is_empty() {
                 return Err(self.error(span, "a subject cannot contain subjects"));
             }
+            if !subject.extends.is_empty() {
+                return Err(
+                    self.error(span, "`extends` belongs at the top level, before any table")
+                );
+            }
             if subject.auto_update == Some(false) && !registers(subject, top) {
                 return Err(self.error(span, NEEDS_REGISTER));
             }
@@ -152,11 +175,8 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Resolves the revisions in `against` that have no prefix.
+    /// Resolves the revisions in each subject's `against` that have no prefix.
     fn resolve_revisions(&self, top: &mut Settings, inputs: &Inputs) -> Result<(), InputError> {
-        top.against = NameResolver::new(inputs, &[])
-            .relative_to(self.directory)
-            .resolve_all(&top.against)?;
         for table in &mut top.subject {
             let subject = table.get_mut();
             if subject.against.is_empty() {

@@ -2,20 +2,19 @@
 //!
 //! The command line, a `[[subject]]` and the file's top level are three layers of [`Settings`], in
 //! order of precedence. `layer` defines the keys, `file` parses them, `precedence` merges the
-//! layers for one subject, and `selection` picks the subjects for a run. `notes` explains a
-//! surprising selection. `buf` generates a settings file from a buf configuration.
+//! layers for one subject, and `selection` picks the subjects for a run. `shares` divides an input
+//! that has the files of several subjects. `buf` translates a buf configuration.
 
 mod layer;
+mod buf;
 mod file;
 mod confinement;
 mod precedence;
 mod selection;
-mod notes;
-mod buf;
+mod shares;
 
-pub use buf::{BufRule, Translation};
+pub use buf::{BufRule, Extended, Translation};
 pub use confinement::parse_confined;
 pub use file::{FILE_NAME, NEW_FILE, parse};
 pub use layer::{NonBlank, Settings};
-pub use notes::note_on_shared_baseline;
 pub use selection::{Selection, are_same_sources};

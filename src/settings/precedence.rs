@@ -215,45 +215,11 @@ impl SubjectLayers<'_> {
 }
 
 impl Settings {
-    /// Whether this `[[subject]]` has a setting that the `command_line` does not replace. Its name and inputs
-    /// do not count.
-    pub(super) fn has_settings_beyond(&self, command_line: &Self) -> bool {
-        // Without `..`, a new key does not compile until it is handled here.
-        let Self {
-            profile,
-            strategy,
-            rules,
-            exclude,
-            proto_path,
-            operation,
-            checker,
-            auto_update,
-            allow,
-            root,
-            subject: _,
-            name: _,
-            proposed: _,
-            against: _,
-        } = self;
-
-        let is_denied = |rule| command_line.rules.contains(&(rule, Level::Error));
-        exclude.is_some()
-            || !allow.is_empty()
-            || rules.iter().any(|&(rule, _)| !is_denied(rule))
-            || (profile.is_some() && command_line.profile.is_none())
-            || (strategy.is_some() && command_line.strategy.is_none())
-            || (proto_path.is_some() && command_line.proto_path.is_none())
-            || (operation.is_some() && command_line.operation.is_none())
-            || (checker.is_some() && command_line.checker.is_none())
-            || (auto_update.is_some() && command_line.auto_update.is_none())
-            || (!root.is_empty() && command_line.root.is_empty())
-    }
-
     /// Whether this `[[subject]]` is about one message or a registry, rather than a directory of sources.
+    /// Such a subject owns no files: its `root` could stop an unchanged set, and its `checker` pass a break.
     pub(super) fn describes_topic(&self) -> bool {
         !self.root.is_empty()
             || asks_broker(self)
-            || matches!(self.profile, Some(Profile::Pulsar | Profile::Confluent))
             || self.against.iter().any(|source| source.locator().is_some())
     }
 }

@@ -14,7 +14,7 @@ use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
 use crate::lang::is_schema;
-use crate::source::{Source, is_saved_history, may_be_set, place_of};
+use crate::source::{Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
 
@@ -43,7 +43,7 @@ struct CheckArguments<'a> {
 enum Selected {
     /// The entire subject.
     Whole,
-    /// Only the given path within the subject, or a descriptor set that was built from such a path.
+    /// Only the given path within the subject.
     Part,
     /// The entire subject, because the argument is an enclosing directory with other schemas.
     Enclosed,
@@ -152,7 +152,8 @@ impl Selection {
     }
 
     /// Returns the subject for auditing `history`. It uses the settings of the first `[[subject]]`
-    /// whose `against` matches, if any.
+    /// whose `against` matches, if any. But a revision such as `git:v*` stands for the whole repository, which is
+    /// [divided](Self::divide) among all subjects.
     ///
     /// # Errors
     ///
@@ -161,11 +162,13 @@ impl Selection {
         let no_settings = Settings::default();
         let settings = self
             .configured_subjects()
+            .filter(|subject| subject.describes_topic() || !Source::are_bare_revisions(history))
             .find(|subject| are_same_sources(&subject.against, history))
             .unwrap_or(&no_settings);
         let revision = None;
         let mut subject = self.build_subject(settings, revision, history)?;
         subject.inherits_roots = self.command_line.root.is_empty();
+        subject.inputs.invocation.is_proposed_by_settings = subject.name.is_some();
 
         if let Some(strategy) = subject.strategy
             && strategy.directions().is_empty()
@@ -273,8 +276,7 @@ impl Selection {
     }
 
     /// Returns the subject named `argument`, or else all subjects that overlap with that path.
-    /// A descriptor set outside them gets the subject of its sources. Returns an empty list for an
-    /// unrelated schema.
+    /// Returns an empty list for an unrelated schema.
     ///
     /// Fails on a likely typo: subjects are configured, none matches, and the path does not exist.
     fn subjects_for(&self, argument: &Source) -> Result<Vec<SubjectMatch<'_>>, String> {
@@ -292,10 +294,6 @@ impl Selection {
         if !matches.is_empty() || !self.has_configured_subjects() {
             return Ok(matches);
         }
-        if let Some(subject) = self.subject_of_set() {
-            let selected = Selected::Part;
-            return Ok(vec![SubjectMatch { subject, selected }]);
-        }
 
         // With `--against`, a missing path may be a schema that was deleted.
         if self.command_line.against.is_empty() && is_missing_path(argument) {
@@ -308,28 +306,6 @@ impl Selection {
             ));
         }
         Ok(Vec::new())
-    }
-
-    /// Returns the subject that contains `proto` in `check image.binpb --against git:main:proto`.
-    ///
-    /// The conditions are narrow on purpose. A second argument could select the whole subject, which would
-    /// leave the set unread, and a second subject would read a pipe twice. The settings of a topic can stop an
-    /// unchanged set that lacks their `root`, and their `checker` can pass a break.
-    fn subject_of_set(&self) -> Option<&Settings> {
-        let options = &self.command_line;
-        let ([argument], [baseline]) = (&options.proposed[..], &options.against[..]) else {
-            return None;
-        };
-
-        let path = place_of(baseline)?;
-        let overlaps = |subject: &&Settings| self.overlaps(subject, &path);
-        let overlapping = self.configured_subjects().filter(overlaps);
-        let subject = overlapping.exactly_one().ok()?;
-        let applies = baseline.revision().is_some()
-            && self.contains(subject, &path)
-            && !subject.describes_topic()
-            && may_be_set(&self.template.inputs, argument);
-        applies.then_some(subject)
     }
 
     /// Returns how much of `subject` a path argument selects.
@@ -376,7 +352,7 @@ impl Selection {
     }
 
     /// Whether `subject` covers `path`, or something below it.
-    pub(super) fn overlaps(&self, subject: &Settings, path: &Path) -> bool {
+    fn overlaps(&self, subject: &Settings, path: &Path) -> bool {
         let mut proposed = subject.proposed.iter().filter_map(Source::path);
         self.contains(subject, path) || proposed.any(|inner| is_within(inner, path))
     }
@@ -422,7 +398,7 @@ impl Selection {
     ///
     /// `revision` is the `git:REF` at which to check the subject. A non-empty `requested_history`
     /// from the command line overrides the subject's `against`.
-    fn build_subject(
+    pub(super) fn build_subject(
         &self,
         settings: &Settings,
         revision: Option<&Source>,
@@ -464,6 +440,10 @@ impl Settings {
         let Source::Path(path) = argument else {
             return None;
         };
+        // A module at the top is named `.`, but in a subdirectory, that argument must mean the subdirectory.
+        if path == Path::new(".") {
+            return None;
+        }
         self.subjects()
             .find(|subject| subject.subject_name().map(Path::new) == Some(path))
     }

@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::arguments::{Inputs, Source};
+use crate::lang::protobuf::{FileSet, descriptor_set};
 use crate::lang::{FileOptions, ImportHints, Loader};
-use crate::model::{ErrorKind, Exclusions, InputError, Result};
+use crate::model::{ErrorKind, Exclusions, InputError, Origin, Result};
 use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
 #[derive(Clone)]
@@ -74,6 +75,16 @@ impl<'a> LoadContext<'a> {
 
     pub fn workspace(&self) -> &Workspace {
         &self.loader.workspace
+    }
+
+    /// Decodes a descriptor set in any form, and applies the exclusions.
+    pub fn read_set(&self, bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
+        let Inputs {
+            images, max_size, ..
+        } = self.inputs;
+        let bytes = images.to_binary(bytes, input, *max_size)?;
+        let files = descriptor_set::read_share(bytes, input, &self.inputs.share)?;
+        Ok(files.excluding(self.exclusions()))
     }
 
     /// Resolves a source to a file tree and path. Returns `None` for stdin and registries.

@@ -8,8 +8,8 @@
 //! | `arguments` | the inputs as specified by the user |
 //! | `formats` | detects and parses the format of a file |
 //! | `project` | settings files, and the branch or commit being checked |
-//! | `sets` | tells descriptor sets from sources, without reading them |
 //! | `plan` | chooses the versions, and accounts for every changed file |
+//! | `contents` | lists the files in the versions of a plan |
 //! | `earlier_releases` | finds the releases before a saved baseline that is named alone |
 //! | `load` | reads the versions of a plan |
 
@@ -17,8 +17,8 @@ mod arguments;
 mod context;
 mod formats;
 mod project;
-mod sets;
 mod plan;
+mod contents;
 mod earlier_releases;
 mod load;
 
@@ -26,6 +26,7 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
     place_of,
 };
+pub use contents::Contents;
 pub use earlier_releases::earlier_releases;
 pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
@@ -34,7 +35,6 @@ pub use plan::{
     in_version_order, is_named_like_version, is_released, is_saved_history,
 };
 pub use project::{
-    Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, head_commit, merged_commits,
-    schema_files_in, settings_place,
+    Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits, head_commit,
+    merged_commits, settings_place,
 };
-pub use sets::{has_only_sets, may_be_set};

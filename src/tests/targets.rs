@@ -182,7 +182,7 @@ pub(crate) fn settings(bytes: &[u8]) {
 pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
     ["buf.yaml", "proto/buf.yaml"].into_iter().all(|path| {
         let text = match settings::Translation::of_text(Path::new(path), bytes) {
-            Ok(translation) => translation.text,
+            Ok(translation) => translation.standalone,
             Err(error) => {
                 assert!(!error.message.is_empty());
                 return false;

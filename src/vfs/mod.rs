@@ -54,7 +54,7 @@ pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{
     Child, FileFilter, FileTypes, RepoPaths, absolute_path, is_file_of_type, is_in_git_directory,
-    is_macos_metadata, origin_of, path_below, path_from_directory, relative_to_here,
+    is_macos_metadata, origin_of, path_below, path_from_directory, relative_to, relative_to_here,
     repository_top, without_dots,
 };
 pub use revision::{GitPath, Revision};

@@ -67,6 +67,7 @@ pub enum Command {
     /// Create a protoward.toml, from buf.yaml if there is one.
     ///
     /// Searches for buf.yaml and buf.work.yaml in this directory, then up to five levels below it.
+    /// The new file extends them, so that each check reads their modules and breaking rules.
     /// If none is found, writes the default settings with explanatory comments. Never modifies
     /// existing files.
     #[command(after_long_help = examples::help("init"))]
@@ -74,6 +75,9 @@ pub enum Command {
         /// Print the file instead of writing it.
         #[arg(short = 'n', long)]
         print: bool,
+        /// Translate the buf files once, so that the settings work without them.
+        #[arg(long)]
+        standalone: bool,
     },
     /// Explain a rule, with examples.
     #[command(after_long_help = examples::help("explain"))]

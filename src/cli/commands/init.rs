@@ -15,16 +15,32 @@ use crate::wording;
 const BELOW_THE_TOP: &str =
     "note: these settings apply to this directory and below, not to the repository root";
 
+/// How the settings file relates to buf's files.
+#[derive(Clone, Copy)]
+pub enum Form {
+    Extending,
+    Standalone,
+}
+
+impl Form {
+    fn text(self, translation: &Translation) -> &str {
+        match self {
+            Self::Extending => &translation.extending,
+            Self::Standalone => &translation.standalone,
+        }
+    }
+}
+
 /// Returns the text of a new settings file, for `--print`.
-pub fn preview() -> anyhow::Result<String> {
+pub fn preview(form: Form) -> anyhow::Result<String> {
     Ok(match Translation::find()? {
-        Some(translation) => escape_controls(&translation.text),
+        Some(translation) => escape_controls(form.text(&translation)),
         None => NEW_FILE.to_owned(),
     })
 }
 
 /// Writes a new settings file, and returns the text to print.
-pub fn run() -> anyhow::Result<String> {
+pub fn run(form: Form) -> anyhow::Result<String> {
     // Also search parent directories, since a new file would shadow their settings.
     let here = Path::new(".");
     if let Some(path) = SettingsFile::nearest(FILE_NAME, here, &Inputs::default())? {
@@ -32,7 +48,7 @@ pub fn run() -> anyhow::Result<String> {
         bail!("`{path}` already applies to this directory; preview with `protoward init --print`");
     }
 
-    let mut lines = create_file()?;
+    let mut lines = create_file(form)?;
     let is_below_top = repository_top(here).is_some_and(|top| Some(top) != absolute_path(here));
     if is_below_top {
         lines.push(BELOW_THE_TOP.to_owned());
@@ -48,7 +64,7 @@ pub fn run() -> anyhow::Result<String> {
 }
 
 /// Creates the settings file in the working directory and returns the status lines to print.
-fn create_file() -> anyhow::Result<Vec<String>> {
+fn create_file(form: Form) -> anyhow::Result<Vec<String>> {
     let path = Path::new(FILE_NAME);
     let Some(translation) = Translation::find()? else {
         files::create(path, NEW_FILE)?;
@@ -56,9 +72,12 @@ fn create_file() -> anyhow::Result<Vec<String>> {
         return Ok(vec![line]);
     };
 
-    files::create(path, &translation.text)?;
+    files::create(path, form.text(&translation))?;
     let sources = wording::list(translation.files.iter().map(|file| file.to_string_lossy()));
-    let mut lines = vec![format!("wrote {FILE_NAME}, translated from {sources}")];
+    let mut lines = vec![match form {
+        Form::Extending => format!("wrote {FILE_NAME}, which reads {sources}"),
+        Form::Standalone => format!("wrote {FILE_NAME}, translated from {sources}"),
+    }];
     lines.extend(translation.notes);
     Ok(lines)
 }

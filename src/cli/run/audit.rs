@@ -10,6 +10,7 @@ use super::setup::{RunReport, named_files, with_settings};
 use crate::check::Progress;
 use crate::cli::args::AuditArgs;
 use crate::cli::progress::show_progress;
+use crate::lang::Mode;
 use crate::model::AuditReport;
 use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::registry::Locator;
@@ -105,10 +106,13 @@ fn audit_selection(
         return audit_each(&locators, selection, progress);
     }
     let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-    let mut report = check::audit_with_progress(&subject, progress);
-    let note = selection.note_on_unused_settings(&[subject]);
-    report.diagnostics.extend(note);
-    Ok(report)
+    Ok(match selection.divide(&[subject], Mode::Audit) {
+        Ok(subjects) => subjects
+            .iter()
+            .map(|subject| check::audit_with_progress(subject, progress))
+            .collect(),
+        Err(error) => AuditReport::failed(error),
+    })
 }
 
 /// Returns the registry topics or subjects to audit separately, if `sources` lists several or

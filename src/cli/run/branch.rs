@@ -10,7 +10,7 @@ use super::setup::named_inputs;
 use crate::check::Subject;
 use crate::cli::args::{ComparisonArgs, Denial};
 use crate::model::{ErrorKind, FileViolation, InputError, Strategy};
-use crate::settings::{FILE_NAME, Selection};
+use crate::settings::{Extended, FILE_NAME, Selection};
 use crate::source::{
     Branch, BranchChanges, BranchSearch, Inputs, SettingsFile, SettingsScope, Source,
     holds_histories, in_version_order,
@@ -58,7 +58,7 @@ pub(super) fn branch_changes(
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            let settings = branch.changed_settings(settings_file, FILE_NAME, scope)?;
+            let settings = changed_settings(&branch, selection, settings_file, scope)?;
             changes.violations.extend(settings);
             if denies_accepted {
                 changes.violations.extend(branch.changed_accept_files()?);
@@ -107,7 +107,7 @@ pub(super) fn ensure_unchanged_settings(
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let changed =
-                branch.changed_settings(settings_file, FILE_NAME, SettingsScope::Repository)?;
+                changed_settings(&branch, selection, settings_file, SettingsScope::Repository)?;
             changed.first().map_or(Ok(()), |file| {
                 Err(denied(
                     ErrorKind::Config,
@@ -120,6 +120,22 @@ pub(super) fn ensure_unchanged_settings(
         }
         BranchSearch::Nothing => Ok(()),
     }
+}
+
+fn changed_settings(
+    branch: &Branch,
+    selection: &Selection,
+    active: Option<&SettingsFile>,
+    scope: SettingsScope,
+) -> Result<Vec<FileViolation>, InputError> {
+    let extended = match active {
+        Some(file) if !selection.top_level.extends.is_empty() => {
+            Extended::new(&selection.top_level, &file.path, &selection.template.inputs)?
+                .files_if_changed(&branch.base)?
+        }
+        _ => Vec::new(),
+    };
+    branch.changed_settings(active, &extended, FILE_NAME, scope)
 }
 
 fn changed_baselines(

@@ -15,13 +15,14 @@ use super::setup::{RunReport, named_files, named_inputs, with_settings};
 use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
-use crate::lang::Language;
+use crate::lang::{Language, Mode};
 use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
-use crate::settings::{Selection, Settings, note_on_shared_baseline};
+use crate::settings::{Selection, Settings};
 use crate::source::{
     BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
 };
+use crate::vfs::buf::MODULE_FILES;
 use crate::vfs::{Revision, repository_top};
 
 /// The result of checking all projects.
@@ -166,10 +167,7 @@ impl ProjectChecker<'_> {
         selection: &Selection,
         settings_file: Option<&SettingsFile>,
     ) -> anyhow::Result<CheckReport> {
-        let mut subjects = selection.to_check().map_err(Error::msg)?;
-        if let [only] = &mut subjects[..] {
-            only.defers_help = self.may_defer_help;
-        }
+        let subjects = selection.to_check().map_err(Error::msg)?;
         self.args.comparison.reading.ensure_registry_is_used(
             subjects.iter().flat_map(|subject| subject.inputs.sources()),
         )?;
@@ -198,17 +196,24 @@ impl ProjectChecker<'_> {
         branch
             .violations
             .retain(|violation| self.reported_files.insert(violation.element.clone()));
+
+        let mut subjects = match selection.divide(&subjects, Mode::Check) {
+            Ok(subjects) => subjects,
+            Err(error) => return Ok(CheckReport::failed(error)),
+        };
+        if let [only] = &mut subjects[..] {
+            only.defers_help = self.may_defer_help;
+        }
         let verbosity = self.args.output.verbosity();
         let mut report = check_all(selection, &subjects, branch, verbosity, self.progress)?;
 
-        let unused = selection.note_on_unused_settings(&subjects);
-        let shared = note_on_shared_baseline(&subjects, &report);
-        report.diagnostics.extend(chain(unused, shared));
         if settings_file.is_none()
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)
         {
-            report.diagnostics.note(format!("the breaking rules in `{file}` are not applied: run `protoward init` to translate them"));
+            report.diagnostics.note(format!(
+                "the breaking rules in `{file}` are not applied: run `protoward init` to use them"
+            ));
         }
         Ok(report)
     }
@@ -273,7 +278,7 @@ fn untranslated_buf_file(report: &CheckReport, inputs: &Inputs) -> Option<String
 
     directories
         .into_iter()
-        .map(|directory| directory.join("buf.yaml"))
+        .flat_map(|directory| MODULE_FILES.map(|name| directory.join(name)))
         .find(|file| file.is_file() && has_breaking_rules(file, inputs))
         .map(|file| with_slashes(&file))
 }

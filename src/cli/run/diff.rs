@@ -10,7 +10,7 @@ use super::setup::{RunReport, named_inputs, with_settings};
 use crate::check::Subject;
 use crate::cli::args::DiffArgs;
 use crate::cli::progress::show_progress;
-use crate::lang::is_schema;
+use crate::lang::{Mode, is_schema};
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
 use crate::shell::CommandLine;
@@ -48,6 +48,10 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
             args.comparison.reading.ensure_registry_is_used(
                 subjects.iter().flat_map(|subject| subject.inputs.sources()),
             )?;
+            let subjects = match selection.divide(&subjects, Mode::Check) {
+                Ok(subjects) => subjects,
+                Err(error) => return Ok(CheckReport::failed(error)),
+            };
             let subjects: Vec<_> = subjects.into_iter().map(Subject::for_changelog).collect();
             let verbosity = args.output.verbosity();
             show_progress("comparing", verbosity, |progress| {

@@ -32,10 +32,11 @@ pub use explain::example::{MatchBy, PooledMessage, ProtobufEvidence};
 #[cfg(feature = "cli")]
 pub use explain::fix::objection;
 pub use explain::taken_members::TakenMembers;
-pub use load::files::descriptor_set::{is_descriptor_set, starts_like_descriptor_set};
+pub use load::files::descriptor_set::starts_like_descriptor_set;
+pub use load::files::image::is_image;
 pub use load::files::{
     BrokenFile, FileSelection, FileSet, MAX_ERRORS, PackageHistory, SourceInfo, SourceText,
-    descriptor_set,
+    descriptor_set, image,
 };
 pub use load::{
     ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path, load_directory,

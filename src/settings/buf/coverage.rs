@@ -20,6 +20,7 @@ pub fn checked_directories(
     module: &BufModule,
     excluded: &BTreeSet<PathBuf>,
     files: &[PathBuf],
+    inputs: &Inputs,
 ) -> BTreeSet<PathBuf> {
     let mut directories = BTreeSet::new();
     for directory in module.directories() {
@@ -27,7 +28,7 @@ pub fn checked_directories(
 
         for file in files.iter().filter(|file| file.starts_with(directory)) {
             if !file.ancestors().any(|outer| excluded.contains(outer)) {
-                directories.extend(directory_to_name(file, directory));
+                directories.extend(directory_to_name(file, directory, inputs));
             }
         }
     }
@@ -39,7 +40,7 @@ pub fn checked_directories(
 /// Test and third-party files are recognized by their path relative to the checked directory, so
 /// this picks the outermost directory from which the path looks ordinary. Returns `None` if
 /// `checked` already qualifies.
-fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
+fn directory_to_name(file: &Path, checked: &Path, inputs: &Inputs) -> Option<PathBuf> {
     let is_forgiven = |directory: &Path, package: &str| {
         let name = file.strip_prefix(directory).unwrap_or(file);
         is_test_or_third_party(&with_slashes(name), package)
@@ -48,9 +49,9 @@ fn directory_to_name(file: &Path, checked: &Path) -> Option<PathBuf> {
         return None;
     }
 
-    // Skip unreadable files. The check will report them.
-    let text = SettingsFile::read(file, &Inputs::default()).ok()?.bytes;
-    let package = FileHeader::scan(&text).package;
+    // The branch may have deleted the file. The check reports one that is unreadable.
+    let text = SettingsFile::read(file, inputs).map(|file| file.bytes);
+    let package = FileHeader::scan(&text.unwrap_or_default()).package;
 
     let inside = file
         .ancestors()

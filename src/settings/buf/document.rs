@@ -7,11 +7,13 @@ use foldhash::HashSet;
 use itertools::Itertools;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
 
+use super::notes::TranslationNotes;
 use super::policy::{Policy, Waiver, WaiverTarget};
+use crate::lang::Language;
 use crate::model::rules::file_skipped;
-use crate::model::{ChangeClass, Origin, UNSTABLE, with_slashes};
+use crate::model::{ChangeClass, UNSTABLE, with_slashes};
 use crate::source::Source;
-use crate::vfs::{Environment, RepoPaths};
+use crate::vfs::{absolute_path, relative_to, repository_top};
 
 /// Lists wider than this many characters are written one item per line.
 const MAX_LIST_WIDTH: usize = 80;
@@ -30,75 +32,138 @@ pub struct ModuleSubject {
     pub policy: Policy,
 }
 
-/// Renders the settings for `subjects`. `outside` lists paths with schemas but no module.
-pub fn write(
-    subjects: &[ModuleSubject],
-    outside: &BTreeSet<PathBuf>,
-    import_paths: &BTreeSet<PathBuf>,
-) -> String {
-    let repository = RepoPaths::here(&Environment::default());
+/// The translation of a workspace.
+pub struct Document {
+    pub subjects: Vec<ModuleSubject>,
+    /// The paths that have schemas, but no module.
+    pub outside: BTreeSet<PathBuf>,
+    pub import_paths: BTreeSet<PathBuf>,
+    pub notes: TranslationNotes,
+}
+
+/// The absolute directories that the paths and patterns of a settings file are relative to.
+pub struct Bases {
+    pub directory: PathBuf,
+    /// The repository around `directory`, or else that directory.
+    pub top: PathBuf,
+}
+
+/// Renders a settings file that extends the buf `files`.
+pub fn extending(files: &[PathBuf]) -> String {
     let mut document = DocumentMut::new();
-    if !import_paths.is_empty() {
-        let paths = import_paths.iter().map(|path| source_text(path));
-        document["proto-path"] = value(array(paths.collect()));
-    }
-
-    // If all modules share a policy, write it once at the top level.
-    let mut policies = subjects.iter().map(|subject| &subject.policy);
-    let shared_policy = policies.all_equal_value().ok();
-    if let Some(policy) = shared_policy {
-        write_policy(&mut document, policy);
-    }
-    let new_values = change_condition(ChangeClass::EnumValueAdded);
-    allow(
+    write_list(
         &mut document,
-        new_values,
-        "buf allows new values in closed enums",
+        "extends",
+        files.iter().map(|file| with_slashes(file)),
     );
-    if !outside.is_empty() {
-        let mut conditions = Table::from_iter([("rule", file_skipped::RULE.id)]);
-        write_path_condition(&mut conditions, outside);
-        allow(&mut document, conditions, "not part of any buf module");
-    }
-
-    // Without a `[[subject]]`, the whole repository is checked anyway.
-    if let [only] = subjects
-        && only.is_whole_repository(&repository)
-    {
-        write_exclusions(&mut document, only, &repository);
-        return document.to_string();
-    }
-
-    let mut names = HashSet::default();
-    for subject in subjects {
-        let mut table = subject_table(subject, &mut names);
-        if shared_policy.is_none() {
-            write_policy(&mut table, &subject.policy);
-        }
-        write_exclusions(&mut table, subject, &repository);
-        push_table(&mut document, "subject", table);
-    }
     document.to_string()
 }
 
-impl ModuleSubject {
-    /// Whether this subject covers the same files as the default subject.
-    fn is_whole_repository(&self, repository: &RepoPaths) -> bool {
-        let is_top = |path: &PathBuf| path_from_top(path, repository).is_empty();
-        self.proposed.iter().all(is_top)
+impl Document {
+    /// Renders settings for people to edit, in which the modules share what they can.
+    pub fn standalone(&self, bases: &Bases) -> String {
+        let mut document = self.with_import_paths(bases);
+        let mut policies = self.subjects.iter().map(|subject| &subject.policy);
+        let shared_policy = policies.all_equal_value().ok();
+        if let Some(policy) = shared_policy {
+            write_policy(&mut document, policy, bases);
+        }
+        allow_new_values(&mut document);
+        allow_skipping(
+            &mut document,
+            self.outside
+                .iter()
+                .map(|path| bases.path_pattern(path))
+                .collect(),
+        );
+
+        // Without a `[[subject]]`, the whole repository is checked anyway.
+        if let [only] = &self.subjects[..]
+            && only
+                .proposed
+                .iter()
+                .all(|path| bases.in_repository(path).is_empty())
+        {
+            write_exclusions(&mut document, only, bases);
+            return document.to_string();
+        }
+
+        let mut names = HashSet::default();
+        for subject in &self.subjects {
+            let mut table = subject_table(subject, &mut names, bases);
+            if shared_policy.is_none() {
+                write_policy(&mut table, &subject.policy, bases);
+            }
+            write_exclusions(&mut table, subject, bases);
+            push_table(&mut document, "subject", table);
+        }
+        document.to_string()
+    }
+
+    /// Renders settings that say nothing about other subjects, or about the Avro files outside the modules.
+    pub fn modules_only(&self, bases: &Bases) -> String {
+        let mut document = self.with_import_paths(bases);
+        let patterns = self.outside.iter().map(|path| {
+            let files = if Language::Protobuf.owns(path) {
+                ""
+            } else {
+                "/**/*.proto"
+            };
+            bases.path_pattern(path) + files
+        });
+        allow_skipping(&mut document, patterns.collect());
+
+        let mut names = HashSet::default();
+        for subject in &self.subjects {
+            let mut table = subject_table(subject, &mut names, bases);
+            write_policy(&mut table, &subject.policy, bases);
+            allow_new_values(&mut table);
+            write_exclusions(&mut table, subject, bases);
+            push_table(&mut document, "subject", table);
+        }
+        document.to_string()
+    }
+
+    fn with_import_paths(&self, bases: &Bases) -> DocumentMut {
+        let mut document = DocumentMut::new();
+        if !self.import_paths.is_empty() {
+            let paths = self
+                .import_paths
+                .iter()
+                .map(|path| source_text(&bases.relative(path)));
+            document["proto-path"] = value(array(paths.collect()));
+        }
+        document
+    }
+}
+
+fn allow_new_values(table: &mut Table) {
+    let conditions = change_condition(ChangeClass::EnumValueAdded);
+    allow(table, conditions, "buf allows new values in closed enums");
+}
+
+fn allow_skipping(table: &mut Table, patterns: Vec<String>) {
+    if !patterns.is_empty() {
+        let mut conditions = Table::from_iter([("rule", file_skipped::RULE.id)]);
+        write_list(&mut conditions, "path", patterns.into_iter());
+        allow(table, conditions, "not part of any buf module");
     }
 }
 
 /// Creates a `[[subject]]` table with `name` and `proposed`, and adds the name to `taken`.
-fn subject_table(subject: &ModuleSubject, taken: &mut HashSet<String>) -> Table {
-    let mut table = Table::from_iter([("name", unique_name(&subject.path, taken))]);
-    let directories = subject.proposed.iter().map(|path| source_text(path));
+fn subject_table(subject: &ModuleSubject, taken: &mut HashSet<String>, bases: &Bases) -> Table {
+    let mut table =
+        Table::from_iter([("name", unique_name(&bases.relative(&subject.path), taken))]);
+    let directories = subject
+        .proposed
+        .iter()
+        .map(|path| source_text(&bases.relative(path)));
     write_list(&mut table, "proposed", directories);
     table
 }
 
 /// Writes the keys `profile` and `rules`, and an `[[allow]]` entry for each waiver.
-fn write_policy(table: &mut Table, policy: &Policy) {
+fn write_policy(table: &mut Table, policy: &Policy, bases: &Bases) {
     table["profile"] = value(policy.profile.to_string());
     if !policy.levels.is_empty() {
         let levels = policy.levels.iter();
@@ -106,19 +171,19 @@ fn write_policy(table: &mut Table, policy: &Policy) {
         table["rules"] = Item::Table(levels.collect());
     }
     for waiver in &policy.waivers {
-        allow(table, conditions_of(waiver), &waiver.reason());
+        allow(table, conditions_of(waiver, bases), &waiver.reason());
     }
 }
 
 /// Returns the keys of the `[[allow]]` entry for a waiver, except its reason.
-fn conditions_of(waiver: &Waiver) -> Table {
+fn conditions_of(waiver: &Waiver, bases: &Bases) -> Table {
     let mut entry = match waiver.target {
         WaiverTarget::Rule(rule) => Table::from_iter([("rule", rule.id)]),
         WaiverTarget::Change(class) => change_condition(class),
     };
     write_list(&mut entry, "kind", waiver.kinds.iter().copied());
     write_list(&mut entry, "property", waiver.properties.iter().copied());
-    write_path_condition(&mut entry, &waiver.paths);
+    write_path_condition(&mut entry, &waiver.paths, bases);
     entry
 }
 
@@ -127,15 +192,19 @@ fn change_condition(class: ChangeClass) -> Table {
 }
 
 /// Sets the `path` key of an `[[allow]]` entry, unless `paths` is empty.
-fn write_path_condition(entry: &mut Table, paths: &BTreeSet<PathBuf>) {
-    write_list(entry, "path", paths.iter().map(|path| path_pattern(path)));
+fn write_path_condition(entry: &mut Table, paths: &BTreeSet<PathBuf>, bases: &Bases) {
+    write_list(
+        entry,
+        "path",
+        paths.iter().map(|path| bases.path_pattern(path)),
+    );
 }
 
 /// Writes the key `exclude`, and an `[[allow]]` entry for the paths that buf ignores.
-fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &RepoPaths) {
+fn write_exclusions(table: &mut Table, subject: &ModuleSubject, bases: &Bases) {
     let mut patterns = Vec::new();
     for path in &subject.excluded {
-        patterns.push(exclusion_pattern(path, repository));
+        patterns.push(bases.exclusion_pattern(path));
     }
     if subject.ignores_unstable_packages {
         patterns.push(UNSTABLE.to_owned());
@@ -147,7 +216,7 @@ fn write_exclusions(table: &mut Table, subject: &ModuleSubject, repository: &Rep
     // Unlike buf, we still compare an excluded type if another file uses it.
     if !subject.ignored.is_empty() {
         let mut conditions = Table::new();
-        write_path_condition(&mut conditions, &subject.ignored);
+        write_path_condition(&mut conditions, &subject.ignored, bases);
         let reason = "buf.yaml ignores it, even where other files use it";
         allow(table, conditions, reason);
     }
@@ -216,27 +285,54 @@ pub fn source_text(directory: &Path) -> String {
     }
 }
 
-/// Returns the `exclude` pattern for `path`. It needs a slash, or it would match packages.
-fn exclusion_pattern(path: &Path, repository: &RepoPaths) -> String {
-    let path = globset::escape(&path_from_top(path, repository));
-    if path.is_empty() {
-        "./*".to_owned()
-    } else if path.contains('/') {
-        path
-    } else {
-        format!("./{path}")
+/// The methods take paths that are relative to the working directory.
+impl Bases {
+    pub fn new(directory: &Path) -> Self {
+        let directory = absolute(directory);
+        let top = repository_top(&directory).unwrap_or_else(|| directory.clone());
+        Self { directory, top }
+    }
+
+    /// Returns the `exclude` pattern for `path`. It needs a slash, or it would match packages.
+    fn exclusion_pattern(&self, path: &Path) -> String {
+        let path = globset::escape(&self.in_repository(path));
+        if path.is_empty() {
+            "./*".to_owned()
+        } else if path.contains('/') {
+            path
+        } else {
+            format!("./{path}")
+        }
+    }
+
+    /// Returns the pattern for a path in `[[allow]]`. Outside the directory, that starts at the top.
+    fn path_pattern(&self, path: &Path) -> String {
+        let mut relative = self.relative(path);
+        if relative.starts_with("..") {
+            relative = self.in_repository(path).into();
+        }
+        if relative.as_os_str().is_empty() {
+            return "*".to_owned();
+        }
+        globset::escape(&source_text(&relative))
+    }
+
+    /// Returns `path` relative to the settings. Their own directory is empty.
+    fn relative(&self, path: &Path) -> PathBuf {
+        let path = absolute(path);
+        match path.strip_prefix(&self.directory) {
+            Ok(inside) => inside.to_owned(),
+            Err(_) => relative_to(&self.directory, &path),
+        }
+    }
+
+    /// Returns `path` relative to the top, as `exclude` expects. The top itself is empty.
+    fn in_repository(&self, path: &Path) -> String {
+        let path = absolute(path);
+        with_slashes(path.strip_prefix(&self.top).unwrap_or(&path))
     }
 }
 
-/// Returns the pattern for a path in `[[allow]]`.
-fn path_pattern(path: &Path) -> String {
-    if path.as_os_str().is_empty() {
-        return "*".to_owned();
-    }
-    globset::escape(&source_text(path))
-}
-
-/// Returns `path` relative to the repository root, as `exclude` expects. The root itself is empty.
-fn path_from_top(path: &Path, repository: &RepoPaths) -> String {
-    repository.path(&Origin::from(path)).unwrap_or_default()
+fn absolute(path: &Path) -> PathBuf {
+    absolute_path(&Path::new(".").join(path)).unwrap_or_else(|| path.to_owned())
 }

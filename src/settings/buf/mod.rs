@@ -3,6 +3,7 @@
 //! Changes that fail in buf must still fail unless they are harmless, and changes that buf was
 //! configured to ignore must pass. `workspace` reads the modules, each of which becomes a subject.
 //! `policy` translates its rules, `coverage` selects its files, and `document` writes the result.
+//! `init` saves that, or `extends` repeats the translation in each run.
 
 mod rules;
 mod notes;
@@ -10,20 +11,22 @@ mod workspace;
 mod policy;
 mod coverage;
 mod document;
+mod extends;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use document::ModuleSubject;
+use document::{Bases, Document, ModuleSubject};
+pub use extends::Extended;
 use notes::TranslationNotes;
 use policy::Policy;
 pub use rules::BufRule;
 use workspace::BufWorkspace;
 
-use crate::lang::Language;
 use crate::model::Result;
+use crate::source::Inputs;
 use crate::vfs::buf::BufModule;
-use crate::vfs::{disk, path_below};
+use crate::vfs::{absolute_path, disk, path_below};
 use crate::wording;
 
 const TITLE: &str = "Settings for `protoward`, translated from the buf configuration.";
@@ -34,8 +37,10 @@ pub struct Translation {
     pub files: Vec<PathBuf>,
     /// Lines describing where the result differs from buf's behavior.
     pub notes: Vec<String>,
-    /// The text of `protoward.toml`.
-    pub text: String,
+    /// A `protoward.toml` that refers to the buf files.
+    pub extending: String,
+    /// A `protoward.toml` that works without them.
+    pub standalone: String,
 }
 
 impl Translation {
@@ -46,65 +51,92 @@ impl Translation {
     ///
     /// Fails if a file is unreadable or invalid.
     pub fn find() -> Result<Option<Self>> {
-        let mut workspace = BufWorkspace::find()?;
-        if workspace.files.is_empty() {
+        // With a shared workspace, git lists the repository only once.
+        let mut inputs = Inputs::default();
+        inputs.workspace = Some(inputs.workspace());
+
+        let mut workspace = BufWorkspace::new(Path::new(""), &inputs);
+        let found = workspace.discover()?;
+        if found.is_empty() {
             return Ok(None);
         }
-        workspace.drop_empty_directories()?;
-
-        let schemas = workspace.schemas_in(Path::new("."), Language::Protobuf)?;
-        Ok(Some(Self::new(workspace, &schemas)))
+        let schemas = workspace.schemas(None)?;
+        let dropped = workspace.drop_empty_directories(&schemas)?;
+        // The rules must not get lost in a project that has no schemas yet.
+        if workspace.modules.is_empty() {
+            workspace
+                .modules
+                .extend(dropped.into_iter().take(1).map(|first| BufModule {
+                    path: PathBuf::new(),
+                    includes: Vec::new(),
+                    ..first
+                }));
+        }
+        Ok(Some(Self::new(workspace, &found, &schemas)))
     }
 
     /// Translates the text of one file, as if there were no schemas.
     #[cfg(any(test, fuzzing))]
     pub(crate) fn of_text(path: &Path, bytes: &[u8]) -> Result<Self> {
-        let mut workspace = BufWorkspace::default();
-        workspace.add_file(path, bytes)?;
-        Ok(Self::new(workspace, &[]))
+        let inputs = Inputs::default();
+        let mut workspace = BufWorkspace::new(Path::new(""), &inputs);
+        workspace.add_file(path, bytes, None)?;
+        Ok(Self::new(workspace, &[path.to_owned()], &[]))
     }
 
-    /// Translates a workspace. `schemas` are all `.proto` files below the working directory.
-    fn new(mut workspace: BufWorkspace, schemas: &[PathBuf]) -> Self {
+    /// Translates a workspace that was read from the `found` files.
+    fn new(workspace: BufWorkspace<'_>, found: &[PathBuf], schemas: &[PathBuf]) -> Self {
+        let files = workspace.files.clone();
+        let document = workspace.translate(schemas);
+        let notes = document.notes.lines();
+
+        let mut standalone = format!("# {TITLE}\n");
+        for line in &notes {
+            standalone.extend(["# ", line, "\n"]);
+        }
+        standalone.push('\n');
+        standalone.push_str(document.standalone(&Bases::new(Path::new(""))).trim_start());
+        Self {
+            files,
+            notes,
+            extending: document::extending(found),
+            standalone,
+        }
+    }
+}
+
+impl BufWorkspace<'_> {
+    /// `schemas` are all `.proto` files below the root.
+    fn translate(mut self, schemas: &[PathBuf]) -> Document {
         // The settings allow every change in the `outside` paths, but a change in an unlisted module is checked.
-        let unlisted = workspace.unlisted_modules(schemas);
-        let outside = coverage::paths_outside(workspace.directories().chain(&unlisted), schemas);
+        let unlisted = self.unlisted_modules(schemas);
+        let outside = coverage::paths_outside(self.directories().chain(&unlisted), schemas);
         if !unlisted.is_empty() {
             let paths = wording::list(unlisted.iter().map(|path| document::source_text(path)));
-            workspace.notes.add(&format!(
+            self.notes.add(&format!(
                 "modules outside the workspace get the top-level settings: {paths}; to change that, add a \
                  `[[subject]]` with a `name` and a `profile` for each, and set `proposed` to its directory"
             ));
         }
 
-        let BufWorkspace {
-            files,
-            modules,
-            import_paths,
-            mut notes,
-            ..
-        } = workspace;
-
-        let subjects: Vec<ModuleSubject> = modules
-            .iter()
-            .map(|module| subject_for(module, schemas, &mut notes))
-            .collect();
-        let notes = notes.lines();
-
-        let mut text = format!("# {TITLE}\n");
-        for line in &notes {
-            text.extend(["# ", line, "\n"]);
+        let modules = self.modules.iter();
+        let subjects = modules
+            .map(|module| subject_for(module, schemas, &self.root, self.inputs, &mut self.notes));
+        Document {
+            subjects: subjects.collect(),
+            outside,
+            import_paths: self.import_paths,
+            notes: self.notes,
         }
-        text.push('\n');
-        text.push_str(document::write(&subjects, &outside, &import_paths).trim_start());
-        Self { files, notes, text }
     }
 }
 
-/// Translates one module. `schemas` are all `.proto` files below the working directory.
+/// Translates one module. `schemas` are all `.proto` files below `root`.
 fn subject_for(
     module: &BufModule,
     schemas: &[PathBuf],
+    root: &Path,
+    inputs: &Inputs,
     notes: &mut TranslationNotes,
 ) -> ModuleSubject {
     let policy = Policy::new(module, notes);
@@ -118,7 +150,8 @@ fn subject_for(
     // A finding behind a symlink has the path of the target.
     for path in ignored.clone() {
         if let Ok(Some(real)) = disk::real(&path)
-            && let Some(target) = path_below(Path::new("."), &real)
+            && let Some(top) = absolute_path(&Path::new(".").join(root))
+            && let Some(target) = path_below(&top, &real).map(|target| root.join(target))
             && !target.starts_with(&module.path)
         {
             ignored.insert(target);
@@ -127,7 +160,7 @@ fn subject_for(
 
     ModuleSubject {
         path: module.path.clone(),
-        proposed: coverage::checked_directories(module, &excluded, schemas),
+        proposed: coverage::checked_directories(module, &excluded, schemas, inputs),
         excluded,
         ignored,
         ignores_unstable_packages: module.breaking.ignore_unstable_packages,

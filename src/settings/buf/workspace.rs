@@ -1,20 +1,20 @@
-//! Finds the buf modules that `init` translates. Their paths are relative to the working directory.
+//! Reads the buf modules to translate. All paths start with the same root, which is relative to the working directory.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::notes::TranslationNotes;
 use crate::lang::Language;
-use crate::model::{Result, is_test_or_third_party, with_slashes};
-use crate::source::{Inputs, SettingsFile, schema_files_in};
-use crate::vfs::buf::{BufConfig, BufModule, MODULE_FILE, WORKSPACE_FILE};
+use crate::model::{ErrorKind, Result, is_test_or_third_party, with_slashes};
+use crate::source::{Inputs, SettingsFile};
+use crate::vfs::buf::{BUF_FILES, BufConfig, BufModule, MODULE_FILES};
+use crate::vfs::{MaxSize, Snapshot, TreePath};
 
 /// Maximum directory depth when searching for these files.
 const MAX_DEPTH: u32 = 5;
 
 /// The buf modules in a directory tree.
-#[derive(Default)]
-pub struct BufWorkspace {
+pub struct BufWorkspace<'a> {
     /// The files that were read.
     pub files: Vec<PathBuf>,
     pub modules: Vec<BufModule>,
@@ -22,66 +22,143 @@ pub struct BufWorkspace {
     pub import_paths: BTreeSet<PathBuf>,
     /// Notes about settings that cannot be translated.
     pub notes: TranslationNotes,
-    /// Shared by all lookups, so that git lists the repository only once.
-    inputs: Inputs,
+    /// Empty for the working directory.
+    pub root: PathBuf,
+    pub inputs: &'a Inputs,
 }
 
-impl BufWorkspace {
-    /// Reads the configuration in the working directory, falling back to the nearest
-    /// subdirectories.
-    pub fn find() -> Result<Self> {
-        let mut workspace = Self::default();
-        workspace.inputs.workspace = Some(workspace.inputs.workspace());
-
-        let names = [WORKSPACE_FILE, MODULE_FILE];
-        for file in SettingsFile::below(Path::new(""), &names, MAX_DEPTH, &workspace.inputs)? {
-            if !workspace.is_ignored(&file.path.with_file_name(""))? {
-                workspace.add_file(&file.path, &file.bytes)?;
-            }
+impl<'a> BufWorkspace<'a> {
+    pub fn new(root: &Path, inputs: &'a Inputs) -> Self {
+        Self {
+            files: Vec::new(),
+            modules: Vec::new(),
+            import_paths: BTreeSet::new(),
+            notes: TranslationNotes::default(),
+            root: root.to_owned(),
+            inputs,
         }
-        Ok(workspace)
     }
 
-    /// Drops directories that are ignored, missing or without schemas, since checking them would fail. If
-    /// no module remains, applies the first module's rules to the working directory.
-    pub fn drop_empty_directories(&mut self) -> Result<()> {
+    /// Reads the configuration in the working directory, falling back to the nearest subdirectories. Returns the
+    /// files that it found there, without those that they refer to.
+    pub fn discover(&mut self) -> Result<Vec<PathBuf>> {
+        let mut found = Vec::new();
+        for file in SettingsFile::below(&self.root, &BUF_FILES, MAX_DEPTH, self.inputs)? {
+            if !self.is_ignored(&file.path.with_file_name(""))? {
+                self.add_file(&file.path, &file.bytes, None)?;
+                found.push(file.path);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Adds the modules of a `buf.yaml` or `buf.work.yaml`, which is from `commit` or else from the checkout.
+    pub fn add_file(&mut self, path: &Path, bytes: &[u8], commit: Option<&Snapshot>) -> Result<()> {
+        let config = BufConfig::parse(path, bytes, |file| match self.read_file(file, commit)? {
+            Some(_) if self.is_ignored(&file.with_file_name(""))? => Ok(None),
+            bytes => Ok(bytes),
+        })?;
+        self.files.extend(config.files);
+        self.modules.extend(config.modules);
+        for note in &config.notes {
+            self.notes.add(note);
+        }
+        Ok(())
+    }
+
+    /// Adds the modules of an `earlier` state whose directories are no modules any more.
+    pub fn add_missing_modules(&mut self, mut earlier: Self) {
+        let is_known = |path: &Path| self.modules.iter().any(|module| module.path == path);
+        earlier.modules.retain(|module| !is_known(&module.path));
+        self.modules.extend(earlier.modules);
+    }
+
+    /// Reads a file from `commit`, or else from the checkout. Returns `None` if there is no such file.
+    pub fn read_file(&self, path: &Path, commit: Option<&Snapshot>) -> Result<Option<Vec<u8>>> {
+        // A commit has no files of a submodule, so the checkout's stand in.
+        if commit.is_some()
+            && let Some(tracked) = self.inputs.workspace().try_track(path)?
+            && tracked.enclosing_submodule()?.is_some()
+        {
+            return self.read_file(path, None);
+        }
+        let bytes = match self.locate(path, commit) {
+            Some(place) if commit.is_some() => place.read(MaxSize::default()),
+            Some(_) => SettingsFile::read(path, self.inputs).map(|file| file.bytes),
+            None => return Ok(None),
+        };
+        match bytes {
+            Err(error) if error.kind == ErrorKind::NotFound => Ok(None),
+            bytes => bytes.map(Some),
+        }
+    }
+
+    /// Lists the `.proto` files below the root, in `commit` or else on disk.
+    pub fn schemas(&self, commit: Option<&Snapshot>) -> Result<Vec<PathBuf>> {
+        let mut schemas = self.schemas_in(&self.root, commit)?;
+        // The repository's listing leaves out a module in a submodule.
+        for directory in self.directories() {
+            if !schemas.iter().any(|file| file.starts_with(directory))
+                && commit.is_none()
+                && !self.is_ignored(directory)?
+            {
+                schemas.extend(self.schemas_in(directory, None)?);
+            }
+        }
+        Ok(schemas)
+    }
+
+    fn schemas_in(&self, directory: &Path, commit: Option<&Snapshot>) -> Result<Vec<PathBuf>> {
+        let files = match self.locate(directory, commit) {
+            Some(place) if place.is_dir()? => place.tree.files_below(&place.path)?,
+            _ => Vec::new(),
+        };
+        let paths = files.into_iter().map(|file| directory.join(file.name));
+        Ok(paths.filter(|path| Language::Protobuf.owns(path)).collect())
+    }
+
+    fn locate(&self, path: &Path, commit: Option<&Snapshot>) -> Option<TreePath> {
+        let workspace = self.inputs.workspace();
+        let on_disk = if path.as_os_str().is_empty() {
+            Path::new(".")
+        } else {
+            path
+        };
+        Some(match commit {
+            Some(commit) => workspace
+                .snapshot(commit)
+                .at(commit.repository.path_from_top(on_disk)?),
+            None => workspace.disk().at(on_disk),
+        })
+    }
+
+    /// Drops directories that are ignored or have none of the `schemas`, since checking them would fail. Returns the
+    /// modules that are left without a directory.
+    pub fn drop_empty_directories(&mut self, schemas: &[PathBuf]) -> Result<Vec<BufModule>> {
         let mut empty = BTreeSet::new();
         for module in &self.modules {
             for path in module.directories() {
-                let is_working_directory = path.as_os_str().is_empty();
+                if schemas.iter().any(|file| file.starts_with(path)) {
+                    continue;
+                }
                 if self.is_ignored(path)? {
                     self.import_paths.insert(module.path.clone());
-                    empty.insert(path.clone());
-                } else if !is_working_directory
-                    && (!path.is_dir() || self.schemas_in(path, Language::Protobuf)?.is_empty())
-                {
-                    self.notes.add(&format!(
-                        "skipped `{}`: it contains no schemas",
-                        path.display()
-                    ));
-                    empty.insert(path.clone());
+                } else if *path != self.root {
+                    let path = path.display();
+                    self.notes
+                        .add(&format!("skipped `{path}`: it contains no schemas"));
                 }
+                empty.insert(path.clone());
             }
         }
 
         let has_schemas = |path: &PathBuf| !empty.contains(path);
-        let (kept, dropped): (Vec<_>, Vec<_>) = self
-            .modules
-            .drain(..)
-            .partition(|module| module.directories().iter().any(has_schemas));
-        self.modules = kept;
-        if self.modules.is_empty()
-            && let Some(first) = dropped.into_iter().next()
-        {
-            self.modules.push(BufModule {
-                path: PathBuf::new(),
-                ..first
-            });
-        }
+        let is_empty = |module: &mut BufModule| !module.directories().iter().any(has_schemas);
+        let dropped = self.modules.extract_if(.., is_empty).collect();
         for module in &mut self.modules {
             module.includes.retain(has_schemas);
         }
-        Ok(())
+        Ok(dropped)
     }
 
     /// Returns the directories that contain the files of all modules.
@@ -96,48 +173,34 @@ impl BufWorkspace {
     /// examples, so it is not translated.
     pub fn unlisted_modules(&self, schemas: &[PathBuf]) -> BTreeSet<PathBuf> {
         let is_unread = |file: PathBuf| file.is_file() && !self.files.contains(&file);
+        let has_unread_file = |directory: &&Path| {
+            MODULE_FILES
+                .iter()
+                .any(|name| is_unread(directory.join(name)))
+        };
 
         let mut unlisted = BTreeSet::new();
         for schema in schemas {
             let is_in_module = self.directories().any(|path| schema.starts_with(path));
-            if is_in_module || is_test_or_third_party(&with_slashes(schema), "") {
+            let name = schema.strip_prefix(&self.root).unwrap_or(schema);
+            if is_in_module || is_test_or_third_party(&with_slashes(name), "") {
                 continue;
             }
-            let mut directories = schema.ancestors().skip(1);
-            let module = directories.find(|directory| is_unread(directory.join(MODULE_FILE)));
-            unlisted.extend(module.map(Path::to_owned));
+            let mut directories = schema
+                .ancestors()
+                .skip(1)
+                .take_while(|outer| outer.starts_with(&self.root));
+            unlisted.extend(directories.find(has_unread_file).map(Path::to_owned));
         }
         unlisted
     }
 
-    /// Returns the files of one `language` below a directory, relative to it.
-    pub fn schemas_in(&self, directory: &Path, language: Language) -> Result<Vec<PathBuf>> {
-        schema_files_in(directory, language, &self.inputs)
-    }
-
     /// Whether git ignores a subdirectory. Its contents differ between machines, so they must not affect the settings.
     fn is_ignored(&self, directory: &Path) -> Result<bool> {
-        let here = Path::new("");
-        Ok(directory != here
+        Ok(directory != self.root
             && self
                 .inputs
                 .workspace()
-                .ignores_schemas_in(directory, here)?)
-    }
-
-    /// Adds the modules of a `buf.yaml` or `buf.work.yaml`.
-    pub fn add_file(&mut self, path: &Path, bytes: &[u8]) -> Result<()> {
-        let config = BufConfig::parse(path, bytes, |directory| {
-            match SettingsFile::below(directory, &[MODULE_FILE], 0, &self.inputs)?.pop() {
-                Some(file) if !self.is_ignored(directory)? => Ok(Some(file.bytes)),
-                _ => Ok(None),
-            }
-        })?;
-        self.files.extend(config.files);
-        self.modules.extend(config.modules);
-        for note in &config.notes {
-            self.notes.add(note);
-        }
-        Ok(())
+                .ignores_schemas_in(directory, &self.root)?)
     }
 }

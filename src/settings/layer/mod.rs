@@ -27,6 +27,10 @@ use crate::source::Source;
     expecting = "a table"
 )]
 pub struct Settings {
+    /// The `buf.yaml` or `buf.work.yaml` to read in each run. Each module becomes a subject with its breaking rules. Other keys add to those, or override them.
+    #[serde(deserialize_with = "one_or_many")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
+    pub extends: Vec<String>,
     /// The rule set that determines which changes fail the check. Defaults to `pulsar` for topics, `confluent` for registry subjects, and `standard` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,

@@ -88,6 +88,7 @@ fn the_published_schema_is_up_to_date() {
     // `Settings` represents both the top level and a subject.
     let mut keys = top["properties"].as_object().expect("keys").clone();
     keys.remove("subject");
+    keys.remove("extends");
     top["properties"]["subject"]["items"] = json!({"type": "object", "properties": keys, "required": ["name"], "additionalProperties": false});
     top["properties"]
         .as_object_mut()

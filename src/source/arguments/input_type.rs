@@ -1,10 +1,15 @@
 //! Supported input formats.
 
+use std::ffi::OsStr;
 use std::path::Path;
 
 use crate::lang::Language;
 use crate::model::{Choice, parse_by_name};
-use crate::vfs::is_macos_metadata;
+use crate::vfs::{is_file_of_type, is_macos_metadata};
+
+const SET_EXTENSIONS: [&str; 7] = [
+    "binpb", "pb", "desc", "protoset", "protobin", "bin", "txtpb",
+];
 
 /// The format of an input.
 #[derive(
@@ -15,7 +20,7 @@ use crate::vfs::is_macos_metadata;
 pub enum InputType {
     /// A `.proto` source.
     Proto,
-    /// An encoded `FileDescriptorSet`.
+    /// A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes.
     DescriptorSet,
     /// Native schema data, a JSON object that contains a descriptor set.
     Native,
@@ -33,6 +38,10 @@ pub fn is_input_name(path: &Path) -> bool {
     InputType::of_name(path).is_some() && !is_macos_metadata(path)
 }
 
+pub fn is_set_name(path: &Path) -> bool {
+    InputType::of_name(path) == Some(InputType::DescriptorSet)
+}
+
 impl InputType {
     /// Returns the schema language of a source format, or `None` for descriptor sets and registry
     /// data.
@@ -44,14 +53,30 @@ impl InputType {
         }
     }
 
-    /// Infers the type from the file extension.
+    /// Infers the type from the file extension. A plain `.yaml` file is no input unless it is named, because
+    /// nearly all of them are something else.
     pub(crate) fn of_name(path: &Path) -> Option<Self> {
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
             "proto" => Some(Self::Proto),
             "json" => Some(Self::Native),
             "avsc" | "avdl" | "avpr" => Some(Self::Avro),
-            "binpb" | "pb" | "desc" | "protoset" | "protobin" | "bin" => Some(Self::DescriptorSet),
-            _ => None,
+            "gz" | "zst" => {
+                let inner = Path::new(path.file_stem()?).extension()?.to_str()?;
+                let is_image = SET_EXTENSIONS.contains(&inner) || matches!(inner, "json" | "yaml");
+                is_image.then_some(Self::DescriptorSet)
+            }
+            other => SET_EXTENSIONS
+                .contains(&other)
+                .then_some(Self::DescriptorSet),
         }
     }
+}
+
+/// Returns the name of an input without its extensions: `v1.2` for `v1.2.proto` and for `v1.2.binpb.gz`.
+pub fn input_stem(path: &Path) -> Option<&OsStr> {
+    let stem = path.file_stem()?;
+    if is_file_of_type(path, ".gz") || is_file_of_type(path, ".zst") {
+        return Path::new(stem).file_stem();
+    }
+    Some(stem)
 }

@@ -11,7 +11,8 @@ use crate::client::Connection;
 #[cfg(feature = "registries")]
 use crate::client::Registries;
 use crate::lang::SCHEMA_SUFFIXES;
-use crate::model::{ErrorKind, Exclusions, InputError, Result};
+use crate::lang::protobuf::image::Images;
+use crate::model::{ErrorKind, Exclusions, InputError, Result, Share};
 use crate::registry::Locator;
 use crate::shell::CommandLine;
 use crate::vfs::{Environment, FileTypes, MaxSize, Workspace};
@@ -46,6 +47,8 @@ pub struct Inputs {
     pub(crate) is_deployment: bool,
     /// Patterns for packages and paths to treat as import-only.
     pub exclude: Vec<String>,
+    /// Which files of the inputs are this subject's, if they are not simply in its directory.
+    pub(crate) share: Arc<Share>,
     /// The `-I` directories, in order.
     pub proto_paths: Vec<PathBuf>,
     /// The format of all inputs. Detected automatically if `None`.
@@ -61,6 +64,8 @@ pub struct Inputs {
     pub environment: Environment,
     /// The workspace of the run, if several subjects share it.
     pub(crate) workspace: Option<Workspace>,
+    /// Shared by all subjects that are built from one template.
+    pub(crate) images: Images,
     /// Connection settings for live registries.
     #[cfg(feature = "registries")]
     pub registries: Registries,
@@ -124,7 +129,7 @@ impl Inputs {
 
     /// Compiles [`Self::exclude`].
     pub(crate) fn exclusions(&self) -> Result<Exclusions> {
-        Exclusions::new(&self.exclude).map_err(|error| {
+        Exclusions::new(&self.exclude, Arc::clone(&self.share)).map_err(|error| {
             let message = format!("invalid exclusion: {error}");
             InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
         })

@@ -7,7 +7,7 @@ mod inputs;
 mod load_options;
 mod names;
 
-pub use input_type::{InputType, is_input_name};
+pub use input_type::{InputType, input_stem, is_input_name, is_set_name};
 pub use inputs::{FILE_TYPES, Inputs};
 pub use load_options::{Extent, LoadOptions, RuleLookup};
 pub use names::NameResolver;

@@ -7,7 +7,7 @@ use itertools::chain;
 
 use crate::client::ALL_VERSIONS;
 use crate::lang::avro::{holds_avro, starts_like_idl};
-use crate::lang::protobuf::{is_descriptor_set, starts_like_descriptor_set};
+use crate::lang::protobuf::{is_image, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
 use crate::registry::pulsar::envelope::is_json_schema;
@@ -59,7 +59,7 @@ const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descript
 impl InputType {
     /// Detects a file's type. Fails if the format is unsupported.
     pub(crate) fn detect(bytes: &[u8], input: &Origin) -> Result<Self> {
-        if is_descriptor_set(bytes) {
+        if is_image(bytes) {
             return Ok(Self::DescriptorSet);
         }
         let path = Path::new(input.path());
@@ -149,7 +149,7 @@ enum JsonEvidence {
     /// One of [`JSON_SCHEMA_KEYS`], so the file is JSON Schema or some unrelated format.
     OtherFormat,
     JsonSchema,
-    /// A descriptor set in JSON (`file`), or an error from Pulsar (`reason`) or Confluent (`error_code`).
+    /// An error from Pulsar (`reason`) or Confluent (`error_code`).
     Unsupported,
     Avro,
     Native,
@@ -161,7 +161,7 @@ impl JsonEvidence {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
             _ if AVRO_KEYS.contains(&key) => Self::Avro,
-            "file" | "reason" | "error_code" => Self::Unsupported,
+            "reason" | "error_code" => Self::Unsupported,
             "type" if is_type_of_json_schema(value) => Self::JsonSchema,
             _ if JSON_SCHEMA_KEYS.contains(&key) => Self::OtherFormat,
             _ if RESPONSE_KEYS.contains(&key) => Self::Response,
@@ -196,7 +196,7 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
             Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
         }
         JsonEvidence::Unsupported => {
-            let message = "is a registry error or a JSON descriptor set, which cannot be checked";
+            let message = "is a registry error, which cannot be checked";
             Err(unsupported(input, message))
         }
     }
@@ -342,7 +342,7 @@ mod tests {
         );
         assert_eq!(
             kind(br#"{"file":[]}"#, "a.json"),
-            Err(ErrorKind::InvalidInput)
+            Ok(InputType::DescriptorSet)
         );
         assert_eq!(
             kind(br#"{"reason":"Schema not found"}"#, "-"),

@@ -1,10 +1,10 @@
 //! Parses a file or directory in any format. Start at [`Reader`].
 //!
-//! `detect` identifies file formats, `encoding` explains those of descriptor sets that are not read, and
+//! `detect` identifies file formats, `lfs` recognizes a pointer of Git LFS, and
 //! `accept_file` implements the format of the files in `.protoward/`.
 
 mod detect;
-mod encoding;
+mod lfs;
 mod reader;
 pub mod accept_file;
 

@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::encoding;
+use super::lfs;
 use crate::client;
 use crate::history::{Content, History, LoadedVersion};
 use crate::lang::avro::is_json_avro;
-use crate::lang::protobuf::{ImportResolver, descriptor_set};
+use crate::lang::protobuf::ImportResolver;
 use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
     VersionRoot, is_schema,
@@ -77,7 +77,7 @@ impl<'a> Reader<'a> {
         if matches!(chosen, None | Some(InputType::DescriptorSet))
             && !is_schema(origin.path().as_ref())
         {
-            encoding::reject_unread(bytes, origin, &self.tree)?;
+            lfs::reject_pointer(bytes, origin)?;
         }
         match chosen {
             Some(input_type) => Ok(input_type),
@@ -112,8 +112,7 @@ impl Reader<'_> {
         } else if input_type == InputType::Native {
             Content::Stored(StoredSchema::from_native_data(Arc::clone(version), bytes))
         } else if input_type == InputType::DescriptorSet {
-            let files = descriptor_set::read(bytes, &version.origin)?;
-            Content::from(Arc::new(files.excluding(self.context.exclusions())))
+            Content::from(Arc::new(self.context.read_set(bytes, &version.origin)?))
         } else {
             return Ok(client::read(&bytes, version, || {
                 ImportResolver::for_file(loader, &self.tree, path, self.root)

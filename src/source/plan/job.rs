@@ -9,7 +9,7 @@ use foldhash::HashMap;
 
 use crate::history::{FormerState, Notes, Provenance, no_sources};
 use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
-use crate::lang::protobuf::{FileSet, descriptor_set, is_descriptor_set};
+use crate::lang::protobuf::{FileSet, is_image};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, SavedCopy, Version};
 use crate::registry::Locator;
@@ -302,16 +302,13 @@ impl PlannedVersion {
     /// Whether this version is a descriptor set, whatever its name.
     pub fn is_set(&self, context: &LoadContext<'_>) -> bool {
         self.read_file(context)
-            .is_some_and(|bytes| is_descriptor_set(&bytes))
+            .is_some_and(|bytes| is_image(&bytes))
     }
 
     /// Decodes this version if it is a valid descriptor set. Loading reports any errors.
     pub fn read_set(&self, context: &LoadContext<'_>) -> Option<FileSet> {
-        let bytes = self
-            .read_file(context)
-            .filter(|bytes| is_descriptor_set(bytes))?;
-        let set = descriptor_set::read(bytes, &self.version.origin).ok()?;
-        Some(set.excluding(context.exclusions()))
+        let bytes = self.read_file(context).filter(|bytes| is_image(bytes))?;
+        context.read_set(bytes, &self.version.origin).ok()
     }
 
     fn read_file(&self, context: &LoadContext<'_>) -> Option<Vec<u8>> {

@@ -435,7 +435,10 @@ impl Planner<'_> {
 
         let proposed = match followed {
             Some(followed) => followed.proposed(context, source, &job, extent)?,
-            None => PlannedVersion::of_source(context, source),
+            None => match self.deleted_subject(source)? {
+                Some(place) => PlannedVersion::new(place.origin(), VersionSource::Emptied(place)),
+                None => PlannedVersion::of_source(context, source),
+            },
         };
         let changes = followed.and_then(|followed| followed.changes.clone());
         job.versions.push(PlannedVersion {
@@ -461,6 +464,21 @@ impl Planner<'_> {
             job.directory_diff = Some(diff);
         }
         Ok(job)
+    }
+
+    /// Returns the place of `source`, if that is the directory of a subject, and the branch has deleted it. Its types
+    /// are then missing from a saved baseline's successor, whereas any other missing path is a typo.
+    fn deleted_subject(&self, source: &Source) -> Result<Option<TreePath>> {
+        let workspace = self.context.workspace();
+        if self.context.inputs.invocation.is_proposed_by_settings
+            && let Some(path) = source.path().filter(|path| !path.exists())
+            && let Some(tracked) = workspace.try_track(path)?
+            && let Some(start) = tracked.branch_start_if_known()?
+            && tracked.in_snapshot(&start).place().is_dir()?
+        {
+            return Ok(Some(workspace.disk().at(path)));
+        }
+        Ok(None)
     }
 
     /// Completes the job of `source` and adds it to the plan, unless a hook finds no schemas to check.

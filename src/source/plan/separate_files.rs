@@ -11,9 +11,9 @@ use super::job::{ChangeScope, Job, PlannedVersion};
 use super::uploads::is_upload_at;
 use crate::history::LoadedVersion;
 use crate::model::{OldNew, is_test_or_third_party, with_slashes};
+use crate::source::arguments::is_set_name;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
-use crate::source::sets::is_set_name;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
 /// The files that have changed, and that the job of their directory does not read.

@@ -23,9 +23,8 @@ use crate::model::{
     is_for_tests, is_test_or_third_party, with_slashes,
 };
 use crate::shell::CommandLine;
-use crate::source::arguments::Inputs;
+use crate::source::arguments::{Inputs, is_set_name};
 use crate::source::context::LoadContext;
-use crate::source::sets::is_set_name;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, origin_of, path_below,

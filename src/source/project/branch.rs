@@ -94,11 +94,12 @@ impl Branch {
         source.at_revision(&commit.map_or(Revision::Index, Revision::Commit))
     }
 
-    /// Reports changes to the `active` settings file and to any other file called `name` in `scope`.
+    /// Reports changes to the `active` settings file, to the files that it has `extended`, and to any other file called `name` in `scope`.
     /// Untracked files are ignored.
     pub fn changed_settings(
         &self,
         active: Option<&SettingsFile>,
+        extended: &[PathBuf],
         name: &str,
         scope: SettingsScope,
     ) -> Result<Vec<FileViolation>> {
@@ -114,6 +115,11 @@ impl Branch {
         // symlink to the file that changed.
         let active_path = active.and_then(|file| repository.path_from_top(&file.path));
         paths.extend(active_path.as_deref());
+        let extended: Vec<_> = extended
+            .iter()
+            .filter_map(|file| repository.path_from_top(file))
+            .collect();
+        paths.extend(extended.iter().map(PathBuf::as_path));
 
         let mut violations = Vec::new();
         let tracked = LazyCell::new(|| repository.tracked_paths());
@@ -131,6 +137,10 @@ impl Branch {
                 Some(file) if active_path.as_deref() == Some(path) => {
                     (SettingsRole::Active, Some(file.bytes.clone()))
                 }
+                _ if extended.iter().any(|file| file == path) => (
+                    SettingsRole::Active,
+                    read_if_exists(&self.diff.roots.new.join(path))?,
+                ),
                 _ => (
                     SettingsRole::Other,
                     read_if_exists(&self.diff.roots.new.join(path))?,

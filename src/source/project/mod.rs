@@ -5,11 +5,11 @@
 //! settings are generated.
 
 mod settings_file;
-mod schema_files;
+mod baselines;
 mod branch;
 mod next_commit;
 
+pub use baselines::baseline_commits;
 pub use branch::{Branch, BranchSearch, SettingsScope, head_commit, merged_commits};
 pub use next_commit::NextCommit;
-pub use schema_files::schema_files_in;
 pub use settings_file::{SettingsFile, settings_place};

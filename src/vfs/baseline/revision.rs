@@ -72,7 +72,7 @@ impl<'a> CheckedPath<'a> {
                 || self.imports.contains(&file.path)
                 || (is_input
                     && path.starts_with(self.path)
-                    && !self.exclusions.excludes_file(path, self.path))
+                    && self.exclusions.may_affect_check(path, self.path))
         })
     }
 }

@@ -4,21 +4,26 @@
 //! [`BufModule`]s, whose paths are relative to the same directory as the path of the file.
 
 use std::collections::BTreeMap;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
+use encoding_rs::UTF_8;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::vfs::paths::without_dots;
 
-pub const MODULE_FILE: &str = "buf.yaml";
-pub const WORKSPACE_FILE: &str = "buf.work.yaml";
+/// The names of a module's file. As in buf, the older name only counts if the newer one is missing.
+pub const MODULE_FILES: [&str; 2] = ["buf.yaml", "buf.mod"];
+/// The names of all of buf's files, in order of precedence within a directory.
+pub const BUF_FILES: [&str; 4] = ["buf.work.yaml", "buf.work", "buf.yaml", "buf.mod"];
 
 /// The maximum size of each file.
 const MAX_KIB: usize = 64;
 
-/// The maximum number of YAML aliases, each of which can multiply the size of a document.
-const MAX_ALIASES: usize = 12;
+/// The maximum number of YAML nodes, and of their bytes in KiB, after expanding the aliases.
+const MAX_EXPANDED_NODES: usize = 100_000;
+const MAX_EXPANDED_KIB: usize = 1024;
 
 /// Keys that do not affect `buf breaking`.
 const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
@@ -124,12 +129,12 @@ struct BuildSection {
 type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 
 impl BufConfig {
-    /// Parses the file at `path`. For a `buf.work.yaml`, `module_file_in` reads the `buf.yaml` of each directory, if
-    /// that has one.
+    /// Parses the file at `path`. For a `buf.work.yaml`, `read` returns the file of each module, or `None` if
+    /// there is no such file.
     pub fn parse(
         path: &Path,
         bytes: &[u8],
-        module_file_in: impl Fn(&Path) -> Result<Option<Vec<u8>>>,
+        read: impl Fn(&Path) -> Result<Option<Vec<u8>>>,
     ) -> Result<Self> {
         let mut config = Self::default();
         let file = config.read(path, bytes)?;
@@ -140,9 +145,11 @@ impl BufConfig {
 
         for directory in &file.directories {
             let directory = resolve(path, directory)?;
-            match module_file_in(&directory)? {
-                Some(bytes) => {
-                    let path = directory.join(MODULE_FILE);
+            let paths = MODULE_FILES.iter().map(|name| directory.join(name));
+            let mut found = paths.filter_map(|path| Some((read(&path).transpose()?, path)));
+            match found.next() {
+                Some((bytes, path)) => {
+                    let bytes = bytes?;
                     let file = config.read(&path, &bytes)?;
                     config.add_modules(&path, file)?;
                 }
@@ -159,12 +166,20 @@ impl BufConfig {
 
     /// Parses a configuration file, records its path, and notes any untranslated keys.
     fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
-        if bytes.len() > MAX_KIB * 1024 || count_aliases(bytes) > MAX_ALIASES {
-            let message = format!("exceeds the limit of {MAX_KIB} KiB or {MAX_ALIASES} aliases");
-            return Err(invalid(path, message));
+        if bytes.len() > MAX_KIB * 1024 {
+            return Err(invalid(path, format!("exceeds the limit of {MAX_KIB} KiB")));
         }
-        let file: BufFile =
-            yaml_serde::from_slice(bytes).map_err(|error| invalid(path, error.to_string()))?;
+        let limits = serde_saphyr::options! {
+            with_snippet: false,
+            budget: serde_saphyr::budget! {
+                max_nodes: MAX_EXPANDED_NODES,
+                max_total_scalar_bytes: MAX_EXPANDED_KIB * 1024,
+            },
+        };
+        let (text, ..) = UTF_8.decode(bytes);
+        let file: Option<BufFile> = serde_saphyr::from_str_with_options(&text, limits)
+            .map_err(|error| invalid(path, error.to_string()))?;
+        let file = file.unwrap_or_default();
 
         self.files.push(path.to_owned());
         self.note_keys(&file.others);
@@ -282,25 +297,15 @@ impl BuildSection {
 
 /// Converts a path relative to `file` to a path relative to the working directory.
 fn resolve(file: &Path, path: &Path) -> Result<PathBuf> {
-    let mut resolved = file.parent().map(Path::to_owned).unwrap_or_default();
-    for part in path.components() {
-        match part {
-            Component::CurDir => {}
-            Component::Normal(name) => resolved.push(name),
-            _ => {
-                let path = path.display();
-                let message = format!("`{path}` is outside this file's directory");
-                return Err(invalid(file, message));
-            }
-        }
-    }
-    Ok(resolved)
-}
-
-/// Estimates the number of YAML aliases, such as `*defaults`.
-fn count_aliases(text: &[u8]) -> usize {
-    let is_alias = |bytes: &&[u8]| matches!(bytes, [b' ' | b'[' | b',' | b'{', b'*', b'!'..=b'~']);
-    text.windows(3).filter(is_alias).count()
+    let Some(inside) =
+        without_dots(path).filter(|inside| inside.is_relative() && !inside.has_root())
+    else {
+        let message = format!("`{}` is outside this file's directory", path.display());
+        return Err(invalid(file, message));
+    };
+    // Unlike `join`, this adds no final slash for an empty path.
+    let directory = file.parent().unwrap_or(Path::new(""));
+    Ok(directory.components().chain(inside.components()).collect())
 }
 
 fn invalid(file: &Path, message: String) -> InputError {

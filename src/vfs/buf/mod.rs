@@ -8,7 +8,7 @@ mod config;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use config::{BufConfig, BufModule, BufVersion, MODULE_FILE, WORKSPACE_FILE};
+pub use config::{BUF_FILES, BufConfig, BufModule, BufVersion, MODULE_FILES};
 
 use super::cache::{Cache, memoized};
 use super::max_size::MaxSize;
@@ -44,7 +44,10 @@ impl BufWorkspaces {
             let Some(module) = config.modules.iter().find(|module| module.contains(file)) else {
                 continue;
             };
-            if module.version == BufVersion::V2 || config.files[0].ends_with(WORKSPACE_FILE) {
+            let is_module_file = MODULE_FILES
+                .iter()
+                .any(|name| config.files[0].ends_with(name));
+            if module.version == BufVersion::V2 || !is_module_file {
                 return Some(config);
             }
             single_module.get_or_insert(config);
@@ -55,9 +58,9 @@ impl BufWorkspaces {
     /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.
     fn read(&self, directory: &Path) -> Option<BufConfig> {
         let text = |file: &Path| self.top.join(file).read(MaxSize::default()).ok();
-        let files = [WORKSPACE_FILE, MODULE_FILE].map(|name| directory.join(name));
+        let files = BUF_FILES.map(|name| directory.join(name));
         let (path, bytes) = files.iter().find_map(|file| Some((file, text(file)?)))?;
-        BufConfig::parse(path, &bytes, |module| Ok(text(&module.join(MODULE_FILE)))).ok()
+        BufConfig::parse(path, &bytes, |file| Ok(text(file))).ok()
     }
 }
 

@@ -26,7 +26,7 @@ use super::disk;
 use super::environment::Environment;
 use super::file_index::FileIndex;
 use super::file_system::FileSystem;
-use super::git::{Repositories, Snapshot, short_id};
+use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::memory::MemoryFiles;
 use super::paths::{
@@ -398,14 +398,6 @@ impl FileTree {
             Some(snapshot) => snapshot.origin(path),
             None => Origin::from(path),
         }
-    }
-
-    /// Returns the argument with which `git show` prints a file, or `None` if this tree is not in git. It has
-    /// the commit's ID, because a merge base is named after its branch, and `main` would mean the tip. The
-    /// index has no ID: `:api.json`.
-    pub fn object_name(&self, path: &str) -> Option<String> {
-        let commit = self.snapshot()?.commit.as_deref().unwrap_or_default();
-        Some(format!("{}:{path}", short_id(commit)))
     }
 
     /// Returns the origin to use for source locations. Staged files map to their editable working

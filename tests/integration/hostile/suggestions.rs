@@ -27,7 +27,6 @@ const NAMES: [&str; 9] = [
 /// Names that git also allows for a branch.
 const REVISIONS: [&str; 3] = ["it's;pwned;#", "$(pwned)", "a`pwned`"];
 
-const JSON_IMAGE: &str = r#"{"file":[]}"#;
 const UPLOAD: &str = r#"{"type": "AVRO", "schema": "\"string\"", "properties": {}}"#;
 
 /// A repository with one commit, and a shell in which all programs are stubs.
@@ -37,7 +36,7 @@ impl Shell {
     fn new() -> Self {
         let scratch = Scratch::with_repository();
         scratch.commit(&[("new/a.proto", SMALL)]);
-        for program in ["protoward", "git", "buf", "pwned"] {
+        for program in ["protoward", "git", "pwned"] {
             let stub = format!("#!/bin/sh\nprintf '%s\\n' \"$@\" > \"$CALLS/{program}\"\n");
             scratch.write(&format!("stubs/{program}"), &stub);
             let file = scratch.path.join("stubs").join(program);
@@ -169,15 +168,15 @@ fn the_command_for_a_changed_file_is_the_same_in_each_format() {
 fn no_part_of_a_command_is_a_url_in_markdown() {
     let shell = Shell::new();
     for name in ["www.b.c/@pwned", "a www.b.c';pwned #", "http://b.c/@pwned"] {
-        let file = format!("./a {name}.json");
-        shell.0.write(&format!("repo/{file}"), JSON_IMAGE);
+        shell.change_upload(&format!("a {name}.json"));
 
-        let text = shell.protoward(&["check", "new", "--against", &file, "--format", "markdown"]);
-        let (_, rest) = text.split_once("<code>buf build").expect(&text);
+        let text = shell.protoward(&["check", "two", "--against", "one", "--format", "markdown"]);
+        let (_, rest) = text.rsplit_once("check it with <code>").expect(&text);
         let (command, _) = rest.split_once("</code>").expect(&text);
+        shell.0.git("repo", &["clean", "-qfd"]);
         assert!(command.contains("pwned"), "{command}");
         assert!(
-            !command.contains("www.") && !command.contains("http:"),
+            !command.contains("www.") && !command.contains("http://"),
             "{command}"
         );
     }
@@ -240,26 +239,6 @@ fn no_element_becomes_an_option() {
 
         let text = shell.protoward(&expected[1..]);
         assert!(text.contains("accepted 1 break"), "{text}");
-    }
-}
-
-#[test]
-fn no_name_reaches_buf() {
-    let build = ["buf", "build", "-#format=json", "-o", "NAME.binpb"];
-    let shell = Shell::new();
-    for name in NAMES {
-        let file = format!("{name}.json");
-        shell.0.commit(&[(&file, JSON_IMAGE)]);
-
-        // The shell only starts buf if the redirected file exists.
-        let text = shell.protoward(&["check", "new", "--against", &format!("./{file}")]);
-        shell.assert_command(&text, "convert it:", &build);
-
-        let text = shell.protoward(&["check", "new", "--against", &format!("git:main:{file}")]);
-        let commit = shell.0.git("repo", &["rev-parse", "--short=12", "main"]);
-        shell.assert_command(&text, "convert it:", &build);
-        let show = ["git", "show", &format!("{commit}:{file}")];
-        shell.assert_command(&text, "convert it:", &show);
     }
 }
 
@@ -332,10 +311,6 @@ fn a_command_that_is_too_long_is_left_out() {
     let end = format!("{}/{}/;pwned;: #.json", "b".repeat(200), "c".repeat(150));
     for length in (100..200).step_by(20) {
         let file = format!("{start}/{}'/{end}", "a".repeat(length));
-        shell.0.commit(&[(&file, JSON_IMAGE)]);
-        let text = shell.protoward(&["check", "new", "--against", &file]);
-        assert!(text.contains("convert it: …\n"), "{text}");
-
         shell.change_upload(&file);
         let text =
             render(&shell.protoward(&["check", "two", "--against", "one", "--format", "markdown"]));

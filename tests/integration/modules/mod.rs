@@ -20,7 +20,10 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
-    ("yaml_serde", &["vfs/buf/config.rs"]),
+    (
+        "serde_saphyr",
+        &["vfs/buf/config.rs", "lang/protobuf/load/files/image"],
+    ),
     ("protox", &["lang/protobuf/explain/fix/verify.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),

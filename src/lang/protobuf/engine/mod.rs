@@ -54,7 +54,7 @@ use crate::lang::found::FoundTypes;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::lang::schemas::Schemas;
-use crate::model::{Location, OldNew, SchemaSize, SourceFile, file_name};
+use crate::model::{Location, OldNew, Origin, SchemaSize, SourceFile, file_name};
 use crate::parallel::lock;
 use crate::vfs::Cache;
 
@@ -239,6 +239,17 @@ impl ProtobufEngine {
         match &self.versions[index] {
             ProtobufVersion::Rooted(schema) => schema.locate(element),
             _ => self.files(index)?.locate(element),
+        }
+    }
+
+    /// Returns the file of a declaration. A descriptor set knows its name even without source info.
+    fn file_of(&self, index: usize, element: ElementId) -> Option<Origin> {
+        match self.files(index) {
+            Some(set) if !set.has_sources() => {
+                let pool = set.pool();
+                Some(Origin::Path(pool[pool.file(element)].name.to_string()))
+            }
+            _ => Some(self.locate(index, element)?.file),
         }
     }
 

@@ -17,7 +17,7 @@ use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, Suggester};
 use crate::model::{
     ChangeClass, Description, ElementKind, Evidence, Fix, FixEffect, Location, Occurrence, OldNew,
-    Property, Signature, SourceFile,
+    Origin, Property, Signature, SourceFile,
 };
 use crate::parallel::lock;
 use crate::vfs::memoized;
@@ -232,6 +232,16 @@ impl Node for EngineNode {
     fn new_location(&self) -> Option<Location> {
         self.engine
             .locate(self.indices.new, self.declarations_or_containers().new?)
+    }
+
+    fn old_file(&self) -> Option<Origin> {
+        self.engine
+            .file_of(self.indices.old, self.declarations_or_containers().old?)
+    }
+
+    fn new_file(&self) -> Option<Origin> {
+        self.engine
+            .file_of(self.indices.new, self.declarations_or_containers().new?)
     }
 
     fn affected_files(&self) -> Vec<SourceFile> {

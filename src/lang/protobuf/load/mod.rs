@@ -119,6 +119,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     )?;
     if let Some(chosen) = chosen {
         files.resolutions.clone_from(&chosen.resolutions);
+        files.moved_imports.clone_from(&chosen.moved_imports);
     }
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);

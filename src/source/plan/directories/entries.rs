@@ -65,7 +65,8 @@ pub fn unread_versions(
 
         let origin = entry.place.origin();
         let message = format!("`{origin}` is named like a saved version, but cannot be read");
-        let help = "replace it with sources or a plain descriptor set, or `exclude` it if it is no version";
+        let help =
+            "replace it with sources or a descriptor set, or `exclude` it if it is no version";
         let violation = not_compared::change(Cause::InvalidBaseline, origin.path(), message, help);
         // Only a transitive strategy needs a version before the latest.
         let older = (index < end).then(|| Arc::new(Version::new(origin.clone(), None)));

@@ -312,6 +312,11 @@ pub fn paired_files(set: &AvroFiles) -> Vec<PairedFile<'_>> {
             None => Some(Path::new("")),
         };
 
+        // Another subject's file is like one outside the checked directory: a type that moves there lives on.
+        let is_foreign =
+            checked_path.is_some_and(|name| set.exclusions.is_foreign(&with_slashes(name)));
+        let checked_path = checked_path.filter(|_| !is_foreign);
+
         let is_named_by_user = *file == set.checked;
         files.push(PairedFile {
             index,
@@ -323,6 +328,7 @@ pub fn paired_files(set: &AvroFiles) -> Vec<PairedFile<'_>> {
             is_saved_copy: set.exclusions.is_saved_copy(file),
             shared_types: &set.shared_types,
             has_excluded_path: !is_named_by_user
+                && !is_foreign
                 && set.exclusions.excludes_file(file, &set.checked),
         });
     }

@@ -175,6 +175,11 @@ impl<'p> Matching<'p> {
         self.places.is_same(files)
     }
 
+    /// Returns the old and new import path of a file, if they differ although its name does not.
+    pub fn moved_import(&self, new: FileId) -> Option<&OldNew<String>> {
+        self.places.moved_import(new)
+    }
+
     /// Returns how much to report about a declaration, which can be absent from one version.
     pub fn coverage(&self, declarations: OldNew<Option<ElementId>>) -> Coverage {
         let files = self.pools.zip(declarations);

@@ -128,6 +128,11 @@ impl<'p> Places<'p> {
             })
     }
 
+    /// See [`FileSet::moved_imports`].
+    pub(super) fn moved_import(&self, new: FileId) -> Option<&'p OldNew<String>> {
+        self.sets?.new.moved_imports.get(&*self.pools.new[new].name)
+    }
+
     /// Whether two files are versions of the same file, possibly under different names.
     pub(super) fn is_same(&self, ids: OldNew<FileId>) -> bool {
         let Some(sets) = self.sets else {
@@ -188,10 +193,10 @@ fn coverage_of_well_known(file: &File) -> Coverage {
     }
 }
 
-/// Returns a file's coverage based on who owns it. The user owns all input files, plus any imported
+/// Returns a file's coverage based on who owns it. The user owns all input files and those of other subjects, plus any imported
 /// sources outside test and third-party directories.
 fn coverage_by_owner(files: &FileSet, id: FileId) -> Coverage {
-    if files.is_own(id) {
+    if files.is_own(id) || files.is_foreign(id) {
         return Coverage::Everything;
     }
     let package = &files.pool()[id].package;

@@ -7,10 +7,12 @@ use foldhash::{HashMap, HashSet};
 use super::texts::TrackedType;
 use crate::compiler::schema::Target;
 use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::image::Images;
 use crate::lang::protobuf::load::files::RenamedPackages;
 use crate::lang::protobuf::load::files::descriptor_set;
 use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, PackageHistory};
 use crate::model::{OldNew, Origin, Result};
+use crate::vfs::MaxSize;
 use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Trace};
 
 /// Returns the versions of some types in the earlier contents of the file of `baseline` at `path`, newest first.
@@ -93,7 +95,9 @@ impl Trace for PastSets<'_> {
         followed: &mut [Followed<SetType>],
         commit: &str,
     ) {
-        let Ok(set) = descriptor_set::read(text.bytes, &Origin::Path(text.path.to_string())) else {
+        let origin = Origin::Path(text.path.to_string());
+        let binary = Images::default().to_binary(text.bytes, &origin, MaxSize::default());
+        let Ok(set) = binary.and_then(|bytes| descriptor_set::read(bytes, &origin)) else {
             return;
         };
         let later = self.later.as_ref().unwrap_or(self.start);

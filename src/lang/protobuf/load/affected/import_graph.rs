@@ -4,6 +4,7 @@
 //! scanned once, and is only read twice if no diff confirms that it is unchanged.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -17,6 +18,7 @@ use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::resolution::Resolution;
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party, with_lf};
 use crate::parallel;
+use crate::vfs::buf::BUF_FILES;
 use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
 
 /// The number of files to scan before resolving their imports and dropping their contents.
@@ -41,6 +43,8 @@ pub(super) struct GraphFile {
     pub(super) places: OldNew<Option<TreePlace>>,
     /// Whether the file was modified, added or deleted.
     pub(super) is_changed: bool,
+    /// Set if the file stays where it is, but gets another import path, because the root of its buf module moves.
+    pub(super) import_paths: Option<OldNew<String>>,
     /// Whether any import now resolves to a different file.
     pub(super) imports_other_files: bool,
     /// Whether the file is unchanged but unreadable.
@@ -128,6 +132,10 @@ impl ImportGraph {
             in_directories: diff,
         };
         builder.scan_all(changes, loader.options.max_size, &origin)?;
+        let is_buf_file = |file: &Path| BUF_FILES.iter().any(|name| file.ends_with(name));
+        if git_changes.is_none_or(|diff| diff.files.all().any(|(file, _)| is_buf_file(file))) {
+            builder.find_moved_roots();
+        }
 
         Ok(Some(Self {
             directory,
@@ -316,6 +324,19 @@ impl GraphBuilder<'_> {
         FileTexts::Separate(
             sides.map(|(resolver, place)| resolver.source_text(place.as_ref()?).ok()),
         )
+    }
+
+    fn find_moved_roots(&mut self) {
+        for file in &mut self.files {
+            if let Some(places) = file.places.as_ref().map(Option::as_ref).both()
+                && places.old.path == places.new.path
+            {
+                let sides = self.resolvers.as_ref().zip(places);
+                let names = sides.map(|(resolver, place)| resolver.name_in_module(place));
+                file.import_paths = names.both().filter(|names| names.old != names.new);
+                file.is_changed |= file.import_paths.is_some();
+            }
+        }
     }
 
     /// Stores a file's scan result and resolves its imports.

@@ -10,6 +10,7 @@ mod reach;
 
 use std::path::PathBuf;
 
+use foldhash::HashMap;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
@@ -36,6 +37,8 @@ pub struct ChosenFiles {
     pub selection: FileSelection,
     /// The imports of all files, chosen or not.
     pub resolutions: Vec<Resolution>,
+    /// See [`FileSet::moved_imports`](super::files::FileSet::moved_imports).
+    pub moved_imports: HashMap<String, OldNew<String>>,
 }
 
 /// Selects the files to parse in two directories. Returns `None` if all must be parsed.
@@ -93,6 +96,7 @@ fn chosen_files(
         size: 0,
         selection: FileSelection::default(),
         resolutions: age.of(&import_graph.resolutions).clone(),
+        moved_imports: HashMap::default(),
     };
 
     for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {
@@ -104,6 +108,10 @@ fn chosen_files(
             chosen.selection.changed += 1;
         }
 
+        if let Some(paths) = &file.import_paths {
+            chosen.moved_imports.insert(name.clone(), paths.clone());
+        }
+
         let Some(place) = age.of(&file.places) else {
             continue;
         };
@@ -113,7 +121,7 @@ fn chosen_files(
                 name: name.clone(),
                 place: place.clone(),
             });
-        } else if is_excluded {
+        } else if is_excluded && !exclusions.is_foreign(name) {
             chosen.selection.unread_excluded += 1;
         } else {
             chosen.selection.unread += 1;

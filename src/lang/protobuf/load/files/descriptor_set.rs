@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::file_set::FileSet;
 use super::source_info::SourceInfo;
@@ -11,7 +11,7 @@ use crate::compiler::descriptor::decode::{TOO_MANY, decode_set};
 use crate::compiler::descriptor::numbers::{file, set};
 use crate::compiler::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
 use crate::compiler::{self, Declarations, OPTION_FILES, link};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, Share};
 
 /// The field number of buf's `FileDescriptorProto` extension.
 const BUF_IMAGE_FILE: u32 = 8042;
@@ -31,10 +31,17 @@ const FILE_TAG: u8 = 0x0a;
 /// Fails if the set is malformed, empty or too large. Link errors are recorded in
 /// [`FileSet::broken`] instead.
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
-    let descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
+    read_share(bytes, input, &Share::default())
+}
+
+/// Like [`read`], for a subject that only has a `share` of the set.
+pub fn read_share(bytes: Vec<u8>, input: &Origin, share: &Share) -> Result<FileSet> {
+    let mut descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
     if descriptors.is_empty() {
         return Err(invalid_set("is an empty descriptor set", input));
     }
+
+    drop_foreign_extensions(&mut descriptors, share);
 
     let mut declarations: Vec<Declarations> = descriptors
         .iter()
@@ -62,6 +69,35 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let link_errors = link_errors.iter().map(|error| (error, None)).collect();
     files.add_errors(unparsed_files, link_errors, input);
     Ok(files)
+}
+
+/// Drops the extensions of other subjects, unless this one imports them. They would become fields of its messages,
+/// which its sources lack.
+fn drop_foreign_extensions(descriptors: &mut [FileDescriptor<'_>], share: &Share) {
+    let mut unused: HashMap<String, usize> = HashMap::default();
+    let mut pending = Vec::new();
+    for (index, file) in descriptors.iter().enumerate() {
+        if share.foreign.contains(&*file.name) {
+            unused.insert(file.name.to_string(), index);
+        } else {
+            pending.push(index);
+        }
+    }
+    while let Some(index) = pending.pop() {
+        let file = &descriptors[index];
+        let imports = file.dependencies.iter().chain(&file.option_dependencies);
+        pending.extend(imports.filter_map(|name| unused.remove(&**name)));
+    }
+
+    for index in unused.into_values() {
+        let file = &mut descriptors[index];
+        file.extensions.clear();
+        let mut messages = Vec::from_iter(&mut file.messages);
+        while let Some(message) = messages.pop() {
+            message.extensions.clear();
+            messages.extend(&mut message.messages);
+        }
+    }
 }
 
 fn decoding_error(error: WireError, input: &Origin) -> InputError {

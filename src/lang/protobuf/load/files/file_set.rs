@@ -57,6 +57,8 @@ pub struct FileSet {
     /// All excluded files, including imports.
     excluded: HashSet<FileId>,
     retired: HashSet<FileId>,
+    /// The files of other subjects. They count as excluded, but a type that moves there lives on.
+    foreign: HashSet<FileId>,
     /// The number of files that the user's patterns removed from `own_files`.
     excluded_own_count: usize,
     /// Whether the input is a directory or descriptor set, in which file names are import paths. A
@@ -69,6 +71,8 @@ pub struct FileSet {
     pub selection: Option<FileSelection>,
     /// How the imports were resolved, even those of files that were not selected.
     pub resolutions: Vec<Resolution>,
+    /// The old and new import paths of the files whose buf module gets another root, by their unchanged names.
+    pub moved_imports: HashMap<String, OldNew<String>>,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,
@@ -136,6 +140,7 @@ impl FileSet {
         self.pool == other.pool
             && self.own_files == other.own_files
             && self.is_tree == other.is_tree
+            && self.moved_imports.is_empty()
             && self.has_sources() == other.has_sources()
             && self.broken.iter().chain(&other.broken).all(is_same_text)
     }
@@ -446,12 +451,16 @@ impl FileSet {
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
-            let matches_pattern =
-                has_excluded_path(&file.name) || exclusions.excludes_namespace(&file.package);
+            let is_foreign = exclusions.is_foreign(&file.name);
+            if is_foreign {
+                self.foreign.insert(id);
+            }
+            let matches_pattern = !is_foreign
+                && (has_excluded_path(&file.name) || exclusions.excludes_namespace(&file.package));
             if matches_pattern || saved_copy(&file.name).is_some() {
                 self.retired.insert(id);
             }
-            if !matches_pattern && !is_unchanged_copy(&file.name) {
+            if !matches_pattern && !is_foreign && !is_unchanged_copy(&file.name) {
                 continue;
             }
             self.excluded.insert(id);
@@ -467,6 +476,10 @@ impl FileSet {
     /// Returns the number of excluded input files, including any that were never read.
     pub fn excluded_count(&self) -> usize {
         self.excluded_own_count + self.selection.unwrap_or_default().unread_excluded
+    }
+
+    pub fn is_foreign(&self, file: FileId) -> bool {
+        self.foreign.contains(&file)
     }
 
     /// Whether `file` is excluded. Also applies to imports.

@@ -61,6 +61,17 @@ impl ImportResolver<'_> {
         self.guess(import, importer)
     }
 
+    /// Returns the path by which buf imports `file`, if a module contains it.
+    pub fn name_in_module(&self, file: &TreePlace) -> Option<String> {
+        let path = file.is_in_input_tree().then(|| Path::new(&*file.path))?;
+        let workspace = self.buf_workspaces.around(path)?;
+        let module = workspace
+            .modules
+            .iter()
+            .find(|module| module.contains(path))?;
+        Some(with_slashes(path.strip_prefix(&module.path).ok()?))
+    }
+
     fn find_in_modules(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
         let workspace = if importer.is_in_input_tree() {
             self.buf_workspaces.around(Path::new(&*importer.path))

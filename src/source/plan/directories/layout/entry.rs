@@ -7,11 +7,12 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::version_name::VersionName;
+use crate::lang::protobuf::is_image;
 use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::vfs::{Child, TreePath, is_release_stage};
+use crate::vfs::{Child, TreePath, is_file_of_type, is_release_stage};
 
 /// A numbered or dated entry of a directory.
 pub struct VersionEntry {
@@ -43,6 +44,9 @@ impl VersionEntry {
         let name = match child.is_dir {
             _ if is_hidden_or_document(&child) => return None,
             true => VersionName::of_path(&child.path)?,
+            false if is_packed(&child.path) && is_input_name(&child.path) => {
+                VersionName::of_path(&child.path)?
+            }
             false if is_packed(&child.path) => {
                 VersionName::of_path(&child.path.with_extension(""))?
             }
@@ -60,6 +64,12 @@ impl VersionEntry {
             if may_be_schema
                 && !is_hidden_or_document(&child)
                 && let Some(name) = VersionName::of_path(&child.path)
+            {
+                entries.push(Self::new(directory, child, name));
+            } else if is_file_of_type(&child.path, ".yaml")
+                && let Some(name) = VersionName::of_path(&child.path.with_extension(""))
+                // Only its contents tell an image from all the other YAML files.
+                && directory.tree.read(&child.path, context.inputs.max_size).is_ok_and(|bytes| is_image(&bytes))
             {
                 entries.push(Self::new(directory, child, name));
             }
@@ -191,7 +201,11 @@ impl VersionEntry {
     /// Returns the extension of an input file, and an empty string for other entries.
     pub fn extension(&self) -> &str {
         match self.label.rsplit_once('.') {
-            Some((_, extension)) if is_input_name(Path::new(&self.label)) => extension,
+            Some((_, extension))
+                if is_input_name(Path::new(&self.label)) || extension == "yaml" =>
+            {
+                extension
+            }
             _ => "",
         }
     }

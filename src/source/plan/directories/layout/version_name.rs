@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use crate::source::arguments::is_input_name;
+use crate::source::arguments::{input_stem, is_input_name};
 use crate::vfs::{VersionOrder, is_release_stage};
 
 /// A file stem or directory name with a version.
@@ -60,7 +60,7 @@ impl VersionName {
 /// Returns the last component of a path, without the extension of an input.
 pub fn stem(path: &Path) -> Option<&str> {
     if is_input_name(path) {
-        path.file_stem()?.to_str()
+        input_stem(path)?.to_str()
     } else {
         path.file_name()?.to_str()
     }

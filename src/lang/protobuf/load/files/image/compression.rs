@@ -1,0 +1,59 @@
+//! Decompresses an image.
+
+use std::io::{self, Read};
+
+use flate2::bufread::MultiGzDecoder;
+use ruzstd::decoding::StreamingDecoder;
+
+/// A frame chooses how much memory its decoder reserves. buf and `zstd -19` ask for 8 MiB.
+const MAX_ZSTD_WINDOW: u64 = 32 << 20;
+
+#[derive(Clone, Copy, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum Compression {
+    Gzip,
+    Zstd,
+}
+
+impl Compression {
+    pub fn of(bytes: &[u8]) -> Option<Self> {
+        match bytes {
+            [0x1f, 0x8b, ..] => Some(Self::Gzip),
+            [0x28, 0xb5, 0x2f, 0xfd, ..] => Some(Self::Zstd),
+            _ => None,
+        }
+    }
+
+    /// Returns at most `limit` bytes of the contents.
+    pub fn decompress(self, bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
+        match self {
+            Self::Gzip => {
+                let mut contents = Vec::new();
+                let mut decoder = MultiGzDecoder::new(bytes).take(limit);
+                decoder.read_to_end(&mut contents)?;
+                Ok(contents)
+            }
+            Self::Zstd => decompress_zstd(bytes, limit),
+        }
+    }
+}
+
+/// ruzstd reads one frame at a time, and leaves it to its caller to compare the checksums.
+fn decompress_zstd(mut bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
+    let mut contents = Vec::new();
+    while !bytes.is_empty() {
+        let mut frame = StreamingDecoder::new_with_max_window_size(&mut bytes, MAX_ZSTD_WINDOW)
+            .map_err(io::Error::other)?;
+        let room = limit - contents.len() as u64;
+        frame.by_ref().take(room).read_to_end(&mut contents)?;
+        if contents.len() as u64 == limit {
+            break;
+        }
+
+        let stored = frame.decoder.get_checksum_from_data();
+        if stored.is_some() && stored != frame.decoder.get_calculated_checksum() {
+            return Err(io::Error::other("the checksum does not match"));
+        }
+    }
+    Ok(contents)
+}

@@ -1,0 +1,148 @@
+//! Decodes an image in JSON, text format or YAML.
+//!
+//! These encodings spell a custom option by name, as in `[acme.label]`, and the image itself declares that
+//! name. Such an image is therefore read twice: without its options to learn the declarations, and then in full.
+
+use std::borrow::Cow;
+
+use encoding_rs::UTF_8;
+use prost_reflect::prost::Message;
+use prost_reflect::{DeserializeOptions, DynamicMessage, MessageDescriptor, Value};
+
+use super::schema::ImageSchema;
+use super::text_format::{self, MAX_DEPTH};
+
+/// A decoded message takes several hundred bytes, even if its text is `{}`. An image of 5,000 messages with ten
+/// fields each, and with their source locations, has about 300,000.
+const MAX_MESSAGES: usize = 2_000_000;
+
+/// How many bytes may precede the first key.
+const MAX_HEADER: usize = 4096;
+
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
+pub enum Encoding {
+    #[strum(to_string = "JSON")]
+    Json,
+    #[strum(to_string = "text format")]
+    Text,
+    #[strum(to_string = "YAML")]
+    Yaml,
+}
+
+/// How an image starts, without white space. In text format, buf writes the colon, and `protoc --decode` does not.
+const STARTS: [(&str, Encoding); 4] = [
+    (r#"{"file":["#, Encoding::Json),
+    ("file:{", Encoding::Text),
+    ("file{", Encoding::Text),
+    ("file:-", Encoding::Yaml),
+];
+
+impl Encoding {
+    pub fn of(bytes: &[u8]) -> Option<Self> {
+        let (header, ..) = UTF_8.decode(&bytes[..bytes.len().min(MAX_HEADER)]);
+        let lines = header.lines().map(str::trim);
+        let content = lines.filter(|line| !line.starts_with('#') && *line != "---");
+        let start: String = content.flat_map(str::split_whitespace).take(8).collect();
+        let found = STARTS.iter().find(|(known, _)| start.starts_with(known));
+        found.map(|(_, encoding)| *encoding)
+    }
+
+    pub fn to_binary(self, bytes: &[u8]) -> Result<Vec<u8>, String> {
+        let (text, _, is_malformed) = UTF_8.decode(bytes);
+        if is_malformed {
+            return Err("it is not Unicode text".to_owned());
+        }
+        if self.estimate_messages(&text) > MAX_MESSAGES {
+            return Err(format!("it has more than {MAX_MESSAGES} entries"));
+        }
+
+        let mut schema = ImageSchema::new()?;
+        if let Some(declarations) = self.without_options(&text)? {
+            let lenient = DeserializeOptions::new().deny_unknown_fields(false);
+            let image = self.decode(&declarations, schema.image()?, &lenient)?;
+            schema.add_options_of(&image)?;
+        }
+        let image = self.decode(&text, schema.image()?, &DeserializeOptions::new())?;
+        if is_cut_off(&image) {
+            return Err("its last file is incomplete".to_owned());
+        }
+        Ok(image.encode_to_vec())
+    }
+
+    /// Counts the braces, and in YAML the list items that are no plain numbers.
+    fn estimate_messages(self, text: &str) -> usize {
+        let braces = memchr::memchr_iter(b'{', text.as_bytes()).count();
+        if self != Self::Yaml {
+            return braces;
+        }
+        let items = text
+            .lines()
+            .filter_map(|line| line.trim().strip_prefix('-'));
+        braces
+            + items
+                .filter(|item| item.trim().parse::<i32>().is_err())
+                .count()
+    }
+
+    /// Returns the text for the first pass, or `None` if there are no custom options. Only the parser of the text
+    /// format cannot skip them by itself.
+    fn without_options(self, text: &str) -> Result<Option<Cow<'_, str>>, String> {
+        if self == Self::Text {
+            let rest = text_format::without_extensions(text)?;
+            return Ok((rest.len() < text.len()).then_some(rest.into()));
+        }
+        Ok((text.contains("\"[") || text.contains("'[")).then_some(text.into()))
+    }
+
+    fn decode(
+        self,
+        text: &str,
+        image: MessageDescriptor,
+        options: &DeserializeOptions,
+    ) -> Result<DynamicMessage, String> {
+        match self {
+            Self::Json => {
+                let mut json = serde_json::Deserializer::from_str(text);
+                DynamicMessage::deserialize_with_options(image, &mut json, options)
+                    .and_then(|image| json.end().map(|()| image))
+                    .map_err(|error| error.to_string())
+            }
+            Self::Text => {
+                DynamicMessage::parse_text_format(image, text).map_err(|error| error.to_string())
+            }
+            Self::Yaml => {
+                serde_saphyr::with_deserializer_from_str_with_options(text, yaml_limits(), |yaml| {
+                    DynamicMessage::deserialize_with_options(image, yaml, options)
+                })
+                .map_err(|error| error.to_string())
+            }
+        }
+    }
+}
+
+/// Whether only the last file lacks the field with which buf ends each file. YAML stays valid if it is cut at any line.
+fn is_cut_off(image: &DynamicMessage) -> bool {
+    let is_marked = |file: &Value| {
+        file.as_message()
+            .is_some_and(|file| file.has_field_by_name("buf_extension"))
+    };
+    let files = image.get_field_by_name("file");
+    let files = files.as_deref().and_then(Value::as_list);
+    matches!(files, Some([first, .., last]) if is_marked(first) && !is_marked(last))
+}
+
+/// buf writes no aliases. Without them, the size of the text bounds everything but the depth.
+fn yaml_limits() -> serde_saphyr::Options {
+    serde_saphyr::options! {
+        with_snippet: false,
+        // To buf, the field name `y` and the value `no` are strings.
+        strict_booleans: true,
+        budget: serde_saphyr::budget! {
+            max_aliases: 0,
+            max_depth: MAX_DEPTH,
+            max_events: usize::MAX,
+            max_nodes: usize::MAX,
+            max_total_scalar_bytes: usize::MAX,
+        },
+    }
+}

@@ -1,0 +1,79 @@
+//! Converts every [form of a buf image] to a binary descriptor set.
+//!
+//! The first bytes select one decompressor and one decoder. File names play no part, because pipes and downloads
+//! have arbitrary ones.
+//!
+//! [form of a buf image]: https://buf.build/docs/reference/inputs/#buf-image-formats
+
+mod compression;
+mod schema;
+mod text_format;
+mod encoding;
+
+use std::sync::Arc;
+
+use compression::Compression;
+use encoding::Encoding;
+
+use super::descriptor_set::is_descriptor_set;
+use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::vfs::{Cache, MaxSize, memoized};
+use crate::wording;
+
+/// The images that a run has converted, by a hash of their contents. Planning and each subject read the same
+/// image, and decoding text takes longer than the rest of a check.
+#[derive(Clone, Debug, Default)]
+pub struct Images(Arc<Converted>);
+
+/// The key has the origin too, because an error names it.
+type Converted = Cache<(String, Origin), Result<Vec<u8>>>;
+
+impl Images {
+    /// Returns the binary form of an image. Bytes in no other form are returned as they are.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the image is damaged, or exceeds `max_size` after decompression.
+    pub fn to_binary(&self, bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<u8>> {
+        if !needs_conversion(&bytes) {
+            return Ok(bytes);
+        }
+        let key = (wording::short_hash(&bytes), input.clone());
+        memoized(&self.0, key, || convert(bytes, input, max_size))
+    }
+}
+
+/// Whether `bytes` are a binary descriptor set, are compressed, or start like a set in one of the text encodings.
+pub fn is_image(bytes: &[u8]) -> bool {
+    is_descriptor_set(bytes) || needs_conversion(bytes)
+}
+
+fn needs_conversion(bytes: &[u8]) -> bool {
+    Compression::of(bytes).is_some() || text_encoding(bytes).is_some()
+}
+
+fn text_encoding(bytes: &[u8]) -> Option<Encoding> {
+    // A binary set starts with a line feed, and any text can follow that.
+    Encoding::of(bytes).filter(|_| !is_descriptor_set(bytes))
+}
+
+fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<u8>> {
+    if let Some(compression) = Compression::of(&bytes) {
+        bytes = compression
+            .decompress(&bytes, max_size.bytes() + 1)
+            .map_err(|error| damaged(input, format!("not valid {compression} data: {error}")))?;
+        max_size.check(bytes.len() as u64, input)?;
+    }
+    let Some(encoding) = text_encoding(&bytes) else {
+        return Ok(bytes);
+    };
+    encoding.to_binary(&bytes).map_err(|error| {
+        let error = wording::shorten(error);
+        damaged(input, format!("not a valid image in {encoding}: {error}"))
+    })
+}
+
+fn damaged(input: &Origin, message: String) -> InputError {
+    InputError::new(ErrorKind::InvalidInput, input, message)
+        .help("build it again with its imports, or in binary: `buf build -o FILE.binpb`")
+}

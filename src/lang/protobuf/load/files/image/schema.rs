@@ -1,0 +1,93 @@
+//! The schema of an image: `descriptor.proto`, buf's addition to it, and the image's own custom options.
+
+use prost_reflect::prost::Message;
+use prost_reflect::prost_types::FileDescriptorSet;
+use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+
+/// The compiled form of our `descriptor.proto`, which a test generates. The one in prost-reflect predates Editions.
+const COMPILED: &[u8] = include_bytes!("schema.binpb");
+
+pub struct ImageSchema(DescriptorPool);
+
+impl ImageSchema {
+    pub fn new() -> Result<Self, String> {
+        let pool = DescriptorPool::decode(COMPILED).map_err(|error| error.to_string())?;
+        Ok(Self(pool))
+    }
+
+    pub fn image(&self) -> Result<MessageDescriptor, String> {
+        let name = "google.protobuf.FileDescriptorSet";
+        let message = self.0.get_message_by_name(name);
+        message.ok_or_else(|| format!("`{name}` is not declared"))
+    }
+
+    /// Adds the declarations of an `image`, in which each file follows its imports. Any of its messages can be
+    /// the value of an option, inside an `Any`.
+    pub fn add_options_of(&mut self, image: &DynamicMessage) -> Result<(), String> {
+        let set = FileDescriptorSet::decode(&*image.encode_to_vec());
+        for mut file in set.map_err(|error| error.to_string())?.file {
+            // prost-reflect has no Editions. In proto2, it keeps every value that the text has.
+            if file.syntax() == "editions" {
+                file.syntax = None;
+            }
+            file.source_code_info = None;
+            // A file fails if the image lacks its imports. That only matters if one of its options is used,
+            // and the decoder then names that option.
+            _ = self.0.add_file_descriptor_proto(file);
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::path::Path;
+    use std::process::Command;
+
+    use crate::compiler::bundled;
+
+    const NAME: &str = "google/protobuf/descriptor.proto";
+
+    /// What buf adds to each file: <https://buf.build/docs/reference/images/>.
+    const BUF_EXTENSION: &str = "message FileDescriptorProto {
+        message BufExtension {
+          message Name { optional string remote = 1; optional string owner = 2; optional string repository = 3; }
+          message Module { optional Name name = 1; optional string commit = 2; }
+          optional bool is_import = 1;
+          optional Module module_info = 2;
+          optional bool is_syntax_unspecified = 3;
+          repeated int32 unused_dependency = 4;
+        }
+        optional BufExtension buf_extension = 8042;";
+
+    #[test]
+    fn the_compiled_schema_is_up_to_date() {
+        let directory = tempfile::tempdir().expect("a directory");
+        let source = directory.path().join(NAME);
+        let text = bundled(NAME).expect("a bundled file");
+        fs::create_dir_all(source.with_file_name("")).expect("a directory");
+        fs::write(
+            source,
+            text.replace("message FileDescriptorProto {", BUF_EXTENSION),
+        )
+        .expect("a file");
+
+        let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
+        protoc
+            .current_dir(&directory)
+            .args(["-I.", "-o", "schema.binpb", NAME]);
+        assert!(protoc.status().expect("protoc").success());
+        let compiled = fs::read(directory.path().join("schema.binpb")).expect("a set");
+
+        if std::env::var_os("UPDATE").is_some() {
+            let path = Path::new(file!()).with_extension("binpb");
+            fs::write(path, compiled).expect("a writable file");
+        } else {
+            assert!(
+                compiled == super::COMPILED,
+                "run `UPDATE=1 cargo test --lib compiled_schema`"
+            );
+        }
+    }
+}

@@ -1,0 +1,196 @@
+//! Reads the buf files that `extends` names, and merges their translation into the settings.
+
+use std::path::{Component, Path, PathBuf};
+
+use itertools::{Itertools, chain};
+use toml::Spanned;
+
+use super::document::Bases;
+use super::workspace::BufWorkspace;
+use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::settings::layer::Settings;
+use crate::source::{Inputs, Source, baseline_commits};
+use crate::vfs::buf::BUF_FILES;
+use crate::vfs::{Snapshot, may_leave, path_below, relative_to_here, without_dots};
+use crate::wording;
+
+/// The buf files that a settings file extends.
+pub struct Extended<'a> {
+    /// Each starts with `root`.
+    files: Vec<PathBuf>,
+    /// The directory of the settings, or the top of the repository if a file is outside that.
+    root: PathBuf,
+    bases: Bases,
+    inputs: &'a Inputs,
+}
+
+impl<'a> Extended<'a> {
+    /// Locates the files in the `extends` of the settings at `path`.
+    ///
+    /// # Errors
+    ///
+    /// Fails for any file but one of buf's in the repository. A branch could otherwise have errors quote a secret.
+    pub fn new(settings: &Settings, path: &Path, inputs: &'a Inputs) -> Result<Self> {
+        let directory = path.parent().unwrap_or(Path::new(""));
+        let bases = Bases::new(directory);
+        let error = |message| InputError::new(ErrorKind::Config, &Origin::from(path), message);
+
+        let entries = || settings.extends.iter().map(Path::new);
+        let is_inside = |entry: &Path| without_dots(entry).is_some() && !entry.has_root();
+        let (root, absolute) = if entries().all(is_inside) {
+            (directory.to_owned(), &bases.directory)
+        } else {
+            (
+                relative_to_here(&bases.top)
+                    .components()
+                    .filter(|part| *part != Component::CurDir)
+                    .collect(),
+                &bases.top,
+            )
+        };
+
+        let mut files = Vec::new();
+        for entry in entries() {
+            let (file, shown) = (bases.directory.join(entry), entry.display());
+            if !BUF_FILES.iter().any(|name| entry.ends_with(name)) {
+                let help = format!("name one of {}", wording::list(BUF_FILES));
+                return Err(
+                    error(format!("`extends` names `{shown}`, which is no buf file")).help(help),
+                );
+            }
+            match path_below(absolute, &file) {
+                Some(inside) if !may_leave(&bases.top, &file)? => files.push(root.join(inside)),
+                _ => {
+                    let message =
+                        format!("`extends` names `{shown}`, which is outside the repository");
+                    return Err(error(message).help(
+                        "run `protoward init --standalone --print` there, and copy the settings",
+                    ));
+                }
+            }
+        }
+        Ok(Self {
+            files: files.into_iter().unique().collect(),
+            root,
+            bases,
+            inputs,
+        })
+    }
+
+    /// Adds a subject for each module to `settings`, which must still have the paths that the user wrote. The files
+    /// are read from `commit`, or else from the checkout.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file is missing or invalid.
+    pub fn merge_into(&self, settings: &mut Settings, commit: Option<&Snapshot>) -> Result<()> {
+        let mut workspace = self.read(commit)?;
+        let mut schemas = workspace.schemas(commit)?;
+
+        // A branch must not escape the check of a module by deleting it, or just its line.
+        let layers = chain([&*settings], settings.subjects());
+        let against: Vec<&Source> = chain(
+            &self.inputs.against,
+            layers.flat_map(|layer| &layer.against),
+        )
+        .unique()
+        .collect();
+        for baseline in baseline_commits(&self.root, against, self.inputs)? {
+            schemas.extend(workspace.schemas(Some(&baseline))?);
+            if let Some(earlier) = self.read_if_valid(&baseline)? {
+                workspace.add_missing_modules(earlier);
+            }
+        }
+        let schemas = schemas.into_iter().unique().collect_vec();
+        workspace.drop_empty_directories(&schemas)?;
+
+        let text = workspace.translate(&schemas).modules_only(&self.bases);
+        let translated = toml::from_str(&text).map_err(|error| {
+            InputError::new(
+                ErrorKind::Config,
+                &Origin::from(&*self.files[0]),
+                error.message(),
+            )
+        })?;
+        merge(settings, translated);
+        Ok(())
+    }
+
+    /// Returns the files of the workspace, now and in `base`, if the two are translated differently. So an edit to
+    /// `deps` or `lint` is no change of settings.
+    ///
+    /// # Errors
+    ///
+    /// Fails if a file in the checkout is missing or invalid, or git fails.
+    pub fn files_if_changed(&self, base: &Snapshot) -> Result<Vec<PathBuf>> {
+        let workspaces = chain([self.read(None)?], self.read_if_valid(base)?).collect_vec();
+        let files = workspaces
+            .iter()
+            .flat_map(|workspace| workspace.files.clone());
+        let files = files.unique().collect();
+
+        let translations = workspaces.into_iter().map(|mut workspace| {
+            workspace
+                .modules
+                .sort_by(|one, other| one.path.cmp(&other.path));
+            workspace.translate(&[]).modules_only(&self.bases)
+        });
+        let is_same = matches!(&translations.collect_vec()[..], [new, old] if new == old);
+        Ok(if is_same { Vec::new() } else { files })
+    }
+
+    fn read(&self, commit: Option<&Snapshot>) -> Result<BufWorkspace<'a>> {
+        let mut workspace = BufWorkspace::new(&self.root, self.inputs);
+        for path in &self.files {
+            match workspace.read_file(path, commit)? {
+                Some(bytes) => workspace.add_file(path, &bytes, commit)?,
+                None if commit.is_some() => {}
+                None => {
+                    let message = "no such file, but the settings name it in `extends`";
+                    let error = InputError::new(ErrorKind::Config, &Origin::from(&**path), message);
+                    return Err(error.help("correct the path, which is relative to the settings"));
+                }
+            }
+        }
+        Ok(workspace)
+    }
+
+    /// A branch must be able to repair an invalid file.
+    fn read_if_valid(&self, commit: &Snapshot) -> Result<Option<BufWorkspace<'a>>> {
+        match self.read(Some(commit)) {
+            Err(error) if error.kind != ErrorKind::Git => Ok(None),
+            workspace => workspace.map(Some),
+        }
+    }
+}
+
+/// Puts the `translated` subjects before those of the user. In them, the user's lists add and values override.
+fn merge(top: &mut Settings, translated: Settings) {
+    top.allow.extend(translated.allow);
+    if let Some(paths) = translated.proto_path {
+        top.proto_path.get_or_insert_default().extend(paths);
+    }
+
+    let mut subjects = Vec::new();
+    for module in translated.subject {
+        let module = module.into_inner();
+        let named = top.subjects().position(|table| table.name == module.name);
+        let mut table = match named {
+            Some(index) => top.subject.remove(index),
+            None => Spanned::new(0..0, Settings::default()),
+        };
+
+        let merged = table.get_mut();
+        merged.name = module.name;
+        merged.profile = merged.profile.or(top.profile).or(module.profile);
+        merged.rules = [&module.rules[..], &top.rules, &merged.rules].concat();
+        merged.allow.extend(module.allow);
+        merged.proposed = chain(module.proposed, merged.proposed.drain(..))
+            .unique()
+            .collect();
+        let patterns = [&module.exclude, &top.exclude, &merged.exclude];
+        merged.exclude = Some(patterns.into_iter().flatten().flatten().cloned().collect());
+        subjects.push(table);
+    }
+    top.subject.splice(..0, subjects);
+}

@@ -1,0 +1,232 @@
+//! Finds the sources that the files of a descriptor set or a saved copy were built from.
+//!
+//! A set knows `proto/shop/order.proto` only as `shop/order.proto`, so any file whose path ends like that is a
+//! candidate. All paths here are absolute.
+
+use std::cell::OnceCell;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use crate::lang::{SCHEMA_SUFFIXES, is_schema};
+use crate::model::Result;
+use crate::source::{Contents, Inputs, baseline_commits};
+use crate::vfs::trailing_paths;
+
+/// The sources of each file of an input. A file that matches none has an empty list.
+pub type Sources = HashMap<String, Vec<PathBuf>>;
+
+pub struct SourceFinder<'a> {
+    inputs: &'a Inputs,
+    top: &'a Path,
+    /// The paths that the subjects name.
+    owned: Vec<&'a Path>,
+    /// The schemas in the working tree, and where the branch started.
+    current: OnceCell<Result<PathIndex>>,
+    /// The schemas that any earlier commit had. This needs the whole log.
+    past: OnceCell<Result<PathIndex>>,
+}
+
+/// Paths by their last component.
+struct PathIndex(HashMap<OsString, Vec<PathBuf>>);
+
+impl<'a> SourceFinder<'a> {
+    pub fn new(inputs: &'a Inputs, top: &'a Path, owned: Vec<&'a Path>) -> Self {
+        Self {
+            inputs,
+            top,
+            owned,
+            current: OnceCell::new(),
+            past: OnceCell::new(),
+        }
+    }
+
+    /// Finds the sources of all `versions`, in which each history comes newest first.
+    pub fn find(&self, versions: &[Contents]) -> Result<Sources> {
+        let baselines = versions.iter().filter(|version| !version.is_last);
+        let places = baselines.filter_map(|version| self.location(version));
+        let places = places.unique().collect_vec();
+
+        let mut sources = Sources::default();
+        for version in versions {
+            let names: HashSet<&Path> = version.names.iter().map(Path::new).collect();
+            for name in &version.names {
+                let located = self.location(version).map(|place| place.join(name));
+                // Two arguments can have different files of one name, but two versions cannot.
+                if version.is_last || !sources.contains_key(name) {
+                    let found = match located {
+                        Some(path) if version.is_last || self.is_owned(&path) => vec![path],
+                        _ => self.search(name, version, &names, &places)?,
+                    };
+                    sources.entry(name.clone()).or_default().extend(found);
+                }
+            }
+        }
+        Ok(sources)
+    }
+
+    /// Returns the directory of a version, if that is in the project.
+    pub fn location<'v>(&self, version: &'v Contents) -> Option<&'v Path> {
+        let location = version.location.as_deref();
+        location.filter(|location| location.starts_with(self.top))
+    }
+
+    /// Returns the files of the subjects that have the import path `name` today.
+    pub fn in_subjects(&self, name: &str) -> Result<Vec<PathBuf>> {
+        let paths = self.current()?.ending_with(name);
+        Ok(paths
+            .filter(|path| self.is_at_root(path, name))
+            .cloned()
+            .collect())
+    }
+
+    /// Whether `path`, which is in no subject, lies beside a copy of one of the `owned` files. So does
+    /// `release/a.proto`, if a subject has `b.proto`, and there is a `release/b.proto`.
+    pub fn is_in_copy(&self, path: &Path, name: &str, owned: &[&str]) -> Result<bool> {
+        let (current, root) = (self.current()?, import_root(path, name));
+        Ok(owned.iter().any(|other| {
+            let twin = root.join(other);
+            !self.is_owned(&twin) && current.ending_with(other).contains(&twin)
+        }))
+    }
+
+    /// `names` are those of `version`, and `places` the directories of the baselines that are sources.
+    fn search(
+        &self,
+        name: &str,
+        version: &Contents,
+        names: &HashSet<&Path>,
+        places: &[&Path],
+    ) -> Result<Vec<PathBuf>> {
+        let mut found = self.current()?.ending_with(name).cloned().collect_vec();
+        let is_owned = found.iter().any(|path| self.is_owned(path));
+        // If the last version lacks the file, today's only match may be a backup of the deleted source.
+        if !is_owned && (found.is_empty() || !version.is_last) {
+            let is_gone = found.is_empty();
+            found.extend(self.past()?.ending_with(name).cloned());
+            if is_gone && !version.is_last {
+                found.extend(self.moved_to_subject(name, names)?);
+            }
+        }
+
+        prefer(&mut found, |path| self.is_owned(path));
+        if found.iter().any(|path| self.is_owned(path)) {
+            prefer(&mut found, |path| {
+                places.iter().any(|place| path.starts_with(place))
+            });
+            prefer(&mut found, |path| self.is_at_root(path, name));
+        }
+        Ok(found.into_iter().unique().collect())
+    }
+
+    /// Finds `api/shop/a.proto` for `proto/shop/a.proto`, which an old release has from before the subject's
+    /// directory moved. If the release has both, one is a copy.
+    fn moved_to_subject(&self, name: &str, names: &HashSet<&Path>) -> Result<Vec<PathBuf>> {
+        for end in trailing_paths(name).collect_vec().into_iter().rev() {
+            let mut paths = self.in_subjects(end)?;
+            paths.retain(|path| {
+                let mut own_names = path.ancestors().flat_map(|root| path.strip_prefix(root));
+                !own_names.any(|name| name.ends_with(end) && names.contains(name))
+            });
+            if !paths.is_empty() {
+                return Ok(paths);
+            }
+        }
+        Ok(Vec::new())
+    }
+
+    fn is_owned(&self, path: &Path) -> bool {
+        self.owned.iter().any(|owned| path.starts_with(owned))
+    }
+
+    /// Whether a subject has `path`, and `name` starts at or above that subject's directory, as import paths usually do.
+    fn is_at_root(&self, path: &Path, name: &str) -> bool {
+        let root = import_root(path, name);
+        let mut around = self.owned.iter().filter(|owned| path.starts_with(owned));
+        around.any(|owned| owned.starts_with(root))
+    }
+
+    fn current(&self) -> Result<&PathIndex> {
+        let list = || {
+            let workspace = self.inputs.workspace();
+            let commits = baseline_commits(self.top, [], self.inputs)?;
+            let mut trees = commits
+                .iter()
+                .map(|commit| workspace.snapshot(commit).at(""))
+                .collect_vec();
+            // A subject can be in a submodule, or in a directory that git ignores.
+            let disk = workspace.disk();
+            let directories = self.owned.iter().chain([&self.top]);
+            trees.extend(
+                directories
+                    .filter(|path| path.is_dir())
+                    .map(|path| disk.at(path)),
+            );
+
+            let mut paths = Vec::new();
+            for place in trees {
+                let (location, files) = (place.location(), place.tree.files_below(&place.path)?);
+                paths.extend(files.iter().map(|file| location.join(&file.name)));
+            }
+            Ok(PathIndex::new(paths))
+        };
+        self.current
+            .get_or_init(list)
+            .as_ref()
+            .map_err(Clone::clone)
+    }
+
+    fn past(&self) -> Result<&PathIndex> {
+        let list = || {
+            let mut paths = Vec::new();
+            if let Some(project) = self.inputs.workspace().try_track(self.top)?
+                && project.commit_id()?.is_some()
+            {
+                for commit in project
+                    .repository
+                    .log_of_suffixes("HEAD", SCHEMA_SUFFIXES)?
+                {
+                    paths.extend(commit.files.iter().map(|file| self.top.join(&file.path)));
+                }
+            }
+            Ok(PathIndex::new(paths))
+        };
+        self.past.get_or_init(list).as_ref().map_err(Clone::clone)
+    }
+}
+
+impl PathIndex {
+    fn new(paths: Vec<PathBuf>) -> Self {
+        let mut index = HashMap::<_, Vec<_>>::default();
+        for path in paths.into_iter().filter(|path| is_schema(path)).unique() {
+            let name = path.file_name().unwrap_or_default().to_owned();
+            index.entry(name).or_default().push(path);
+        }
+        Self(index)
+    }
+
+    fn ending_with(&self, name: &str) -> impl Iterator<Item = &PathBuf> {
+        let namesakes = Path::new(name)
+            .file_name()
+            .and_then(|last| self.0.get(last));
+        namesakes
+            .into_iter()
+            .flatten()
+            .filter(move |path| path.ends_with(name))
+    }
+}
+
+/// Returns `path` without the `name` that it ends with.
+pub fn import_root<'p>(path: &'p Path, name: &str) -> &'p Path {
+    let depth = Path::new(name).components().count();
+    path.ancestors().nth(depth).unwrap_or(path)
+}
+
+/// Keeps only the preferred paths, if there are any.
+fn prefer(paths: &mut Vec<PathBuf>, is_preferred: impl Fn(&Path) -> bool) {
+    if paths.iter().any(|path| is_preferred(path)) {
+        paths.retain(|path| is_preferred(path));
+    }
+}

@@ -1,0 +1,122 @@
+//! Lists the schema files in the versions of a plan, so that each can get the settings of its subject.
+//!
+//! A version that cannot be read has no files here. Loading reports its errors.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use super::context::LoadContext;
+use super::plan::{PlannedVersion, SubjectPlan, VersionRole, VersionSource};
+use crate::lang::avro::is_json_avro;
+use crate::lang::{Language, is_schema};
+use crate::vfs::{Child, TreePath};
+use crate::{parallel, wording};
+
+/// The files of one version, by the names that a [`Share`](crate::model::Share) uses.
+#[derive(Default)]
+pub struct Contents {
+    pub names: Vec<String>,
+    /// The files that an image marks as imports.
+    pub imports: Vec<String>,
+    /// The absolute directory that the names are relative to. `None` for a descriptor set or a saved copy, whose
+    /// place does not tell where the sources are.
+    pub location: Option<PathBuf>,
+    /// Whether this is the last version of its history.
+    pub is_last: bool,
+}
+
+impl SubjectPlan {
+    /// Lists the versions of each job, newest first. With `roots`, lists only the files that declare one.
+    pub fn contents(&self, roots: &[String]) -> Vec<Contents> {
+        let context = LoadContext::with_exclusions(&self.inputs, Arc::default());
+        let count = if roots.is_empty() { usize::MAX } else { 1 };
+        let versions = self
+            .jobs
+            .iter()
+            .flat_map(|job| job.versions.iter().rev().enumerate().take(count));
+        parallel::map(versions.collect(), 2, |(age, planned)| {
+            let contents = of_sources(&context, planned, roots, age)
+                .or_else(|| of_set(&context, planned, roots));
+            Contents {
+                is_last: age == 0,
+                ..contents.unwrap_or_default()
+            }
+        })
+    }
+}
+
+/// `age` counts the later versions in the history.
+fn of_sources(
+    context: &LoadContext<'_>,
+    planned: &PlannedVersion,
+    roots: &[String],
+    age: usize,
+) -> Option<Contents> {
+    let (directory, mut names) = match &planned.source {
+        VersionSource::Directory(place) | VersionSource::Emptied(place) => {
+            let files = place.tree.files_below(&place.path).unwrap_or_default();
+            let names = files.into_iter().map(|file| file.name);
+            (place.clone(), names.collect())
+        }
+        VersionSource::File(TreePath { tree, path }) if is_schema(path) => {
+            (tree.at(path.parent()?), vec![Child::name_of(path)])
+        }
+        _ => return None,
+    };
+
+    let max_size = context.inputs.max_size;
+    let declares_root = |name: &String| {
+        let path = Path::new(name);
+        let text = directory.join(path).read(max_size).unwrap_or_default();
+        let types = Language::of_schema(path).scan_type_names(path, &text);
+        types.iter().any(|name| is_root(name, roots))
+    };
+    // Reading the JSON files of every release would take longer than the audit.
+    names.retain(|name| {
+        is_schema(name.as_ref()) || (age == 0 && is_json_avro(&directory.join(name), max_size))
+    });
+    names.retain(|name| roots.is_empty() || declares_root(name));
+
+    let is_live = planned.role == VersionRole::Proposed
+        || (planned.version.origin.is_in_git() && !planned.is_history_directory);
+    Some(Contents {
+        names,
+        location: is_live.then(|| directory.location()),
+        ..Contents::default()
+    })
+}
+
+fn of_set(
+    context: &LoadContext<'_>,
+    planned: &PlannedVersion,
+    roots: &[String],
+) -> Option<Contents> {
+    let set = planned.read_set(context)?;
+    let pool = set.pool();
+    let mut contents = Contents::default();
+    for id in pool.file_ids() {
+        let messages = pool.top_level_messages(id).map(|id| &*pool[id].name);
+        let services = pool.services_of(id).iter().map(|service| &*service.name);
+        let is_wanted = if roots.is_empty() {
+            set.is_own(id)
+        } else {
+            messages.chain(services).any(|name| is_root(name, roots))
+        };
+        if is_wanted {
+            contents.names.push(pool[id].name.to_string());
+        } else if roots.is_empty() {
+            contents.imports.push(pool[id].name.to_string());
+        }
+    }
+    Some(contents)
+}
+
+/// Whether one of `roots` names the top-level type `name`, or a type inside it.
+fn is_root(name: &str, roots: &[String]) -> bool {
+    roots.iter().any(|root| {
+        let root = root.trim_start_matches('.');
+        let rest = root.strip_prefix(name);
+        root == wording::simple_name(name)
+            || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    })
+}

@@ -1,0 +1,36 @@
+//! Finds the earlier states of a project that matter to its settings.
+//!
+//! A branch can delete a module, or move a file out of a subject. What owned them is then only known to git.
+
+use std::path::Path;
+
+use crate::model::{ErrorKind, Exclusions, Result};
+use crate::source::arguments::{Inputs, Source};
+use crate::vfs::{CheckedPath, NamedCommits, Snapshot};
+
+/// Returns the commit where the branch of `directory` started, and the last commit of each whole revision in `against`. The
+/// check reports a revision that is missing.
+pub fn baseline_commits<'s>(
+    directory: &Path,
+    against: impl IntoIterator<Item = &'s Source>,
+    inputs: &Inputs,
+) -> Result<Vec<Snapshot>> {
+    let Some(project) = inputs
+        .workspace()
+        .try_track(&Path::new(".").join(directory))?
+    else {
+        return Ok(Vec::new());
+    };
+    let mut commits = Vec::from_iter(project.branch_start_if_known()?);
+    let exclusions = Exclusions::default();
+    for revision in against.into_iter().filter_map(Source::bare_revision) {
+        let checked = CheckedPath::new(&project.path, &exclusions);
+        match NamedCommits::find(&project.repository, revision, checked, None) {
+            Ok(mut named) => commits.extend(named.snapshots.pop()),
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            Err(_) => {}
+        }
+    }
+    commits.dedup_by(|one, other| one.commit == other.commit);
+    Ok(commits)
+}
