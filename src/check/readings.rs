@@ -1,14 +1,19 @@
 //! Adds the breaks that only another [reading](Reading) of the inputs has.
 
-use foldhash::HashSet;
+use std::mem;
 
-use crate::history::{LoadedVersion, Premise, Reading};
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use crate::history::{Doubt, LoadedVersion, Premise, Reading};
 use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
-    Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError, Level,
+    Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError, Level, OldNew,
     SubjectResult,
 };
+use crate::shell::CommandLine;
+use crate::source::is_input_name;
 
 /// What the readings of a history have found.
 #[derive(Default)]
@@ -30,10 +35,23 @@ impl OtherBreaks {
         let mut findings = result.findings;
         findings.retain(|finding| finding.level == Level::Error);
 
+        let mut notes: Vec<_> = reading.history.notes.diagnostics.notes().collect();
+
         match &reading.premise {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
             Premise::EmptyBaseline => findings.retain(|finding| finding.cause.is_none()),
+            Premise::Layout(doubt) if doubt.is_likely => {
+                let OldNew { old, new } = &doubt.versions;
+                notes.push(format!(
+                    "`{new}` looks like a later version of `{old}`, so the two were compared"
+                ));
+            }
+            Premise::Layout(doubt) => {
+                findings.retain(Finding::fails);
+                self.violations
+                    .extend(ambiguous_layout(doubt, &mem::take(&mut findings)));
+            }
             Premise::RivalImport { help } => {
                 // The baseline was built, so a rival with which it does not compile is not the imported file.
                 let baseline = reading.history.full_versions().iter().rev().nth(1);
@@ -53,7 +71,6 @@ impl OtherBreaks {
                 }
             }
         }
-        let notes: Vec<_> = reading.history.notes.diagnostics.notes().collect();
         self.findings
             .extend(findings.into_iter().map(|finding| (finding, notes.clone())));
     }
@@ -92,6 +109,35 @@ impl OtherBreaks {
         findings.splice(end..end, breaks);
         fails
     }
+}
+
+/// Reports the `breaks` that two paths have if they are versions of one schema.
+fn ambiguous_layout(doubt: &Doubt, breaks: &[Finding]) -> Option<FileViolation> {
+    let OldNew { old, new } = &doubt.versions;
+    let message = format!(
+        "`{new}` may be a later version of `{old}`, and would break it: {}",
+        breaks.first()?.description.message
+    );
+    // Without `tree:`, numbered entries in a directory would be read as a history again.
+    let prefix = if is_input_name(old.path().as_ref()) {
+        ""
+    } else {
+        "tree:"
+    };
+    let baseline = format!("{prefix}{}", old.argument());
+    let command = CommandLine::protoward(["check", &new.operand(), "--against", &baseline]);
+    let help = format!("if it is, see the breaks with `{command}`; otherwise, accept this");
+    // Accepting these breaks must not cover later ones.
+    let keys = breaks
+        .iter()
+        .map(|finding| format!("{} {}", finding.rule.id, finding.element))
+        .join("\n");
+    let violation = not_compared::change(Cause::AmbiguousLayout, new.path(), message, help);
+    Some(
+        violation
+            .with_content([old.to_string(), keys].into())
+            .in_file(new),
+    )
 }
 
 fn unusable_rival(error: &InputError, help: &str) -> FileViolation {

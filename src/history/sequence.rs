@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, IncompleteCause,
-    InputError, Ledger, Origin, Strategy,
+    InputError, Ledger, OldNew, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -58,6 +58,17 @@ pub enum Premise {
     /// A path that the baseline lacks was empty there. A new file breaks no reader, but it can repeat a route of its
     /// directory, or bring back a deleted message.
     EmptyBaseline,
+    /// The names of files and directories mean something else than the planner has guessed.
+    Layout(Doubt),
+}
+
+/// Two paths that may be versions of one schema, and that the planner's guess does not compare.
+#[derive(Clone, Debug)]
+pub struct Doubt {
+    pub versions: OldNew<Origin>,
+    /// Whether their contents show it, too. A break between them then fails the check, and otherwise leaves it
+    /// undecided.
+    pub is_likely: bool,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

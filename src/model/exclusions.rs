@@ -77,6 +77,8 @@ pub struct Exclusions {
     only_relative: Vec<usize>,
     /// The indices of the `paths` that exclude a named file, and so match nothing.
     ignored: Vec<usize>,
+    /// The path from the top to the project. No pattern matches that directory, or one above it.
+    project: PathBuf,
     namespaces: Vec<String>,
     /// The files of saved releases that would stand in for changed sources, relative to the repository. The
     /// user did not exclude them, so reports do not count them.
@@ -123,6 +125,15 @@ impl Exclusions {
         }
     }
 
+    /// Keeps the patterns from matching `project` or its parents, which the user does not see in any path.
+    #[must_use]
+    pub fn only_below(&self, project: &Path) -> Self {
+        Self {
+            project: project.to_owned(),
+            ..self.clone()
+        }
+    }
+
     /// Returns the exclusions for a `directory` that the user names, or `None` if no pattern excludes it as a
     /// whole. `files` are its schemas. All paths are relative to the repository.
     ///
@@ -159,7 +170,10 @@ impl Exclusions {
 
     /// Returns the indices of the patterns that apply to a path in the repository.
     fn patterns_matching(&self, path: &Path) -> Vec<usize> {
-        let mut patterns: Vec<_> = self.paths.matching(&with_slashes(path)).collect();
+        let path = with_slashes(path);
+        let below =
+            with_parents(&path).filter(|path| path.is_empty() || !self.project.starts_with(path));
+        let mut patterns: Vec<_> = below.flat_map(|path| self.paths.0.matches(path)).collect();
         patterns
             .retain(|index| !self.only_relative.contains(index) && !self.ignored.contains(index));
         patterns

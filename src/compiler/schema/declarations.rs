@@ -16,6 +16,7 @@ use crate::compiler::descriptor::defaults::DefaultValue;
 use crate::compiler::descriptor::features::Unsupported;
 use crate::compiler::descriptor::options::{Behaviors, WrittenOptions};
 use crate::compiler::descriptor::{FileFormat, Kind, Visibility, default_json_name};
+use crate::compiler::syntax::bundled;
 use crate::model::to_u32;
 use crate::wording;
 
@@ -68,7 +69,9 @@ impl File {
     pub fn is_well_known(&self) -> bool {
         let package = &*self.package;
         if package == "google.protobuf" {
-            return true;
+            // A copy can be in any directory, but a project can also put its own file into this package.
+            let name = self.name.rsplit('/').next().unwrap_or_default();
+            return bundled(&format!("google/protobuf/{name}")).is_some();
         }
         let is_related_package = package == "pb" || package.starts_with("google.protobuf.");
         is_related_package && self.is_in_protobuf_directory()

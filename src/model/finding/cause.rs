@@ -15,6 +15,8 @@ pub enum Cause {
     DeletedImport,
     /// An import matches several files, and the check cannot be finished with one that changed.
     AmbiguousImport,
+    /// Two paths may be versions of one schema, and would then have a break.
+    AmbiguousLayout,
     /// A saved version lacks an import, and git cannot show how that was when the version was saved.
     UnsavedImport,
     /// The old version of a changed file has errors, is blank, or cannot be read.

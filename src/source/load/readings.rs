@@ -15,7 +15,7 @@ use crate::history::{History, LoadedVersion, NewSchema, Premise, Reading};
 use crate::lang::Mode;
 use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
-use crate::source::plan::{Job, Plan};
+use crate::source::plan::{Job, Plan, Rival};
 
 /// Loads the jobs of one subject, with their readings.
 pub(super) struct ReadingLoader<'a> {
@@ -79,10 +79,10 @@ impl<'a> ReadingLoader<'a> {
         readings.extend(with_empty_baseline(&history));
         history.readings = readings;
         history.notes.violations.extend(doubts.violations);
-        if let Some(unedited) = &job.with_unedited_baseline {
+        for Rival { premise, job } in &job.rivals {
             history.readings.push(Reading {
-                history: self.jobs.load(unedited),
-                premise: Premise::UneditedBaseline,
+                history: self.jobs.load(job),
+                premise: premise.clone(),
             });
         }
         history

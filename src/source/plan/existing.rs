@@ -43,7 +43,10 @@ impl<'a> BaselinePlanner<'a> {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
         }
         // If the proposed side is excluded too, all types of an included version would look removed.
-        let is_excluded = |proposed| named_versions::is_wholly_excluded(self.context, proposed);
+        let is_excluded = |proposed| match self.context.locate(proposed) {
+            Ok(Some(place)) => named_versions::exclusions_within(self.context, &place).is_some(),
+            _ => false,
+        };
         let keeps_exclusions =
             Source::are_bare_revisions(sources) || self.proposed.is_some_and(is_excluded);
         for source in sources {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::history::{FormerState, Notes, Provenance, no_sources};
+use crate::history::{FormerState, Notes, Premise, Provenance, no_sources};
 use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::protobuf::{FileSet, is_image};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
@@ -26,8 +26,8 @@ pub struct Job {
     /// What the history looked like before the branch. If set, breaks that already existed then are not
     /// reported.
     pub former_state: Option<FormerState<PlannedVersion>>,
-    /// The same check against the saved baseline as the branch found it, if the branch edits that.
-    pub with_unedited_baseline: Option<Box<Job>>,
+    /// The other plausible readings of the inputs, which must have no break either.
+    pub rivals: Vec<Rival>,
     /// Whether loading must add the commits before the baseline as versions. The plan cannot list those
     /// commits, because which ones matter depends on the types that the branch changes.
     pub finds_earlier_commits: bool,
@@ -62,6 +62,13 @@ pub struct Job {
     pub ordered_by: Option<Origin>,
     pub provenance: Provenance,
     pub notes: Notes,
+}
+
+/// A comparison that is only needed if its premise holds.
+#[derive(Clone, Debug)]
+pub struct Rival {
+    pub premise: Premise,
+    pub job: Job,
 }
 
 /// What one proposed source is compared with.

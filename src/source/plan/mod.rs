@@ -4,6 +4,23 @@
 //! comparison. Planning lists and scans files, but compares no schemas and queries no registry. Start
 //! reading at `planner`.
 //!
+//! # Readings
+//!
+//! Names do not say for certain whether `v1/` and `v2/` are releases, packages or unrelated. The likeliest reading
+//! becomes a job. Each other plausible one becomes a [`Rival`] of that job, which can add a failure, but nothing else:
+//!
+//! | the job assumes that | the rival compares | its breaks |
+//! |---|---|---|
+//! | a new `v2` is a new schema | `v1` with `v2` | fail if they share a simple name, and are otherwise undecided |
+//! | an edited `v1` is out of use | `v1` with `v2` | fail if the edit adds them |
+//! | `--against DIR` is a history | the sources beside that history | are undecided |
+//! | `--against DIR` has the sources of a set | the version that the set continues | fail |
+//! | the saved baseline is in use as edited | that baseline as the branch found it | fail |
+//!
+//! There is no rival for packages that contain their version, such as `shop.v1` and `shop.v2`.
+//!
+//! # Modules
+//!
 //! | module | purpose |
 //! |---|---|
 //! | `job` | the versions of one comparison, as plain data |
@@ -51,7 +68,7 @@ pub use directories::layout::{
     VersionName, are_versions_of_one_schema, holds_histories, in_version_order,
     is_named_like_version,
 };
-pub use job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 pub use planner::SubjectPlan;
 pub use released::is_released;
 pub use saved_copies::is_named_like_copy;

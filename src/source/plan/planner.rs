@@ -28,14 +28,14 @@ use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{
-    Against, ChangeScope, Job, PlannedVersion, SkipReason, VersionRole, VersionSource,
+    Against, ChangeScope, Job, PlannedVersion, Rival, SkipReason, VersionRole, VersionSource,
 };
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
     version_roots,
 };
 use super::{separate_files, uploads};
-use crate::history::HistoryKind;
+use crate::history::{HistoryKind, Premise};
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
 use crate::model::{
@@ -146,7 +146,10 @@ impl SubjectPlan {
             }
         }
         for job in &mut plan.jobs {
-            version_roots::assign(job, &inputs.proto_paths);
+            version_roots::assign(job, &inputs, &plan.exclusions);
+            for rival in &mut job.rivals {
+                version_roots::assign(&mut rival.job, &inputs, &plan.exclusions);
+            }
         }
         Self { inputs, ..plan }
     }
@@ -312,7 +315,10 @@ impl Planner<'_> {
         self.plan.base.clone_from(&whole.provenance.base);
         let unedited =
             unedited_baseline::plan(self.context, self.options, source, against, &whole)?;
-        whole.with_unedited_baseline = unedited.map(Box::new);
+        whole.rivals.extend(unedited.map(|job| Rival {
+            premise: Premise::UneditedBaseline,
+            job,
+        }));
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
         if let Some(directories) = &whole.directory_diff {
@@ -354,6 +360,9 @@ impl Planner<'_> {
 
         for path in parts.into_iter().unique() {
             self.add_part(&source.with_path(path), against)?;
+        }
+        if let Some(job) = self.plan.jobs.last_mut() {
+            job.rivals.extend(histories.rivals);
         }
         Ok(())
     }
@@ -441,11 +450,15 @@ impl Planner<'_> {
             },
         };
         let changes = followed.and_then(|followed| followed.changes.clone());
-        job.versions.push(PlannedVersion {
+        let proposed = PlannedVersion {
             role: VersionRole::Proposed,
             changes,
             ..proposed
-        });
+        };
+        for rival in &mut job.rivals {
+            rival.job.versions.push(proposed.clone());
+        }
+        job.versions.push(proposed);
 
         if let (None, Some(directories)) = (followed, job.directories()) {
             let json = TreeDiff::of_matching(directories.clone(), may_hold_avro)?;

@@ -13,10 +13,13 @@ use itertools::Itertools;
 use super::job::{Job, PlannedVersion, VersionSource};
 use crate::history::FormerState;
 use crate::lang::{ImportPathOwner, Language, VersionRoot, is_schema};
+use crate::model::Exclusions;
+use crate::source::arguments::Inputs;
 use crate::vfs::{TreePath, path_below};
 
 /// Sets the roots of a job's versions, including its former state, unless all would be the same.
-pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
+pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
+    let import_paths = &inputs.proto_paths;
     // A descriptor set has its own imports, so even a single directory must not take them from today's `-I`.
     let is_set_proposed = job
         .proposed()
@@ -42,7 +45,12 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
         .iter()
         .map(|path| innermost(&locations, path))
         .collect_vec();
+    let above_project = roots.iter().find_map(|root| way_to_project(root, inputs));
     for (version, root) in versions.into_iter().zip(&roots) {
+        if let Some(directory) = &above_project {
+            let own = version.exclusions.as_deref().unwrap_or(exclusions);
+            version.exclusions = Some(Arc::new(own.only_below(directory)));
+        }
         let location = root.location();
         let owners = zip(import_paths, &enclosing)
             .map(|(path, &enclosing)| owner_of(path, enclosing, version, &location))
@@ -53,6 +61,14 @@ pub(super) fn assign(job: &mut Job, import_paths: &[PathBuf]) {
             compared: Arc::clone(&locations),
         });
     }
+}
+
+/// Returns the path from `root` down to the project, if that is outside git. In
+/// `check proto --against ../../../old/internal/api/proto`, it is `internal/api`, and `internal/` must not exclude it.
+fn way_to_project(root: &TreePath, inputs: &Inputs) -> Option<PathBuf> {
+    let path = path_below(&root.location(), &inputs.project_directory)?;
+    let is_in_git = root.tree.root_around(&root.path).is_some();
+    (!is_in_git && !path.as_os_str().is_empty()).then_some(path)
 }
 
 /// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.

@@ -20,6 +20,7 @@ mod release;
 mod ci;
 mod branches;
 mod reused_clone;
+mod ancestry;
 mod tags;
 mod revision;
 mod choice;

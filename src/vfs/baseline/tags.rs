@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use itertools::{Itertools, chain};
 
+use super::ancestry::{self, DatedCommit};
 use super::branches::Branches;
 use super::ci::{CiBuild, built_tag};
 use super::release::Release;
@@ -225,7 +226,8 @@ impl<'a> ReleaseSearch<'a> {
 
         // Print tree IDs to avoid a git invocation per tag. Git fills in `%(tree)` for lightweight
         // tags and `%(*tree)` for annotated tags.
-        let format = "--format=%(tree)%(*tree) %(objectname) %(*objectname) %(refname:strip=2)";
+        let format = "--format=%(tree)%(*tree) %(objectname) %(*objectname) \
+                      %(committerdate:unix)%(*committerdate:unix) %(refname:strip=2)";
         let mut args = vec!["tag", "--list", format];
         if let Some(tag) = &checked_tag {
             // A tag that contains the checked commit is not an earlier release.
@@ -272,7 +274,10 @@ impl<'a> ReleaseSearch<'a> {
         if tags.iter().any(ListedTag::is_final_release) {
             tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
         }
-        Ok(tags)
+        ancestry::sort(self.repository, tags, |tag| DatedCommit {
+            id: tag.commit,
+            time: tag.time,
+        })
     }
 
     /// Narrows the sorted `tags` to one series, that is, to tags with the same text before the version.
@@ -409,17 +414,20 @@ struct ListedTag<'t> {
     /// The tree ID. Empty for nested tags, where git doesn't print it.
     tree: &'t str,
     commit: &'t str,
+    /// The commit date in seconds.
+    time: Option<i64>,
 }
 
 impl<'t> ListedTag<'t> {
-    /// Parses a line with the IDs of the tree, the tag and an annotated tag's target, and the name.
+    /// Parses a line with the IDs of the tree, the tag and an annotated tag's target, the date and the name.
     fn parse(line: &'t str) -> Option<Self> {
-        let [tree, object, target, name] = line.split(' ').collect_array()?;
+        let [tree, object, target, time, name] = line.split(' ').collect_array()?;
         Some(Self {
             release: Release::parse(name),
             name,
             tree,
             commit: if target.is_empty() { object } else { target },
+            time: time.parse().ok(),
         })
     }
 

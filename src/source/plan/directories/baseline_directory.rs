@@ -1,6 +1,7 @@
 //! Decides whether a directory in `--against` is one version, or holds the history of the proposed schema.
 
 use std::cell::LazyCell;
+use std::path::Path;
 use std::slice;
 
 use foldhash::HashSet;
@@ -14,13 +15,14 @@ use super::layout::{
     is_hidden_or_document, is_within, naming_error,
 };
 use crate::compiler::schema::FileId;
+use crate::history::{Doubt, Premise};
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, is_test_or_third_party};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{Job, PlannedVersion};
+use crate::source::plan::job::{Job, PlannedVersion, Rival};
 use crate::vfs::{Child, DirectoryFile, TreePath, trailing_paths};
 use crate::wording;
 
@@ -71,6 +73,19 @@ impl BaselineDirectory<'_> {
             && let Some(set) = &*self.proposed_set
             && self.is_source_tree_of(set, &series)?
         {
+            // A new `v3/oven.proto` with only a service continues `v2/`, even though its messages are in `v1/`.
+            let services = set
+                .pool()
+                .services
+                .iter()
+                .map(|service| (service.file, &*service.name));
+            let numbered = self.numbered_files(set, &series)?;
+            if let Some(continued) =
+                continued_by(services, &series, &numbered).filter(|series| series.is_history())
+            {
+                job.rivals
+                    .extend(self.rival(plan_entry(continued.latest()), true));
+            }
             return Ok(false);
         }
         let Some(history) = self.select(&series, &children)? else {
@@ -99,6 +114,10 @@ impl BaselineDirectory<'_> {
         job.notes
             .violations
             .extend(unread_versions(context, history, end));
+        if let Some(sources) = self.unnumbered_sources(&series, history)? {
+            job.rivals
+                .extend(self.rival(PlannedVersion::at(&sources, None), false));
+        }
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
         if !proposes_source_file && !self.contains_proposed() {
@@ -106,6 +125,69 @@ impl BaselineDirectory<'_> {
         }
         job.notes.diagnostics.extend(notes);
         Ok(true)
+    }
+
+    /// Returns the comparison with another `baseline`, to which the planner adds the proposed version.
+    fn rival(&self, baseline: PlannedVersion, is_likely: bool) -> Option<Rival> {
+        let versions = OldNew {
+            old: baseline.version.origin.clone(),
+            new: self.proposed.as_ref()?.origin(),
+        };
+        Some(Rival {
+            premise: Premise::Layout(Doubt {
+                versions,
+                is_likely,
+            }),
+            job: Job {
+                versions: vec![baseline],
+                ..Job::default()
+            },
+        })
+    }
+
+    /// Finds sources of the proposed schema outside the `series`. This directory may then be an older checkout, whose
+    /// `history` is even older than its sources.
+    fn unnumbered_sources(&self, series: &[Series], history: &Series) -> Result<Option<TreePath>> {
+        let Some(proposed) = &self.proposed else {
+            return Ok(None);
+        };
+        // Unless one file can be picked, the rival is the whole directory, which would include versions of sources.
+        let is_file = is_schema(&proposed.path);
+        if self.contains_proposed() || (!is_file && history.latest().types.has_sources) {
+            return Ok(None);
+        }
+
+        let entries = series.iter().flat_map(|series| &series.entries);
+        let versions = entries
+            .flat_map(VersionEntry::forms)
+            .map(|form| form.place.location())
+            .collect();
+        let types = LazyCell::new(|| self.proposed_types());
+        for file in self.directory.tree.files_below(&self.directory.path)? {
+            let place = self.directory.join(&file.name);
+            if is_schema(&place.path)
+                && (!is_file || place.path.file_name() == proposed.path.file_name())
+                && !is_within(&place.location(), &versions)
+                && !is_test_or_third_party(&file.name, "")
+                && DeclaredTypes::scan(self.context, &place)?
+                    .overlaps(types.as_ref().map_err(Clone::clone)?)
+            {
+                return Ok(Some(if is_file {
+                    place
+                } else {
+                    self.directory.clone()
+                }));
+            }
+        }
+        Ok(None)
+    }
+
+    fn proposed_types(&self) -> Result<DeclaredTypes> {
+        match (&*self.proposed_set, &self.proposed) {
+            (Some(set), _) => Ok(DeclaredTypes::of_protobuf(set.identifying_names())),
+            (None, Some(proposed)) => DeclaredTypes::scan(self.context, proposed),
+            (None, None) => Ok(DeclaredTypes::default()),
+        }
     }
 
     /// Drops the hint to use `tree:DIR` from a [`naming_error`] if one version would then contain the other.
@@ -133,11 +215,27 @@ impl BaselineDirectory<'_> {
             .iter()
             .filter(|child| !is_hidden_or_document(child))
             .partition(|child| names.contains(&child.name));
-        if shared.is_empty() || others.is_empty() {
-            return Ok(!shared.is_empty());
+        if shared.is_empty() {
+            return Ok(false);
         }
 
-        Ok(!self.has_history(self.directory, &names)?
+        // If the sources have the packages `v1/` and `v2/`, the release `v1` has them one level deeper.
+        let is_release = |child: &&Child| {
+            let has_only_here = |name: &&String| {
+                let inner = Path::new(&child.name).join(name);
+                self.directory.join(&inner).is_dir() == Ok(true)
+                    && proposed.join(&inner).exists() == Ok(false)
+            };
+            child.is_dir && names.iter().any(has_only_here)
+        };
+        let ignored = if shared.iter().any(is_release) {
+            HashSet::default()
+        } else if others.is_empty() {
+            return Ok(true);
+        } else {
+            names.clone()
+        };
+        Ok(!self.has_history(self.directory, &ignored)?
             || self.has_history(proposed, &HashSet::default())?)
     }
 
@@ -155,12 +253,17 @@ impl BaselineDirectory<'_> {
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
     fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
         let entries = || series.iter().flat_map(|series| &series.entries);
-        let numbered = files_among(set, &self.files_in(entries())?);
+        let numbered = self.numbered_files(set, series)?;
+        let messages = set
+            .pool()
+            .messages
+            .iter()
+            .map(|message| (message.file, &*message.name));
         // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
         // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
         let is_source_tree = if has_releases_of(set, series) {
             !numbered.is_empty()
-                && !has_next_version(set, series, &numbered)
+                && continued_by(messages, series, &numbered).is_none()
                 && self.has_unnumbered_source_of(set, series)?
         } else {
             !numbered.is_empty() || self.has_unnumbered_source_of(set, series)?
@@ -172,6 +275,12 @@ impl BaselineDirectory<'_> {
         let saved = self.files_in(entries().filter(|entry| !entry.types.has_sources))?;
         self.ensure_no_version_of(set, &saved)?;
         Ok(true)
+    }
+
+    /// Returns the files of `set` that are in an entry of the `series`.
+    fn numbered_files(&self, set: &FileSet, series: &[Series]) -> Result<HashSet<FileId>> {
+        let entries = series.iter().flat_map(|series| &series.entries);
+        Ok(files_among(set, &self.files_in(entries)?))
     }
 
     /// Lists the files in the `entries`, relative to this directory.
@@ -313,11 +422,7 @@ impl BaselineDirectory<'_> {
     /// Finds the series that shares the most types with the proposed schema. Among equals, prefers one with
     /// several entries, and then one directly in this directory. Fails if that leaves a tie.
     fn select_by_types<'s>(&self, series: Vec<&'s Series>) -> Result<Option<&'s Series>> {
-        let types = match (&*self.proposed_set, &self.proposed) {
-            (Some(set), _) => DeclaredTypes::of_protobuf(set.identifying_names()),
-            (None, Some(proposed)) => DeclaredTypes::scan(self.context, proposed)?,
-            (None, None) => DeclaredTypes::default(),
-        };
+        let types = self.proposed_types()?;
         // If no series has the proposed types but an unnumbered file does, the directory is a single
         // version. If no file has them, all types were renamed, and a series is still chosen. For a
         // descriptor set, `is_source_tree_of` has already decided that.
@@ -403,13 +508,16 @@ fn files_among(set: &FileSet, files: &[DirectoryFile]) -> HashSet<FileId> {
     set.pool().file_ids().filter(is_among).collect()
 }
 
-/// Whether `set` declares a message of the `series` outside its `numbered` files. A new `v3/oven.proto` must be
-/// compared with `v2/oven.proto`, even if it imports `v1/common.proto`.
-fn has_next_version(set: &FileSet, series: &[Series], numbered: &HashSet<FileId>) -> bool {
-    let messages = set.pool().messages.iter();
-    let others = messages.filter(|message| !numbered.contains(&message.file));
-    let types = DeclaredTypes::of_protobuf(others.map(|message| &*message.name).collect());
-    series.iter().any(|series| series.overlaps(&types))
+/// Finds the series that has one of a set's `declarations` from outside its `numbered` files. A new `v3/oven.proto`
+/// must be compared with `v2/oven.proto`, even if it imports `v1/common.proto`.
+fn continued_by<'d, 's>(
+    declarations: impl Iterator<Item = (FileId, &'d str)>,
+    series: &'s [Series],
+    numbered: &HashSet<FileId>,
+) -> Option<&'s Series> {
+    let others = declarations.filter(|(file, _)| !numbered.contains(file));
+    let types = DeclaredTypes::of_protobuf(others.map(|(_, name)| name).collect());
+    series.iter().find(|series| series.overlaps(&types))
 }
 
 /// Whether `series` is a history that has only its first version so far.

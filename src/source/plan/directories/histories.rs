@@ -11,15 +11,15 @@ use super::entries::{
     covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry, unread_versions,
 };
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName, declare_same_name};
-use super::shared_types;
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use crate::history::{FormerState, HistoryKind};
+use super::{shared_types, successors};
+use crate::history::{Doubt, FormerState, HistoryKind, Premise};
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, SkipReason, VersionRole};
+use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, Rival, SkipReason, VersionRole};
 use crate::vfs::{FileChange, TreePath};
 
 /// How many predecessors a non-transitive check searches for previously used numbers and names.
@@ -42,6 +42,7 @@ pub struct HistoryPlanner<'a> {
 #[derive(Default)]
 pub struct HistoryJobs {
     pub jobs: Vec<Job>,
+    pub rivals: Vec<Rival>,
     pub violations: Vec<FileViolation>,
     pub notes: Vec<Diagnostic>,
     /// The files that these jobs and violations account for, relative to the source.
@@ -141,6 +142,10 @@ impl<'a> HistoryPlanner<'a> {
         let changes = VersionChanges::find(self.context, scope, self.intent)?;
         self.add_changes(scope, &changes.list()?)?;
 
+        self.planned
+            .rivals
+            .extend(successors::find(self.context, scope)?);
+
         if let Some(directory) = self.directory.take()
             && self.intent == Intent::Named
         {
@@ -159,6 +164,14 @@ impl<'a> HistoryPlanner<'a> {
                 }
             }
         }
+
+        // A named directory can have made a job of the same comparison.
+        let HistoryJobs { jobs, rivals, .. } = &mut self.planned;
+        let compared = jobs.iter().filter(|job| {
+            !matches!(job.former_state, Some(FormerState::Unedited(_))) && job.proposed().is_none()
+        });
+        let compared: HashSet<_> = compared.map(target).collect();
+        rivals.retain(|rival| !compared.contains(&target(&rival.job)));
         Ok(self.planned)
     }
 
@@ -169,7 +182,6 @@ impl<'a> HistoryPlanner<'a> {
             .iter()
             .map(|history| self.job(history, history.entries.len() - 1))
             .collect_vec();
-        let target = |job: &Job| Some(job.versions.last()?.source.place()?.location());
         let targets: BTreeSet<_> = latest.iter().map(target).collect();
         self.planned
             .jobs
@@ -305,6 +317,24 @@ impl<'a> HistoryPlanner<'a> {
             self.planned
                 .violations
                 .push(history_rewritten::edited(&new.path, &tree.editable(path)));
+
+            // The edit can also break the next version, if both are in use.
+            let pair = OldNew {
+                old: new.entry(),
+                new: &new.history.entries[new.index + 1],
+            };
+            let doubt = Doubt {
+                versions: pair.map(|entry| entry.place.origin()),
+                is_likely: true,
+            };
+            self.planned.rivals.push(Rival {
+                premise: Premise::Layout(doubt),
+                job: Job {
+                    versions: vec![plan_entry(pair.old), plan_entry(pair.new)],
+                    former_state: Some(FormerState::Predecessor(before.clone())),
+                    ..Job::default()
+                },
+            });
         }
         if new.index > 0 {
             self.planned.jobs.push(Job {
@@ -402,6 +432,11 @@ impl<'a> HistoryPlanner<'a> {
         let types = DeclaredTypes::scan(self.context, place)?;
         Ok(roots.is_empty() || roots.iter().any(|root| types.contains(root)))
     }
+}
+
+/// Returns the location of the version that `job` checks.
+fn target(job: &Job) -> Option<PathBuf> {
+    Some(job.versions.last()?.source.place()?.location())
 }
 
 /// Whether the user may mean a history by naming `directory`.

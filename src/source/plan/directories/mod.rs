@@ -4,11 +4,13 @@
 //! `layout` recognizes these directories, and `baseline_directory` expands one that is passed to
 //! `--against`. For a checked path, `version_changes` finds the versions that a branch adds, edits or
 //! deletes, and `histories` plans their comparisons. `shared_types` finds the types in new versions that
-//! must also be compared with git. `entries` has the helpers that checks and audits share.
+//! must also be compared with git. `successors` finds the new entries that only may be versions.
+//! `entries` has the helpers that checks and audits share.
 
 pub mod layout;
 pub mod entries;
 pub mod baseline_directory;
 pub mod version_changes;
 mod shared_types;
+mod successors;
 pub mod histories;

@@ -58,7 +58,13 @@ impl ImportResolver<'_> {
                 choice: Choice::Enclosing,
             });
         }
-        self.guess(import, importer)
+        let guess = self.guess(import, importer)?;
+        // If nothing else has that name, protoc finds the importer itself, and reports a cycle.
+        let own_root = import_root.or(directories(&importer.path).next());
+        if guess.file.is_none() && own_root.is_some_and(|root| in_directory(root) == *importer) {
+            return Ok(Found::certain(Some(importer.clone())));
+        }
+        Ok(guess)
     }
 
     /// Returns the path by which buf imports `file`, if a module contains it.

@@ -93,6 +93,18 @@ impl DeclaredTypes {
         !self.names.is_disjoint(&other.names)
     }
 
+    /// Whether both declare a type with the same simple name, in any package.
+    pub fn shares_simple_name(&self, other: &Self) -> bool {
+        !self.simple_names().is_disjoint(&other.simple_names())
+    }
+
+    fn simple_names(&self) -> BTreeSet<&str> {
+        let names = self.names.iter();
+        names
+            .map(|declared| wording::simple_name(&declared.name))
+            .collect()
+    }
+
     pub fn count_shared(&self, other: &Self) -> usize {
         self.names.intersection(&other.names).count()
     }

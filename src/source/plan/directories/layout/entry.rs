@@ -12,7 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::vfs::{Child, TreePath, is_file_of_type, is_release_stage};
+use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_stage};
 
 /// A numbered or dated entry of a directory.
 pub struct VersionEntry {
@@ -152,24 +152,27 @@ impl VersionEntry {
         self.is_dir && self.name.is_ordinal
     }
 
-    /// Whether this is a directory that is named after a part of its package, like `v1/` for `shop.v1`.
-    /// Only one schema file is read.
+    /// Whether this is a directory that is named after a part of the package of each of its files, like `v1/` for
+    /// `shop.v1`. After an error, it counts as none, and is then scanned like any other entry.
     pub fn is_package_dir(&self, context: &LoadContext<'_>) -> bool {
-        let TreePath { tree, path } = &self.place;
-        // After an error, the entry counts as no package. It is then scanned like any other.
-        let package = || {
-            let children = tree.list(path).ok()?;
-            let file = match children.into_iter().find(|child| is_schema(&child.path)) {
-                Some(child) => child.path,
-                None => path.join(&tree.files_below(path).ok()?.first()?.name),
-            };
-            Some(
-                Language::of(&file)?
-                    .scan_namespace(&file, &tree.read(&file, context.inputs.max_size).ok()?),
-            )
+        let is_in_package = |file: &DirectoryFile| {
+            let TreePath { tree, path } = self.place.join(&file.name);
+            let text = tree
+                .read(&path, context.inputs.max_size)
+                .unwrap_or_default();
+            let package = Language::of_schema(&path).scan_namespace(&path, &text);
+            package.split('.').any(|part| part == self.label)
         };
-        self.is_dir
-            && package().is_some_and(|package| package.split('.').any(|part| part == self.label))
+        if !self.is_dir {
+            return false;
+        }
+        let mut files = self
+            .place
+            .tree
+            .files_below(&self.place.path)
+            .unwrap_or_default();
+        files.retain(|file| is_schema(file.name.as_ref()));
+        !files.is_empty() && files.iter().all(is_in_package)
     }
 
     /// Whether an exclusion matches the entry's path, relative to either its directory or the repository.

@@ -314,7 +314,7 @@ fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent
         Intent::Versions => true,
         Intent::Named => entries.len() > 1,
         // Large repositories have hundreds of package directories such as `shop/v1/` and `shop/v2/`.
-        // Reading one file in each rules them out, which is much cheaper than scanning all files.
+        // Their `package` statements rule them out, which is much cheaper than scanning their types.
         Intent::Discovered => {
             entries.len() > 1 && !entries.iter().all(|entry| entry.is_package_dir(context))
         }

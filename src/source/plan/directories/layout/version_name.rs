@@ -77,7 +77,14 @@ fn version_start(stem: &str) -> Option<usize> {
     let trailing = starts
         .iter()
         .find(|start| after_numbers(without_stage(&stem[**start..])).is_empty());
-    certain.or(trailing).copied()
+    // Or if it is a word of its own before a description, as in `order-1.1.1-hotfix`.
+    let described = starts.iter().find(|start| {
+        stem[..**start].ends_with(['-', '_'])
+            && stem[**start..]
+                .trim_start_matches(|c| is_digit(c) || c == '.')
+                .starts_with(['-', '_'])
+    });
+    certain.or(trailing).or(described).copied()
 }
 
 /// Returns the version components in a file stem.
@@ -306,6 +313,9 @@ mod tests {
             ("order (1)", &[]),
             ("rev2", &[2]),
             ("é9", &[9]),
+            ("order-1.1.1-hotfix", &[1, 1, 1]),
+            ("order_7_final", &[7]),
+            ("order-3d", &[]),
             ("rev2-x", &[]),
             ("vv3x", &[]),
             ("v", &[]),
