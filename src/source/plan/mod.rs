@@ -12,6 +12,7 @@
 //! | the job assumes that | the rival compares | its breaks |
 //! |---|---|---|
 //! | a new `v2` is a new schema | `v1` with `v2` | fail if they share a simple name, and are otherwise undecided |
+//! | a new `order-7/` is a separate copy | `order-6/` with `order-7/` | are undecided |
 //! | an edited `v1` is out of use | `v1` with `v2` | fail if the edit adds them |
 //! | `--against DIR` is a history | the sources beside that history | are undecided |
 //! | `--against DIR` has the sources of a set | the version that the set continues | fail |
