@@ -30,6 +30,9 @@ pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec
         let parent = path.parent().unwrap_or(path);
         let is_it = |entry: &VersionEntry| parent.join(&entry.label).starts_with(path);
         let directory = diff.roots.new.join(parent);
+        if !directory.is_dir()? {
+            continue;
+        }
         // Only this intent lists a directory like `order-7/`, which no job takes for a version.
         let is_ordinal = VersionName::of_path(path).is_some_and(|name| name.is_ordinal)
             && diff.roots.new.join(path).is_dir()?;
@@ -55,7 +58,7 @@ pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec
 fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<BTreeSet<&Path>> {
     let mut paths = BTreeSet::new();
     for (file, change) in diff.files.below(checked) {
-        if change != FileChange::Added || !is_input_name(file) {
+        if change != FileChange::Added || !is_input_name(file) || diff.files.is_mirrored(file) {
             continue;
         }
         for path in file.ancestors().filter(|path| is_named_like_version(path)) {
