@@ -67,6 +67,12 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
     one.eq_ignore_ascii_case(&other)
 }
 
+/// Whether one name starts or ends with all of the other, like `latitude` and `lat`. True for equal names.
+pub fn differs_by_affix(one: &str, other: &str) -> bool {
+    let extends = |long: &str, short: &str| long.starts_with(short) || long.ends_with(short);
+    extends(one, other) || extends(other, one)
+}
+
 /// The help for [`wrong_case`]. Where file names ignore case, git does not notice a plain rename.
 pub const FIX_THE_CASE: &str = "fix the import, or rename the file with `git mv`";
 

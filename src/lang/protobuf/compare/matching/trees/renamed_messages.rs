@@ -20,6 +20,7 @@ use crate::lang::copies::{
 };
 use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, file_name};
+use crate::wording::differs_by_affix;
 
 /// The number of field names that a renamed message must keep.
 const MIN_SHARED_FIELDS: usize = 3;
@@ -342,12 +343,12 @@ fn stands_out_among<'p>(
 }
 
 /// Whether anything besides the fields is unchanged. Unrelated packages can share a header that is unique
-/// within each.
+/// within each. A name also counts if it only gains or loses an affix, as `RetryTaskFailure` does in `RetryTask`.
 fn is_related(pair: OldNew<&Unmatched<'_>>) -> bool {
     let OldNew { old, new } = pair.map(|side| side.message);
     old.package() == new.package()
         || file_name(old.path()) == file_name(new.path())
-        || old.name_in_package() == new.name_in_package()
+        || differs_by_affix(old.name_in_package(), new.name_in_package())
 }
 
 /// Whether two messages share enough field names, and more than half of all. Only the fields that are at
