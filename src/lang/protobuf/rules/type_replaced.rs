@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::json_form_changed::message_forms;
 use super::prelude::*;
 use crate::lang::protobuf::compare::diff::Switch;
-use crate::lang::protobuf::compare::matching::without_name_of;
+use crate::lang::protobuf::compare::matching::{OneSidedImport, without_name_of};
 use crate::wording;
 
 pub static RULE: Rule = rule!(
@@ -114,7 +114,12 @@ impl Replacement {
         }
 
         // A file that only one version imports is not loaded for the other, which may well have it.
-        let is_imported = diff.matching.are_imported_by_one_version(self.types);
+        let imports = diff.matching.are_imported_by_one_version(self.types);
+        let is_imported = imports.map(|import| match import {
+            OneSidedImport::No => false,
+            OneSidedImport::Possibly => !looks_renamed(diff, self.types, names),
+            OneSidedImport::Certainly => true,
+        });
         let old_stays = is_imported.old || declared.new.contains(names.old);
         let new_existed = is_imported.new || declared.old.contains(names.new);
         let drops_response =
@@ -134,6 +139,34 @@ impl Replacement {
             &[(Direction::Backward, Impact::Lost)]
         }
     }
+}
+
+/// Whether two types are in versions of one file, or have similar `names`, or most of their members do.
+///
+/// `Place { lat, lon }` can have become `Position { latitude, longitude }` along with its file, but nothing suggests that
+/// `Address { street }` became `Person { name }`.
+fn looks_renamed(diff: &Diff<'_>, types: OldNew<Target>, names: OldNew<&str>) -> bool {
+    let Some(OldNew { old, new }) = Members::of_both(diff.pools, types) else {
+        return false;
+    };
+    let files = OldNew {
+        old: diff.pools.old.file(old.owner),
+        new: diff.pools.new.file(new.owner),
+    };
+    if diff.matching.files.contains(&files) {
+        return true;
+    }
+
+    let names = names.map(wording::simple_name);
+    let kept = old.iter().filter(|member| {
+        new.numbered(member.number).is_some_and(|successor| {
+            wording::differs_by_affix(
+                without_name_of(names.old, member.name),
+                without_name_of(names.new, successor.name),
+            )
+        })
+    });
+    wording::differs_by_affix(names.old, names.new) || 2 * kept.count() > old.len()
 }
 
 /// Reports a switch. The `lacking` members are recorded as changes, so that accepting it does

@@ -29,8 +29,8 @@ use std::sync::{Arc, OnceLock};
 use foldhash::HashSet;
 pub use members::{Member, Members, oneof_pairs, without_name_of};
 use pairs::TypePairs;
-pub use places::Coverage;
 use places::Places;
+pub use places::{Coverage, OneSidedImport};
 pub use roots::former_root;
 use trees::CopiedExtensions;
 pub use trees::Successors;
@@ -188,7 +188,7 @@ impl<'p> Matching<'p> {
     }
 
     /// For each of two types, whether it is from an imported file that the other version does not have.
-    pub fn are_imported_by_one_version(&self, types: OldNew<Target>) -> OldNew<bool> {
+    pub fn are_imported_by_one_version(&self, types: OldNew<Target>) -> OldNew<OneSidedImport> {
         let files = self
             .pools
             .zip(types)

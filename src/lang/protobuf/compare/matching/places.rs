@@ -8,6 +8,37 @@ use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, is_test_or_third_party};
 use crate::wording::simple_name;
 
+/// Whether a file is missing from the other version merely because that does not import it.
+#[derive(Clone, Copy, Default)]
+pub enum OneSidedImport {
+    #[default]
+    No,
+    /// A set from `protoc` does not mark its imports, so the file may also have been added or deleted.
+    Possibly,
+    Certainly,
+}
+
+impl OneSidedImport {
+    fn of(file: Option<FileId>, set: &FileSet, other: &FileSet) -> Self {
+        let Some(id) = file else {
+            return Self::No;
+        };
+        let name = &*set.pool()[id].name;
+        let is_unmarked = !set.has_sources() && !set.is_buf_image();
+        let mut imports = set.pool().files.iter().flat_map(|file| &file.imports);
+        if other.pool().file_named(name).is_some() {
+            Self::No
+        } else if !set.is_own(id) {
+            Self::Certainly
+        } else if is_unmarked && !other.has_sources() && imports.any(|import| &*import.path == name)
+        {
+            Self::Possibly
+        } else {
+            Self::No
+        }
+    }
+}
+
 /// How much is reported about the declarations of a file, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Coverage {
@@ -115,16 +146,11 @@ impl<'p> Places<'p> {
     pub(super) fn are_imported_by_one_version(
         &self,
         files: OldNew<Option<FileId>>,
-    ) -> OldNew<bool> {
-        let is_one_sided = |file: Option<FileId>, set: &FileSet, other: &FileSet| {
-            file.is_some_and(|id| {
-                !set.is_own(id) && other.pool().file_named(&set.pool()[id].name).is_none()
-            })
-        };
+    ) -> OldNew<OneSidedImport> {
         self.sets
             .map_or(OldNew::default(), |OldNew { old, new }| OldNew {
-                old: is_one_sided(files.old, old, new),
-                new: is_one_sided(files.new, new, old),
+                old: OneSidedImport::of(files.old, old, new),
+                new: OneSidedImport::of(files.new, new, old),
             })
     }
 
