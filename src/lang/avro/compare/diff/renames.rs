@@ -5,7 +5,7 @@
 //! long`, then `amount` is paired with `total`. A field that also moved needs a similar name, the
 //! same `doc` or the same named type.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -22,6 +22,12 @@ const MAX_CANDIDATES: usize = 32;
 /// The minimum length of a field name that is matched against part of another name. Shorter names,
 /// such as `id`, occur in too many unrelated names.
 const MIN_CONTAINED_NAME: usize = 4;
+
+/// The minimum length of a word in which a doubled letter or two swapped ones count as a typo.
+const MIN_MISSPELLED_WORD: usize = 5;
+
+/// The minimum length of a word in which any one wrong letter counts as a typo.
+const MIN_LONG_WORD: usize = 8;
 
 /// A field that exists in only one version of a record.
 pub(super) struct UnpairedField {
@@ -65,6 +71,8 @@ pub(super) fn unpaired_fields(
 enum FieldRenameEvidence {
     /// The names differ only in case and underscores, like `user_id` and `userId`.
     Spelling,
+    /// One name corrects the other, like `address` and `adress`.
+    Typo,
     /// One name starts or ends with the other, like `amount` and `amount_cents`.
     ExtendedName,
     /// Both fields come after the same unchanged field, or before all unchanged fields.
@@ -88,6 +96,8 @@ struct RenameCandidate<'a> {
     previous_pair: Option<usize>,
     /// The name in lower case, without underscores.
     name: String,
+    /// See [`words`].
+    words: Vec<String>,
     /// See [`AvroRenameGuesser::type_family`].
     type_family: String,
     named_types: Vec<&'a AvroType>,
@@ -99,9 +109,9 @@ impl RenameCandidate<'_> {
         match evidence {
             FieldRenameEvidence::Spelling => (&self.name, None),
             FieldRenameEvidence::Position => (&self.type_family, self.previous_pair),
-            FieldRenameEvidence::ExtendedName | FieldRenameEvidence::Resemblance => {
-                (&self.type_family, None)
-            }
+            FieldRenameEvidence::Typo
+            | FieldRenameEvidence::ExtendedName
+            | FieldRenameEvidence::Resemblance => (&self.type_family, None),
         }
     }
 
@@ -116,13 +126,21 @@ impl RenameCandidate<'_> {
     /// Whether one name starts or ends with all words of the other, like `amountCents` and `amount`, or only adds
     /// a letter, like `email` and `mail`.
     fn shares_words_with(&self, other: &Self) -> bool {
-        let [ours, theirs] = [self, other].map(|candidate| words(&candidate.field.name));
+        let (ours, theirs) = (&self.words, &other.words);
         let extends =
             |long: &[String], short: &[String]| long.starts_with(short) || long.ends_with(short);
         (self.is_named_after(other) || other.is_named_after(self))
-            && (extends(&ours, &theirs)
-                || extends(&theirs, &ours)
+            && (extends(ours, theirs)
+                || extends(theirs, ours)
                 || self.name.len().abs_diff(other.name.len()) == 1)
+    }
+
+    /// Whether the names only differ by a typo in one word.
+    fn is_respelled_as(&self, other: &Self) -> bool {
+        let pairs = self.words.iter().zip(&other.words);
+        let different = pairs.filter(|(ours, theirs)| ours != theirs).exactly_one();
+        self.words.len() == other.words.len()
+            && different.is_ok_and(|(ours, theirs)| is_typo(ours, theirs))
     }
 
     /// Whether this field's name starts or ends with the name of `other`.
@@ -177,6 +195,7 @@ impl<'a> AvroRenameGuesser<'a> {
         let mut guesses = Vec::new();
         for evidence in [
             FieldRenameEvidence::Spelling,
+            FieldRenameEvidence::Typo,
             FieldRenameEvidence::ExtendedName,
             FieldRenameEvidence::Position,
             FieldRenameEvidence::Resemblance,
@@ -187,8 +206,10 @@ impl<'a> AvroRenameGuesser<'a> {
                     .remove(&positions.old)
                     .zip(left.new.remove(&positions.new));
                 let is_supported = pair.is_some_and(|(removed, added)| {
-                    matches!(evidence, FieldRenameEvidence::Spelling)
-                        || removed.shares_words_with(&added)
+                    matches!(
+                        evidence,
+                        FieldRenameEvidence::Spelling | FieldRenameEvidence::Typo
+                    ) || removed.shares_words_with(&added)
                         || !removed.named_types.is_empty()
                         || (removed.resembles(&added) && has_own_doc(removed.field, fields.old))
                 });
@@ -217,6 +238,7 @@ impl<'a> AvroRenameGuesser<'a> {
                 field,
                 previous_pair: unpaired.previous_pair,
                 name: field.name.replace('_', "").to_lowercase(),
+                words: words(&field.name),
                 type_family: self.type_family(schema, field.type_id),
                 named_types: named_ids.iter().map(|&id| &schema.types[id]).collect(),
             };
@@ -249,6 +271,10 @@ impl<'a> AvroRenameGuesser<'a> {
             let mut tried = queue.iter().take(MAX_CANDIDATES);
             let found = tried.position(|(_, added)| match evidence {
                 FieldRenameEvidence::Spelling => true,
+                FieldRenameEvidence::Typo => {
+                    removed.is_respelled_as(added)
+                        && self.have_related_types(removed, added, budget)
+                }
                 FieldRenameEvidence::ExtendedName => {
                     (removed.is_named_after(added) || added.is_named_after(removed))
                         && self.have_related_types(removed, added, budget)
@@ -340,6 +366,25 @@ fn keeps_most_members(old: &AvroKind, new: &AvroKind, budget: &mut AvroBudget) -
     budget.spend_steps(members.len() + new.member_names().count());
     let kept = new.member_names().filter(|name| members.contains(name));
     2 * kept.count() > members.len()
+}
+
+/// Whether two words are one slip of the keyboard apart.
+///
+/// One edit often gives another word: `county` and `country`, `employer` and `employee`. So the edit must keep the same
+/// letters, as in `adress` and `lenght`, or be inside a long word, as in `seperator`.
+fn is_typo(one: &str, other: &str) -> bool {
+    // The distance takes quadratic time, and no real word is longer.
+    const MAX_WORD: usize = 32;
+
+    let length = one.len().min(other.len());
+    let is_word = |word: &str| word.len() <= MAX_WORD && word.chars().all(char::is_alphabetic);
+    if length < MIN_MISSPELLED_WORD || !is_word(one) || !is_word(other) {
+        return false;
+    }
+    let letters = |word: &str| word.chars().collect::<BTreeSet<_>>();
+    let ends = |word: &str| (word.chars().next(), word.chars().next_back());
+    strsim::osa_distance(one, other) == 1
+        && (letters(one) == letters(other) || (length >= MIN_LONG_WORD && ends(one) == ends(other)))
 }
 
 /// Splits a name at underscores, capitals and digits.
