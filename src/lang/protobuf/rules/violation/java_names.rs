@@ -1,11 +1,10 @@
 //! Finds the Java names that protoc changes to avoid a clash with a new declaration, or restores once that is gone.
 //!
-//! This is part of `GENERATED_CODE_CHANGED`. Only files with a `java_` option count, because nothing shows that Java is
-//! generated for the others. See <https://protobuf.dev/reference/java/java-generated/>.
+//! This is part of `GENERATED_CODE_CHANGED`. See <https://protobuf.dev/reference/java/java-generated/>.
 
 use std::collections::BTreeSet;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::collector::Collector;
@@ -26,17 +25,25 @@ pub fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 }
 
 fn check_outer_classes(diff: &Diff<'_>, violations: &mut Collector<'_>) {
-    let clashing = diff.pools.map(files_with_namesake);
+    let declared = diff.pools.map(declared_names);
     for &ids in &diff.matching.files {
-        let has_clash = clashing
+        // Both sides get the new name, because that of a saved version, such as `v1.proto`, never reached protoc.
+        let names = diff.pools.get(ids).map(default_outer_class);
+        let Some(OldNew { new: name, .. }) = names.both() else {
+            continue;
+        };
+        let has_clash = declared
             .as_ref()
             .zip(ids)
-            .map(|(files, id)| files.contains(&id));
-        let names = diff.pools.get(ids).map(default_outer_class);
-        if let Some(names) = names.both().filter(|_| has_clash.old != has_clash.new) {
-            let classes = names
-                .zip(has_clash)
-                .map(|(name, has_clash)| if has_clash { name + "OuterClass" } else { name });
+            .map(|(declared, id)| declared.contains(&(id, &*name)));
+        if has_clash.old != has_clash.new {
+            let classes = has_clash.map(|has_clash| {
+                if has_clash {
+                    format!("{name}OuterClass")
+                } else {
+                    name.clone()
+                }
+            });
             let node = NodePair::of(ids.map(ElementId::File));
             let change = Change::new(Property::option("java_outer_classname"), classes);
             violations.add(Violation::about(
@@ -50,8 +57,8 @@ fn check_outer_classes(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Returns the files that declare something with the name of their outer class, at any depth.
-fn files_with_namesake(pool: &Pool) -> HashSet<FileId> {
+/// Returns the simple names of the types and services in each file, at any depth.
+fn declared_names(pool: &Pool) -> HashSet<(FileId, &str)> {
     let messages = pool
         .messages
         .iter()
@@ -65,17 +72,10 @@ fn files_with_namesake(pool: &Pool) -> HashSet<FileId> {
         .iter()
         .map(|service| (service.file, &service.name));
 
-    let mut classes = HashMap::default();
-    let mut files = HashSet::default();
-    for (file, name) in messages.chain(enums).chain(services) {
-        let class = classes
-            .entry(file)
-            .or_insert_with(|| default_outer_class(&pool[file]));
-        if class.as_deref() == Some(simple_name(name)) {
-            files.insert(file);
-        }
-    }
-    files
+    let declared = messages.chain(enums).chain(services);
+    declared
+        .map(|(file, name)| (file, simple_name(name)))
+        .collect()
 }
 
 /// Returns the name that a file's outer class has unless it clashes. `None` if a clash cannot change it.
@@ -171,14 +171,25 @@ fn clashing_fields(pool: &Pool, message: &Message) -> BTreeSet<i32> {
     numbers
 }
 
+/// Whether Java may be generated for `file`. Java needs no option, but a file that has a `go_package` and nothing for
+/// Java shows which language its authors use.
 fn is_for_java(file: &File) -> bool {
-    [
+    const JAVA: &[&str] = &[
         "java_package",
         "java_multiple_files",
         "java_outer_classname",
-    ]
-    .iter()
-    .any(|option| file.options.contains(option))
+    ];
+    const OTHERS: &[&str] = &[
+        "go_package",
+        "csharp_namespace",
+        "objc_class_prefix",
+        "php_namespace",
+        "ruby_package",
+        "swift_prefix",
+    ];
+
+    let has_any = |options: &[&str]| options.iter().any(|option| file.options.contains(option));
+    has_any(JAVA) || !has_any(OTHERS)
 }
 
 /// Converts `my_ferry2x` to `MyFerry2X`, as protoc does.
