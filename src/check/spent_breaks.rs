@@ -25,10 +25,12 @@ struct MadeChange {
 
 impl MadeChange {
     fn of(violation: &AnyViolation) -> Self {
+        // Who else holds a number depends on other branches, and is no part of the change.
+        let changes = violation.changes.iter().map(AcceptedChange::of);
         Self {
             rule: violation.rule,
             element: violation.element.clone(),
-            changes: violation.changes.iter().map(AcceptedChange::of).collect(),
+            changes: changes.filter(|change| !change.names_holder()).collect(),
         }
     }
 

@@ -104,6 +104,12 @@ impl AcceptedBreak {
 
     /// Whether `change` is one of the accepted changes.
     pub fn covers(&self, change: &Change) -> bool {
+        // The first release listed no holders of a reused number, and its files must keep working.
+        if AcceptedChange::of(change).names_holder()
+            && !self.changes.iter().any(AcceptedChange::names_holder)
+        {
+            return true;
+        }
         let (property, to) = (change.property.to_string(), change.values.new.as_deref());
         self.changes
             .iter()
@@ -137,6 +143,11 @@ impl AcceptedChange {
     /// break with such a change is only accepted for the fields that it lists.
     pub fn names_switch(&self) -> bool {
         self.property.ends_with(".used_type")
+    }
+
+    /// Whether this names one of the members that share a reused number, as `card.number` from 2 to 2 does.
+    pub fn names_holder(&self) -> bool {
+        self.property.ends_with(".number") && self.from == self.to
     }
 
     /// Whether `change` only moves accepted fields into a oneof. If `a, b, c` was accepted, a release that predates

@@ -75,6 +75,11 @@ impl Change {
         }
     }
 
+    /// Creates the precondition that the field or enum value with the simple `name` has a reused `number`, on this branch or another.
+    pub(crate) fn holder_of_number(name: String, number: i32) -> Self {
+        Self::new(Property::Number, OldNew::from([number, number])).inside(name)
+    }
+
     /// Qualifies this change's property with `element`, so that the change can be reported on a
     /// field or method whose type contains `element`.
     pub(crate) fn inside(&self, element: String) -> Self {

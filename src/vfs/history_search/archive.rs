@@ -207,7 +207,7 @@ impl Archive {
 
     /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
     /// if data is missing or a limit is reached.
-    pub(super) fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
+    pub fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
         self.run_log(|repository| repository.log_of_files(start, paths))
     }
 

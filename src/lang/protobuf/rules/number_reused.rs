@@ -2,6 +2,8 @@
 //!
 //! This rule is shared by all languages. See `model/rules/NUMBER_REUSED.md`.
 
+use std::iter;
+
 use super::prelude::*;
 use crate::compiler::schema::Reserved;
 use crate::lang::InheritedReuse;
@@ -205,7 +207,14 @@ struct AddedMember<'m, 'p> {
 impl AddedMember<'_, '_> {
     fn violation(self, diff: &Diff<'_>, used_members: &UsedMembers) -> Option<ProtobufViolation> {
         let conflict = self.find_conflict(diff.pools.new, used_members)?;
-        let changes = vec![Change::added(Property::Number, self.member.number)];
+        let Member { name, number, .. } = self.member;
+        let mut changes = vec![Change::added(Property::Number, number)];
+        // An accepted break lists who shares the number, or it would also cover a field that takes it on `main` later.
+        // Past members are left out, because an audit of the same change can see more of them than `accept` did.
+        let rivals = used_members.of(&self.member).rivals.iter().cloned();
+        let holders = iter::once(name.to_owned()).chain(rivals);
+        changes.extend(holders.map(|holder| Change::holder_of_number(holder, number)));
+
         let impact = conflict.is_harmful.then_some(Impact::Misread);
         let describe = self.describer(used_members, conflict);
         let mut violation =
@@ -235,6 +244,10 @@ impl AddedMember<'_, '_> {
             _ => self,
         };
         let history = used_members.of(&added.member);
+        // The past may be harmless or accepted, and must not hide a clash.
+        if history.is_taken_on_other_branch() {
+            return added.conflict_with_branch(new_pool, history);
+        }
         added
             .conflict_with_past(new_pool, history)
             .or_else(|| added.conflict_with_branch(new_pool, history))

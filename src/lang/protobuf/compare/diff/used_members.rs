@@ -5,6 +5,7 @@
 //! [`Matching`](crate::lang::protobuf::Matching) for each step in between.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -33,6 +34,8 @@ pub enum Occasion {
     /// Before the old version. Holds a phrase for messages, such as `in v2.proto` or `until commit
     /// 71aa48a`.
     Past(Arc<str>),
+    /// In the sources, up to the commit that saved the old version as a copy of them.
+    BeforeSave,
     /// At the tip of the named branch, which does not contain the new version yet.
     Branch(Arc<str>),
     /// After the old version, on the way to the tip of the named branch.
@@ -158,7 +161,11 @@ pub struct MemberHistory {
     pub at_tips: Vec<BranchPrecedent>,
     /// The uses in the sources before they first reserved the number, which a saved baseline does not show.
     before_reservation: Option<PastUses>,
+    /// Whether the search of the sources has gone back to a version that lacks the member, as the saved baseline does.
+    has_reached_save: bool,
     recent_names: RecentNames,
+    /// The names of the other members that have taken the number on another branch.
+    pub rivals: BTreeSet<String>,
 }
 
 /// The names and types that a number has had on each branch since the old version.
@@ -285,6 +292,8 @@ impl MemberHistory {
         occasion: &Occasion,
     ) {
         let held_by = precedent.with_number.as_ref();
+        let rival = held_by.filter(|former| !former.may_be(added, new_pool));
+        let rival = rival.map(|former| former.name.clone());
         let held_by = held_by.map(|former| declaration(&former.simple_type, &former.name));
         let recent = &mut self.recent_names;
         let own_name = declaration(&added.simple_type(new_pool), added.name);
@@ -292,12 +301,23 @@ impl MemberHistory {
 
         match occasion {
             Occasion::Past(when) => self.before_baseline.add(added, new_pool, precedent, when),
+            // The sources can be ahead of the copy that is committed with them. If they already had `card = 2`, which is
+            // `voucher = 2` now, that is a rename after the baseline.
+            Occasion::BeforeSave => {
+                self.has_reached_save |= held_by.is_none() && precedent.with_name.is_none();
+                if self.has_reached_save {
+                    let when = "before the baseline was saved".into();
+                    self.before_baseline.add(added, new_pool, precedent, &when);
+                }
+            }
             Occasion::Branch(branch) => {
+                self.rivals.extend(rival);
                 recent.other_branches.extend(held_by);
                 let branch = Arc::clone(branch);
                 self.at_tips.push(BranchPrecedent { branch, precedent });
             }
             Occasion::BeforeTip(branch) => {
+                self.rivals.extend(rival);
                 recent.other_branches.extend(held_by);
                 let when = format!("on {branch}").into();
                 self.before_tips.add(added, new_pool, precedent, &when);
@@ -332,6 +352,11 @@ impl MemberHistory {
             }
             _ => &self.before_baseline,
         }
+    }
+
+    /// Whether another branch has given the number to a member that never was this one.
+    pub fn is_taken_on_other_branch(&self) -> bool {
+        !self.recent_names.other_branches.is_empty() && !self.was_on_both_branches()
     }
 
     /// Whether another branch has, or had, the member at its number, under any name that this branch or a related one has

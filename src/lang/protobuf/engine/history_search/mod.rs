@@ -43,6 +43,9 @@ use crate::lang::protobuf::{Diff, Earlier, FileSet, Occasion};
 use crate::model::{Incomplete, OldNew, Origin, Result, is_test_or_third_party};
 use crate::vfs::{Archive, BranchTip, CommitRange, Presence};
 
+/// The maximum number of files of a saved baseline that are passed to `git log`. Any of them dates a save.
+const MAX_SAVED_PATHS: usize = 200;
+
 /// The result of searching git history for other versions of the changed types.
 #[derive(Default)]
 pub struct SearchResult {
@@ -116,10 +119,15 @@ impl Search<'_, '_> {
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
             result.earlier.extend(before);
+            let paths = tracked.iter().map(|tracked| &*tracked.place.file);
+            let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
+            result.earlier.extend(saved);
             result.missing_branch = branches.incomplete;
         } else if let Some(path) = self.path_of_set(&archive) {
             result.earlier =
                 sets::before_baseline(&mut archive, &path, old, types, Presence::Present)?;
+            let saved = self.before_save(&mut archive, &[&path])?;
+            result.earlier.extend(saved);
         }
         result.missing_past = archive.into_incomplete();
 
@@ -129,6 +137,21 @@ impl Search<'_, '_> {
             result.missing_past = None;
         }
         Ok(result)
+    }
+
+    /// Finds the new types in the sources, up to the last commit before the branch that saved the baseline at `paths`. The
+    /// copy only has the numbers that were in use at some release, while a tag has the whole past of its sources.
+    fn before_save(&self, archive: &mut Archive, paths: &[&str]) -> Result<Vec<Earlier>> {
+        if archive.baseline_commit().is_some() {
+            return Ok(Vec::new());
+        }
+        let start = self.options.branch_start(self.indices, archive)?;
+        let start = start.unwrap_or_else(|| Arc::clone(&archive.base));
+        let saves = archive.log(&start, &paths[..paths.len().min(MAX_SAVED_PATHS)])?;
+        let Some(save) = saves.iter().flatten().next() else {
+            return Ok(Vec::new());
+        };
+        self.new_types_in(archive, CommitRange::up_to(&save.id), &Occasion::BeforeSave)
     }
 
     /// Finds the new types in the commits of this branch, and of those that share commits with it. Their names can show
