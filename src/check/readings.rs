@@ -5,7 +5,7 @@ use std::mem;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::history::{Doubt, LoadedVersion, Premise, Reading};
+use crate::history::{Doubt, Evidence, LoadedVersion, Premise, Reading};
 use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
@@ -41,7 +41,7 @@ impl OtherBreaks {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
             Premise::EmptyBaseline => findings.retain(|finding| finding.cause.is_none()),
-            Premise::Layout(doubt) if doubt.is_likely => {
+            Premise::Layout(doubt) if doubt.evidence == Evidence::Strong => {
                 let OldNew { old, new } = &doubt.versions;
                 notes.push(format!(
                     "`{new}` looks like a later version of `{old}`, so the two were compared"

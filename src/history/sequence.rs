@@ -66,9 +66,16 @@ pub enum Premise {
 #[derive(Clone, Debug)]
 pub struct Doubt {
     pub versions: OldNew<Origin>,
-    /// Whether their contents show it, too. A break between them then fails the check, and otherwise leaves it
-    /// undecided.
-    pub is_likely: bool,
+    pub evidence: Evidence,
+}
+
+/// What suggests that two paths are versions of one schema.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Evidence {
+    /// Their names and their contents agree on it, so a break between them fails the check.
+    Strong,
+    /// They can as well be unrelated, so a break leaves the check undecided.
+    Weak,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

@@ -99,6 +99,9 @@ impl<'a> AcceptDirectory<'a> {
 
     /// Reads the accept files that apply to any comparison in a history.
     fn read_for(&mut self, history: &History) -> Result<()> {
+        for reading in &history.readings {
+            self.read_for(&reading.history)?;
+        }
         let Some((_, existing)) = history.versions.split_last() else {
             return Ok(());
         };

@@ -12,7 +12,7 @@
 //! | the job assumes that | the rival compares | its breaks |
 //! |---|---|---|
 //! | a new `v2` is a new schema | `v1` with `v2` | fail if they share a simple name, and are otherwise undecided |
-//! | a new `order-7/` is a separate copy | `order-6/` with `order-7/` | are undecided |
+//! | a new `order-7/` or `v1-hotfix` is a separate copy | it with `order-6/` or `v1` | are undecided |
 //! | an edited `v1` is out of use | `v1` with `v2` | fail if the edit adds them |
 //! | `--against DIR` is a history | the sources beside that history | are undecided |
 //! | `--against DIR` has the sources of a set | the version that the set continues | fail |
@@ -38,6 +38,7 @@
 //! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
 //! | `hidden_directories` | reports the changes that a comparison of two directories skips |
 //! | `uploads` | recognizes the schemas of Pulsar topics |
+//! | `committed_sets` | recognizes the descriptor sets that have no sources |
 //! | `separate_files` | finds the changed uploads and descriptor sets in a directory |
 //! | `planner` | turns a subject's arguments into jobs |
 //! | `released` | recognizes the saved versions that `--fix` must not edit |
@@ -58,6 +59,7 @@ mod version_roots;
 mod saved_copies;
 mod unedited_baseline;
 mod uploads;
+mod committed_sets;
 mod separate_files;
 mod planner;
 mod released;

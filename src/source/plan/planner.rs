@@ -311,7 +311,17 @@ impl Planner<'_> {
             return Ok(());
         }
 
-        let mut whole = self.job(source, against, followed.as_ref())?;
+        self.add_whole(source, against, followed.as_ref())
+    }
+
+    /// Plans a `source` that is in no submodule, and the parts of it that need jobs of their own.
+    fn add_whole(
+        &mut self,
+        source: &Source,
+        against: &Against<'_>,
+        followed: Option<&FollowedPath>,
+    ) -> Result<()> {
+        let mut whole = self.job(source, against, followed)?;
         self.plan.base.clone_from(&whole.provenance.base);
         let unedited =
             unedited_baseline::plan(self.context, self.options, source, against, &whole)?;
@@ -336,7 +346,8 @@ impl Planner<'_> {
         }
 
         let histories = self.changed_histories(source, changes.as_ref())?;
-        let files = separate_files::find(self.context, &whole, &histories.jobs);
+        let files =
+            separate_files::find(self.context, self.options.extent, &whole, &histories.jobs);
         let is_covered = histories.cover_all_changes(&whole) || files.are_all_changes;
         let needs_whole = histories.separate.is_none() && !is_covered;
         self.plan.jobs.extend(histories.jobs);
@@ -345,11 +356,13 @@ impl Planner<'_> {
         // If only some files moved here, their former path needs a job of its own.
         let mut parts = Vec::from_iter(whole.former_paths.clone());
         parts.extend(files.paths);
+        self.plan.jobs.extend(files.jobs);
+        self.plan.violations.extend(files.violations);
         if needs_whole {
             whole.omitted = histories.omitted;
             whole.shared_types = histories.shared_types;
             whole.notes.violations.extend(histories.violations);
-            self.push(source, whole, followed.as_ref())?;
+            self.push(source, whole, followed)?;
         } else {
             self.plan.violations.extend(histories.violations);
         }

@@ -11,9 +11,9 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::committed_sets::{self, may_be_set};
 use super::job::{Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
-use super::separate_files::is_set_without_sources;
 use super::uploads::{self, is_upload_at, may_be_upload};
 use crate::lang::avro::{is_json_avro, may_hold_avro};
 use crate::lang::{Language, is_schema};
@@ -120,9 +120,10 @@ impl Plan {
         let mut has_changed_library = false;
         let context = LoadContext::new(inputs)?;
         let may_be_schema =
-            |file: &Path| is_schema(file) || may_hold_avro(file) || is_set_name(file);
+            |file: &Path| is_schema(file) || may_hold_avro(file) || may_be_set(file);
         for file in self.outside_subjects(may_be_schema) {
-            let is_set = || is_set_without_sources(&context, diff, file.path, file.change);
+            let is_set =
+                || committed_sets::classify(&context, diff, file.path, file.change).is_some();
             if !claims.has_no_subject(&file)
                 || !(file.is_schema() || is_set())
                 || !diff.differs(file.path)

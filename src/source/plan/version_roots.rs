@@ -48,8 +48,8 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
     let above_project = roots.iter().find_map(|root| way_to_project(root, inputs));
     for (version, root) in versions.into_iter().zip(&roots) {
         if let Some(directory) = &above_project {
-            let own = version.exclusions.as_deref().unwrap_or(exclusions);
-            version.exclusions = Some(Arc::new(own.only_below(directory)));
+            let current = version.exclusions.as_deref().unwrap_or(exclusions);
+            version.exclusions = Some(Arc::new(current.only_below(directory)));
         }
         let location = root.location();
         let owners = zip(import_paths, &enclosing)

@@ -213,10 +213,11 @@ fn test_only_broken_files(files: &FileSet) -> HashSet<&str> {
     &candidates - &files.imported_by_production()
 }
 
+/// The names of files by their contents, which are `None` if unreadable.
+type FilesByText<'s> = HashMap<Option<Cow<'s, [u8]>>, Vec<&'s Arc<str>>>;
+
 /// Groups the files that only `new` has by their contents, which shows where a file has moved.
-fn added_files_by_text(
-    OldNew { old, new }: OldNew<&FileSet>,
-) -> HashMap<Option<Cow<'_, [u8]>>, Vec<&Arc<str>>> {
+fn added_files_by_text(OldNew { old, new }: OldNew<&FileSet>) -> FilesByText<'_> {
     let added = new
         .texts
         .keys()

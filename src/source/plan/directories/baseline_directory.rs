@@ -15,7 +15,7 @@ use super::layout::{
     is_hidden_or_document, is_within, naming_error,
 };
 use crate::compiler::schema::FileId;
-use crate::history::{Doubt, Premise};
+use crate::history::{Doubt, Evidence, Premise};
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, is_test_or_third_party};
@@ -51,9 +51,8 @@ impl BaselineDirectory<'_> {
         } = *self;
         let children = directory.tree.list(&directory.path)?;
         if children.iter().all(is_hidden_or_document) {
-            job.notes
-                .diagnostics
-                .note(format!("`{}` contains no versions yet", directory.origin()));
+            let note = format!("`{}` contains no versions yet", directory.origin());
+            job.notes.diagnostics.note(note);
             return Ok(true);
         }
         if self.is_old_side_of_proposed(&children)? {
@@ -73,19 +72,7 @@ impl BaselineDirectory<'_> {
             && let Some(set) = &*self.proposed_set
             && self.is_source_tree_of(set, &series)?
         {
-            // A new `v3/oven.proto` with only a service continues `v2/`, even though its messages are in `v1/`.
-            let services = set
-                .pool()
-                .services
-                .iter()
-                .map(|service| (service.file, &*service.name));
-            let numbered = self.numbered_files(set, &series)?;
-            if let Some(continued) =
-                continued_by(services, &series, &numbered).filter(|series| series.is_history())
-            {
-                job.rivals
-                    .extend(self.rival(plan_entry(continued.latest()), true));
-            }
+            job.rivals.extend(self.version_continued_by(set, &series)?);
             return Ok(false);
         }
         let Some(history) = self.select(&series, &children)? else {
@@ -114,10 +101,7 @@ impl BaselineDirectory<'_> {
         job.notes
             .violations
             .extend(unread_versions(context, history, end));
-        if let Some(sources) = self.unnumbered_sources(&series, history)? {
-            job.rivals
-                .extend(self.rival(PlannedVersion::at(&sources, None), false));
-        }
+        job.rivals.extend(self.unnumbered_sources(&series)?);
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
         if !proposes_source_file && !self.contains_proposed() {
@@ -127,17 +111,31 @@ impl BaselineDirectory<'_> {
         Ok(true)
     }
 
+    /// A new `v3/oven.proto` with only a service continues `v2/`, even though the messages of its `set` are in `v1/`.
+    fn version_continued_by(&self, set: &FileSet, series: &[Series]) -> Result<Option<Rival>> {
+        let services = set
+            .pool()
+            .services
+            .iter()
+            .map(|service| (service.file, &*service.name));
+        Ok(
+            match continued_by(services, series, &self.numbered_files(set, series)?) {
+                Some(history) if history.is_history() => {
+                    self.rival(plan_entry(history.latest()), Evidence::Strong)
+                }
+                _ => None,
+            },
+        )
+    }
+
     /// Returns the comparison with another `baseline`, to which the planner adds the proposed version.
-    fn rival(&self, baseline: PlannedVersion, is_likely: bool) -> Option<Rival> {
+    fn rival(&self, baseline: PlannedVersion, evidence: Evidence) -> Option<Rival> {
         let versions = OldNew {
             old: baseline.version.origin.clone(),
             new: self.proposed.as_ref()?.origin(),
         };
         Some(Rival {
-            premise: Premise::Layout(Doubt {
-                versions,
-                is_likely,
-            }),
+            premise: Premise::Layout(Doubt { versions, evidence }),
             job: Job {
                 versions: vec![baseline],
                 ..Job::default()
@@ -146,17 +144,16 @@ impl BaselineDirectory<'_> {
     }
 
     /// Finds sources of the proposed schema outside the `series`. This directory may then be an older checkout, whose
-    /// `history` is even older than its sources.
-    fn unnumbered_sources(&self, series: &[Series], history: &Series) -> Result<Option<TreePath>> {
+    /// releases are even older than its sources.
+    fn unnumbered_sources(&self, series: &[Series]) -> Result<Option<Rival>> {
         let Some(proposed) = &self.proposed else {
             return Ok(None);
         };
-        // Unless one file can be picked, the rival is the whole directory, which would include versions of sources.
-        let is_file = is_schema(&proposed.path);
-        if self.contains_proposed() || (!is_file && history.latest().types.has_sources) {
+        if self.contains_proposed() {
             return Ok(None);
         }
 
+        let is_file = is_schema(&proposed.path);
         let entries = series.iter().flat_map(|series| &series.entries);
         let versions = entries
             .flat_map(VersionEntry::forms)
@@ -172,14 +169,23 @@ impl BaselineDirectory<'_> {
                 && DeclaredTypes::scan(self.context, &place)?
                     .overlaps(types.as_ref().map_err(Clone::clone)?)
             {
-                return Ok(Some(if is_file {
-                    place
-                } else {
-                    self.directory.clone()
-                }));
+                if is_file {
+                    return Ok(self.rival(PlannedVersion::at(&place, None), Evidence::Weak));
+                }
+                return self.without_versions(series);
             }
         }
         Ok(None)
+    }
+
+    /// Returns the comparison with the rest of this directory.
+    fn without_versions(&self, series: &[Series]) -> Result<Option<Rival>> {
+        let versions = self.files_in(series.iter().flat_map(|series| &series.entries))?;
+        let mut rival = self.rival(PlannedVersion::at(self.directory, None), Evidence::Weak);
+        if let Some(Rival { job, .. }) = &mut rival {
+            job.omitted.old = versions.into_iter().map(|file| file.name.into()).collect();
+        }
+        Ok(rival)
     }
 
     fn proposed_types(&self) -> Result<DeclaredTypes> {

@@ -13,7 +13,7 @@ use super::entries::{
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName, declare_same_name};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use super::{shared_types, successors};
-use crate::history::{Doubt, FormerState, HistoryKind, Premise};
+use crate::history::{Doubt, Evidence, FormerState, HistoryKind, Premise};
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result};
@@ -325,7 +325,7 @@ impl<'a> HistoryPlanner<'a> {
             };
             let doubt = Doubt {
                 versions: pair.map(|entry| entry.place.origin()),
-                is_likely: true,
+                evidence: Evidence::Strong,
             };
             self.planned.rivals.push(Rival {
                 premise: Premise::Layout(doubt),

@@ -7,9 +7,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use itertools::Itertools;
+
 use super::entries::{is_exempt, plan_entry};
 use super::layout::{Intent, Series, VersionEntry, VersionName, is_named_like_version};
-use crate::history::{Doubt, Premise};
+use crate::history::{Doubt, Evidence, Premise};
 use crate::model::{OldNew, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
@@ -41,13 +43,28 @@ pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec
         } else {
             Intent::Discovered
         };
-        for series in Series::in_directory(context, &directory, intent, is_it)? {
-            if (is_ordinal || !series.is_related())
-                && let Some(index) = series.entries.iter().position(is_it)
-                && let [.., old, new] = &series.entries[..=index]
-                && diff.roots.old.join(parent.join(&old.label)).exists()?
-                && !is_exempt(context, new, &diff.roots.new.join(checked))
-            {
+        let all = Series::in_directory(context, &directory, intent, is_it)?;
+        let Some((series, index)) = all
+            .iter()
+            .find_map(|series| Some((series, series.entries.iter().position(is_it)?)))
+        else {
+            continue;
+        };
+        let new = &series.entries[index];
+        if is_exempt(context, new, &diff.roots.new.join(checked)) {
+            continue;
+        }
+
+        // `1.1-hotfix` can be in another series than `1.1`, or sort before it.
+        let entries = all.iter().flat_map(|series| &series.entries);
+        let mut earlier: Vec<_> = entries
+            .filter(|old| old.name.order() == new.name.order() && old.types.overlaps(&new.types))
+            .collect();
+        if is_ordinal || !series.is_history() {
+            earlier.extend(series.entries[..index].last());
+        }
+        for old in earlier.into_iter().unique_by(|old| &old.label) {
+            if diff.roots.old.join(parent.join(&old.label)).exists()? {
                 rivals.extend(as_successor(old, new));
             }
         }
@@ -79,14 +96,23 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
         .prefix
         .split(|letter: char| !letter.is_alphabetic());
     let is_lesson = new.is_chapter() && words.any(|word| LESSONS.contains(&word));
-    if is_lesson || !(shares_name || are_bare) {
+    if is_lesson
+        || (has_version_in_package(new) && !old.types.overlaps(&new.types))
+        || !(shares_name || are_bare)
+    {
         return None;
     }
 
-    let is_likely = shares_name && !new.is_chapter();
+    // With a full name in common, they would be a history, if their names gave them an order.
+    let is_renamed = shares_name && !old.types.overlaps(&new.types);
+    let evidence = if is_renamed && !new.is_chapter() {
+        Evidence::Strong
+    } else {
+        Evidence::Weak
+    };
     let doubt = Doubt {
         versions: OldNew { old, new }.map(|entry| entry.place.origin()),
-        is_likely,
+        evidence,
     };
     Some(Rival {
         premise: Premise::Layout(doubt),
@@ -95,4 +121,12 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
             ..Job::default()
         },
     })
+}
+
+/// Whether a package has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do for `v2/`.
+fn has_version_in_package(entry: &VersionEntry) -> bool {
+    let packages = entry.types.namespaces();
+    let mut numbers =
+        packages.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
+    numbers.any(|digits| digits.parse().ok().as_ref() == entry.name.version.first())
 }

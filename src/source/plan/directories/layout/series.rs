@@ -429,10 +429,13 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
 /// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`.
 ///
 /// This only applies if two entries have the same version, and either different extensions or no type in
-/// common. Otherwise, the suffixes are taken for descriptions, as in `1-initial` and `2-add-note`.
+/// common, or if one is named like `order-1.4_replayed`. Otherwise, the suffixes are taken for descriptions, as in `1-initial` and `2-add-note`.
 fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
-        one.extension() != other.extension() || !one.types.overlaps(&other.types)
+        one.extension() != other.extension()
+            || !one.types.overlaps(&other.types)
+            || one.name.is_guessed
+            || other.name.is_guessed
     };
     if !with_same_version(&entries).any(differ) {
         return vec![entries];

@@ -19,6 +19,8 @@ pub struct VersionName {
     pub suffix: String,
     /// Whether the version is a plain integer after a word other than `v` or `version`, as in `ch07`.
     pub is_ordinal: bool,
+    /// Whether only the separators around the number suggest a version, as in `order-1.1-hotfix`.
+    pub is_guessed: bool,
 }
 
 impl VersionName {
@@ -37,6 +39,7 @@ impl VersionName {
                 .trim_end_matches(is_separator)
                 .to_lowercase(),
             suffix: after_numbers(rest).to_owned(),
+            is_guessed: clear_version_start(without_build(stem)).is_none(),
             is_ordinal: unmarked.is_none() && !words.is_empty() && version.len() == 1,
             version,
         })
@@ -68,6 +71,15 @@ pub fn stem(path: &Path) -> Option<&str> {
 
 /// Returns the offset at which the version starts in `stem`.
 fn version_start(stem: &str) -> Option<usize> {
+    // As a last resort, take a number that is a word of its own, as in `order-1.1.1-hotfix`.
+    let is_word = |start: &usize| {
+        let rest = stem[*start..].trim_start_matches(|c| is_digit(c) || c == '.');
+        stem[..*start].ends_with(['-', '_']) && rest.starts_with(['-', '_'])
+    };
+    clear_version_start(stem).or_else(|| number_starts(stem).into_iter().find(is_word))
+}
+
+fn clear_version_start(stem: &str) -> Option<usize> {
     let starts = number_starts(stem);
     let certain = starts
         .iter()
@@ -77,14 +89,7 @@ fn version_start(stem: &str) -> Option<usize> {
     let trailing = starts
         .iter()
         .find(|start| after_numbers(without_stage(&stem[**start..])).is_empty());
-    // Or if it is a word of its own before a description, as in `order-1.1.1-hotfix`.
-    let described = starts.iter().find(|start| {
-        stem[..**start].ends_with(['-', '_'])
-            && stem[**start..]
-                .trim_start_matches(|c| is_digit(c) || c == '.')
-                .starts_with(['-', '_'])
-    });
-    certain.or(trailing).or(described).copied()
+    certain.or(trailing).copied()
 }
 
 /// Returns the version components in a file stem.

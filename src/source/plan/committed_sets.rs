@@ -1,0 +1,130 @@
+//! Decides what to do with a changed descriptor set that no argument names.
+//!
+//! Most committed sets are built from sources in the same repository, for reflection or as a saved baseline. Comparing
+//! those would repeat the findings of the sources, and add the changes of every library in the set. But a set without
+//! sources is the only record of its schema.
+
+use std::path::{Path, PathBuf};
+
+use super::job::PlannedVersion;
+use crate::compiler::schema::File;
+use crate::lang::Language;
+use crate::lang::protobuf::FileSet;
+use crate::model::{OldNew, is_for_tests};
+use crate::source::arguments::is_set_name;
+use crate::source::context::LoadContext;
+use crate::vfs::{FileChange, TreeDiff, TreePath, is_file_of_type};
+
+/// The other extensions that teams give to sets. Only the contents of such a file show that it is one.
+const RARE_EXTENSIONS: [&str; 5] = [".dsc", ".fds", ".descriptor", ".json", ".yaml"];
+
+/// What happened to a set without sources.
+pub(super) enum SetChange {
+    /// It was edited or deleted, and a check of its path shows the result.
+    InPlace,
+    /// Its schema is now in this set or directory of sources, relative to the repository.
+    MovedTo(PathBuf),
+    /// One of its versions is damaged, lacks an import, or is only a pointer of Git LFS.
+    Unreadable,
+}
+
+pub(super) fn may_be_set(path: &Path) -> bool {
+    is_set_name(path)
+        || RARE_EXTENSIONS
+            .iter()
+            .any(|extension| is_file_of_type(path, extension))
+}
+
+/// Returns `None` unless the changed file at `path` is a set without sources that has an earlier version.
+pub(super) fn classify(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    path: &Path,
+    change: FileChange,
+) -> Option<SetChange> {
+    if change == FileChange::Added || !may_be_set(path) {
+        return None;
+    }
+    let roots = diff.roots.as_ref();
+    let sets = roots.map(|root| read(context, &root.join(path)));
+    let (set, root) = match &sets {
+        OldNew { new: Some(new), .. } => (new, roots.new),
+        OldNew { old, .. } => (old.as_ref()?, roots.old),
+    };
+    // A file that another one imports can be a library that the build downloads.
+    let top_files = set.top_files().into_iter().map(|id| &set.pool()[id]);
+    let only_here: Vec<_> = top_files
+        .filter(|file| import_root(context, root, file).is_none())
+        .collect();
+    if only_here.is_empty() {
+        return None;
+    }
+
+    let is_valid = |set: &Option<FileSet>| set.as_ref().is_some_and(|set| set.broken().is_empty());
+    match change {
+        _ if !is_valid(&sets.old) => Some(SetChange::Unreadable),
+        FileChange::Deleted => after_deletion(context, diff, path, &only_here),
+        _ if !is_valid(&sets.new) => Some(SetChange::Unreadable),
+        _ => Some(SetChange::InPlace),
+    }
+}
+
+/// Finds where the `files` of the deleted set at `path` went. Returns `None` if an older set beside it has them, as in a
+/// history that drops its oldest version.
+fn after_deletion(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    path: &Path,
+    files: &[&File],
+) -> Option<SetChange> {
+    let top = &diff.roots.new;
+    let has_them = |place: &TreePath| {
+        may_be_set(&place.path)
+            && read(context, place).is_some_and(|other| {
+                files
+                    .iter()
+                    .any(|file| other.pool().file_named(&file.name).is_some())
+            })
+    };
+
+    let directory = path.with_file_name("");
+    for child in top
+        .tree
+        .list(&top.join(&directory).path)
+        .unwrap_or_default()
+    {
+        if !diff.files.contains(&directory.join(&child.name)) && has_them(&top.tree.at(child.path))
+        {
+            return None;
+        }
+    }
+    for (file, change) in diff.files.all() {
+        if change == FileChange::Added && has_them(&top.join(file)) {
+            return Some(SetChange::MovedTo(file.to_owned()));
+        }
+    }
+    let sources = files
+        .iter()
+        .find_map(|file| import_root(context, top, file));
+    Some(sources.map_or(SetChange::InPlace, SetChange::MovedTo))
+}
+
+/// `None` if the file is missing or no set. Many other formats use `.bin` and `.pb`, too.
+fn read(context: &LoadContext<'_>, place: &TreePath) -> Option<FileSet> {
+    PlannedVersion::at(place, None).read_set(context)
+}
+
+/// Finds the directory below `top` that has the source of a set's `file`. A fixture is none, and neither is a
+/// `common.proto` of another package.
+fn import_root(context: &LoadContext<'_>, top: &TreePath, file: &File) -> Option<PathBuf> {
+    let index = top.tree.index(&top.path).ok()?;
+    let mut roots = index.files.import_roots(&file.name).map(PathBuf::from);
+    roots.find(|root| {
+        let path = root.join(&*file.name);
+        let text = top
+            .join(&path)
+            .read(context.inputs.max_size)
+            .unwrap_or_default();
+        !is_for_tests(&path) && Language::Protobuf.scan_namespace(&path, &text) == *file.package
+    })
+}
