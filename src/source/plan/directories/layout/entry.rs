@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::version_name::VersionName;
-use crate::lang::protobuf::is_image;
+use crate::lang::protobuf::image::holds_image;
 use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
 use crate::source::arguments::is_input_name;
@@ -59,17 +59,24 @@ impl VersionEntry {
     pub fn list(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec<Self>> {
         let mut entries = Vec::new();
         for child in directory.tree.list(&directory.path)? {
+            let is_image = || {
+                let bytes = directory.tree.read(&child.path, context.inputs.max_size);
+                bytes.ok().map(|bytes| holds_image(&bytes))
+            };
+            // An unreadable file stays in the list, so that loading reports it.
+            let is_other_data = || may_be_other_data(&child.path) && is_image() == Some(false);
             let may_be_schema =
-                child.is_dir || is_input_name(&child.path) || context.inputs.input_type.is_some();
+                child.is_dir || context.inputs.input_type.is_some() || is_input_name(&child.path);
             if may_be_schema
                 && !is_hidden_or_document(&child)
                 && let Some(name) = VersionName::of_path(&child.path)
+                && (child.is_dir || context.inputs.input_type.is_some() || !is_other_data())
             {
                 entries.push(Self::new(directory, child, name));
             } else if is_file_of_type(&child.path, ".yaml")
                 && let Some(name) = VersionName::of_path(&child.path.with_extension(""))
                 // Only its contents tell an image from all the other YAML files.
-                && directory.tree.read(&child.path, context.inputs.max_size).is_ok_and(|bytes| is_image(&bytes))
+                && is_image() == Some(true)
             {
                 entries.push(Self::new(directory, child, name));
             }
@@ -238,6 +245,14 @@ pub fn is_hidden_or_document(child: &Child) -> bool {
         .iter()
         .any(|ending| lower.ends_with(ending));
     lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
+}
+
+/// Whether sample data is as likely as an image to have this name, as with `v1.txtpb` and `1.json.gz`.
+fn may_be_other_data(file: &Path) -> bool {
+    [".txtpb", ".gz", ".zst"]
+        .iter()
+        .any(|suffix| is_file_of_type(file, suffix))
+        && !is_file_of_type(&file.with_extension(""), ".binpb")
 }
 
 /// Whether a file is named like a descriptor set or an archive. `.bin` and `.json` are as likely to be sample data.

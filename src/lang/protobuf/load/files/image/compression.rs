@@ -4,6 +4,7 @@ use std::io::{self, Read};
 
 use flate2::bufread::MultiGzDecoder;
 use ruzstd::decoding::StreamingDecoder;
+use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 
 /// A frame chooses how much memory its decoder reserves. buf and `zstd -19` ask for 8 MiB.
 const MAX_ZSTD_WINDOW: u64 = 32 << 20;
@@ -20,11 +21,14 @@ impl Compression {
         match bytes {
             [0x1f, 0x8b, ..] => Some(Self::Gzip),
             [0x28, 0xb5, 0x2f, 0xfd, ..] => Some(Self::Zstd),
+            // A skippable frame, with which `pzstd` starts: https://www.rfc-editor.org/rfc/rfc8878#section-3.1.2
+            [0x50..=0x5f, 0x2a, 0x4d, 0x18, ..] => Some(Self::Zstd),
             _ => None,
         }
     }
 
-    /// Returns at most `limit` bytes of the contents.
+    /// Returns at most `limit` bytes of the contents. The error is `OutOfMemory` if the data asks for too large a
+    /// window.
     pub fn decompress(self, bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
         match self {
             Self::Gzip => {
@@ -38,12 +42,29 @@ impl Compression {
     }
 }
 
-/// ruzstd reads one frame at a time, and leaves it to its caller to compare the checksums.
+/// ruzstd reads one frame at a time, and leaves it to its caller to skip frames and to compare the checksums.
 fn decompress_zstd(mut bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
     let mut contents = Vec::new();
     while !bytes.is_empty() {
-        let mut frame = StreamingDecoder::new_with_max_window_size(&mut bytes, MAX_ZSTD_WINDOW)
-            .map_err(io::Error::other)?;
+        let mut frame =
+            match StreamingDecoder::new_with_max_window_size(&mut bytes, MAX_ZSTD_WINDOW) {
+                Ok(frame) => frame,
+                Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
+                    length,
+                    ..
+                })) => {
+                    bytes = bytes
+                        .get(length as usize..)
+                        .ok_or(io::ErrorKind::UnexpectedEof)?;
+                    continue;
+                }
+                Err(FrameDecoderError::WindowSizeTooBig { .. }) => {
+                    let message =
+                        format!("its window is larger than {} MiB", MAX_ZSTD_WINDOW >> 20);
+                    return Err(io::Error::new(io::ErrorKind::OutOfMemory, message));
+                }
+                Err(error) => return Err(io::Error::other(error)),
+            };
         let room = limit - contents.len() as u64;
         frame.by_ref().take(room).read_to_end(&mut contents)?;
         if contents.len() as u64 == limit {

@@ -16,6 +16,9 @@ use super::text_format::{self, MAX_DEPTH};
 /// fields each, and with their source locations, has about 300,000.
 const MAX_MESSAGES: usize = 2_000_000;
 
+/// A decoded number takes about 60 bytes, even if its text is `0,`. The same image has about 3,000,000.
+const MAX_VALUES: usize = 10_000_000;
+
 /// How many bytes may precede the first key.
 const MAX_HEADER: usize = 4096;
 
@@ -55,6 +58,9 @@ impl Encoding {
         if self.estimate_messages(&text) > MAX_MESSAGES {
             return Err(format!("it has more than {MAX_MESSAGES} entries"));
         }
+        if self.estimate_values(&text) > MAX_VALUES {
+            return Err(format!("it has more than {MAX_VALUES} values"));
+        }
 
         let mut schema = ImageSchema::new()?;
         if let Some(declarations) = self.without_options(&text)? {
@@ -69,19 +75,28 @@ impl Encoding {
         Ok(image.encode_to_vec())
     }
 
-    /// Counts the braces, and in YAML the list items that are no plain numbers.
+    /// Counts what can start a message, even inside strings. In YAML, that includes list items that are no plain
+    /// numbers, and commas: `[name: a, name: b]` has two messages.
     fn estimate_messages(self, text: &str) -> usize {
-        let braces = memchr::memchr_iter(b'{', text.as_bytes()).count();
-        if self != Self::Yaml {
-            return braces;
+        match self {
+            Self::Json => count_bytes(text, b"{"),
+            Self::Text => count_bytes(text, b"{<"),
+            Self::Yaml => {
+                let lines = text.split(['\n', '\r']);
+                let items = lines.filter_map(|line| line.trim().strip_prefix('-'));
+                let messages = items.filter(|item| item.trim().parse::<i32>().is_err());
+                count_bytes(text, b"{,") + messages.count()
+            }
         }
-        let items = text
-            .lines()
-            .filter_map(|line| line.trim().strip_prefix('-'));
-        braces
-            + items
-                .filter(|item| item.trim().parse::<i32>().is_err())
-                .count()
+    }
+
+    /// Counts what can precede a value, even inside strings.
+    fn estimate_values(self, text: &str) -> usize {
+        match self {
+            Self::Json => count_bytes(text, b"[,"),
+            Self::Text => count_bytes(text, b"[,:"),
+            Self::Yaml => count_bytes(text, b"[,:-"),
+        }
     }
 
     /// Returns the text for the first pass, or `None` if there are no custom options. Only the parser of the text
@@ -120,7 +135,15 @@ impl Encoding {
     }
 }
 
+fn count_bytes(text: &str, wanted: &[u8]) -> usize {
+    let count = |byte: &u8| memchr::memchr_iter(*byte, text.as_bytes()).count();
+    wanted.iter().map(count).sum()
+}
+
 /// Whether only the last file lacks the field with which buf ends each file. YAML stays valid if it is cut at any line.
+///
+/// A cut inside the first file goes unnoticed. What remains is what `buf build --as-file-descriptor-set` writes for a
+/// shorter proto2 file, which has neither that field nor a `syntax`.
 fn is_cut_off(image: &DynamicMessage) -> bool {
     let is_marked = |file: &Value| {
         file.as_message()

@@ -6,19 +6,24 @@
 //! [form of a buf image]: https://buf.build/docs/reference/inputs/#buf-image-formats
 
 mod compression;
+mod declarations;
 mod schema;
 mod text_format;
 mod encoding;
 
+use std::io;
 use std::sync::Arc;
 
 use compression::Compression;
 use encoding::Encoding;
 
-use super::descriptor_set::is_descriptor_set;
+use super::descriptor_set::{is_descriptor_set, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::{Cache, MaxSize, memoized};
 use crate::wording;
+
+/// How much [`holds_image`] decompresses.
+const PREVIEW_SIZE: u64 = 64 << 10;
 
 /// The images that a run has converted, by a hash of their contents. Planning and each subject read the same
 /// image, and decoding text takes longer than the rest of a check.
@@ -48,6 +53,17 @@ pub fn is_image(bytes: &[u8]) -> bool {
     is_descriptor_set(bytes) || needs_conversion(bytes)
 }
 
+/// Like [`is_image`], but looks inside compressed data. Data that cannot be decompressed counts as an image, so that
+/// a damaged version is reported instead of being left out.
+pub fn holds_image(bytes: &[u8]) -> bool {
+    let starts_like_image = |start: &[u8]| is_image(start) || starts_like_descriptor_set(start);
+    match Compression::of(bytes).map(|compression| compression.decompress(bytes, PREVIEW_SIZE)) {
+        None => starts_like_image(bytes),
+        Some(Ok(start)) => starts_like_image(&start),
+        Some(Err(_)) => true,
+    }
+}
+
 fn needs_conversion(bytes: &[u8]) -> bool {
     Compression::of(bytes).is_some() || text_encoding(bytes).is_some()
 }
@@ -61,7 +77,7 @@ fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<
     if let Some(compression) = Compression::of(&bytes) {
         bytes = compression
             .decompress(&bytes, max_size.bytes() + 1)
-            .map_err(|error| damaged(input, format!("not valid {compression} data: {error}")))?;
+            .map_err(|error| decompression_error(input, compression, &error))?;
         max_size.check(bytes.len() as u64, input)?;
     }
     let Some(encoding) = text_encoding(&bytes) else {
@@ -69,11 +85,18 @@ fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<
     };
     encoding.to_binary(&bytes).map_err(|error| {
         let error = wording::shorten(error);
-        damaged(input, format!("not a valid image in {encoding}: {error}"))
+        let message = format!("not a valid image in {encoding}: {error}");
+        InputError::new(ErrorKind::InvalidInput, input, message)
+            .help("build it again with its imports, or in binary: `buf build -o FILE.binpb`")
     })
 }
 
-fn damaged(input: &Origin, message: String) -> InputError {
-    InputError::new(ErrorKind::InvalidInput, input, message)
-        .help("build it again with its imports, or in binary: `buf build -o FILE.binpb`")
+fn decompression_error(input: &Origin, compression: Compression, error: &io::Error) -> InputError {
+    if error.kind() == io::ErrorKind::OutOfMemory {
+        let message = format!("cannot be decompressed: {error}");
+        return InputError::new(ErrorKind::TooLarge, input, message)
+            .help("compress it again without `--long` and `--ultra`");
+    }
+    let message = format!("not valid {compression} data: {error}");
+    InputError::new(ErrorKind::InvalidInput, input, message).help("download or build it again")
 }

@@ -4,6 +4,8 @@ use prost_reflect::prost::Message;
 use prost_reflect::prost_types::FileDescriptorSet;
 use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
 
+use super::declarations::{self, ExtensionNumbers};
+
 /// The compiled form of our `descriptor.proto`, which a test generates. The one in prost-reflect predates Editions.
 const COMPILED: &[u8] = include_bytes!("schema.binpb");
 
@@ -25,15 +27,21 @@ impl ImageSchema {
     /// the value of an option, inside an `Any`.
     pub fn add_options_of(&mut self, image: &DynamicMessage) -> Result<(), String> {
         let set = FileDescriptorSet::decode(&*image.encode_to_vec());
+        let mut taken = ExtensionNumbers::default();
         for mut file in set.map_err(|error| error.to_string())?.file {
-            // prost-reflect has no Editions. In proto2, it keeps every value that the text has.
-            if file.syntax() == "editions" {
-                file.syntax = None;
-            }
-            file.source_code_info = None;
+            let earlier_extensions = taken.len();
+            declarations::reduce(&mut file, &self.0, &mut taken)?;
+
+            // After a failure, prost-reflect still refers to the extensions of the file, and panics when it looks
+            // for one. A backup costs a copy of the pool, so other files do without.
+            let backup = (taken.len() > earlier_extensions).then(|| self.0.clone());
             // A file fails if the image lacks its imports. That only matters if one of its options is used,
             // and the decoder then names that option.
-            _ = self.0.add_file_descriptor_proto(file);
+            if self.0.add_file_descriptor_proto(file).is_err()
+                && let Some(backup) = backup
+            {
+                self.0 = backup;
+            }
         }
         Ok(())
     }
