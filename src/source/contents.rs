@@ -5,6 +5,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use super::context::LoadContext;
 use super::plan::{PlannedVersion, SubjectPlan, VersionRole, VersionSource};
 use crate::lang::avro::is_json_avro;
@@ -16,6 +18,8 @@ use crate::{parallel, wording};
 #[derive(Default)]
 pub struct Contents {
     pub names: Vec<String>,
+    /// The package of each of the `names`, if the version is a descriptor set.
+    pub packages: HashMap<String, Arc<str>>,
     /// The files that an image marks as imports.
     pub imports: Vec<String>,
     /// The absolute directory that the names are relative to. `None` for a descriptor set or a saved copy, whose
@@ -103,7 +107,9 @@ fn of_set(
             messages.chain(services).any(|name| is_root(name, roots))
         };
         if is_wanted {
-            contents.names.push(pool[id].name.to_string());
+            let (name, package) = (pool[id].name.to_string(), Arc::clone(&pool[id].package));
+            contents.packages.insert(name.clone(), package);
+            contents.names.push(name);
         } else if roots.is_empty() {
             contents.imports.push(pool[id].name.to_string());
         }

@@ -48,6 +48,27 @@ pub struct Bases {
     pub top: PathBuf,
 }
 
+/// The files in a directory that its pattern is for.
+#[derive(Clone, Copy)]
+enum Files {
+    All,
+    /// buf only reads these, so skipping a directory there says nothing about its Avro files.
+    Protobuf,
+}
+
+impl Files {
+    /// Narrows the `pattern` for `path`, which can be a file or a directory.
+    fn narrow(self, pattern: String, path: &Path) -> String {
+        if matches!(self, Self::All) || Language::Protobuf.owns(path) {
+            return pattern;
+        }
+        match pattern.as_str() {
+            "*" | "./*" => "**/*.proto".to_owned(),
+            _ => pattern + "/**/*.proto",
+        }
+    }
+}
+
 /// Renders a settings file that extends the buf `files`.
 pub fn extending(files: &[PathBuf]) -> String {
     let mut document = DocumentMut::new();
@@ -84,7 +105,7 @@ impl Document {
                 .iter()
                 .all(|path| bases.in_repository(path).is_empty())
         {
-            write_exclusions(&mut document, only, bases);
+            write_exclusions(&mut document, only, Files::All, bases);
             return document.to_string();
         }
 
@@ -94,23 +115,19 @@ impl Document {
             if shared_policy.is_none() {
                 write_policy(&mut table, &subject.policy, bases);
             }
-            write_exclusions(&mut table, subject, bases);
+            write_exclusions(&mut table, subject, Files::All, bases);
             push_table(&mut document, "subject", table);
         }
         document.to_string()
     }
 
-    /// Renders settings that say nothing about other subjects, or about the Avro files outside the modules.
+    /// Renders settings that say nothing about other subjects, and skip no Avro files.
     pub fn modules_only(&self, bases: &Bases) -> String {
         let mut document = self.with_import_paths(bases);
-        let patterns = self.outside.iter().map(|path| {
-            let files = if Language::Protobuf.owns(path) {
-                ""
-            } else {
-                "/**/*.proto"
-            };
-            bases.path_pattern(path) + files
-        });
+        let patterns = self
+            .outside
+            .iter()
+            .map(|path| Files::Protobuf.narrow(bases.path_pattern(path), path));
         allow_skipping(&mut document, patterns.collect());
 
         let mut names = HashSet::default();
@@ -118,7 +135,7 @@ impl Document {
             let mut table = subject_table(subject, &mut names, bases);
             write_policy(&mut table, &subject.policy, bases);
             allow_new_values(&mut table);
-            write_exclusions(&mut table, subject, bases);
+            write_exclusions(&mut table, subject, Files::Protobuf, bases);
             push_table(&mut document, "subject", table);
         }
         document.to_string()
@@ -183,7 +200,8 @@ fn conditions_of(waiver: &Waiver, bases: &Bases) -> Table {
     };
     write_list(&mut entry, "kind", waiver.kinds.iter().copied());
     write_list(&mut entry, "property", waiver.properties.iter().copied());
-    write_path_condition(&mut entry, &waiver.paths, bases);
+    let paths = waiver.paths.iter().map(|path| bases.path_pattern(path));
+    write_list(&mut entry, "path", paths);
     entry
 }
 
@@ -191,20 +209,11 @@ fn change_condition(class: ChangeClass) -> Table {
     Table::from_iter([("change", class.to_string())])
 }
 
-/// Sets the `path` key of an `[[allow]]` entry, unless `paths` is empty.
-fn write_path_condition(entry: &mut Table, paths: &BTreeSet<PathBuf>, bases: &Bases) {
-    write_list(
-        entry,
-        "path",
-        paths.iter().map(|path| bases.path_pattern(path)),
-    );
-}
-
 /// Writes the key `exclude`, and an `[[allow]]` entry for the paths that buf ignores.
-fn write_exclusions(table: &mut Table, subject: &ModuleSubject, bases: &Bases) {
+fn write_exclusions(table: &mut Table, subject: &ModuleSubject, files: Files, bases: &Bases) {
     let mut patterns = Vec::new();
     for path in &subject.excluded {
-        patterns.push(bases.exclusion_pattern(path));
+        patterns.push(files.narrow(bases.exclusion_pattern(path), path));
     }
     if subject.ignores_unstable_packages {
         patterns.push(UNSTABLE.to_owned());
@@ -216,7 +225,9 @@ fn write_exclusions(table: &mut Table, subject: &ModuleSubject, bases: &Bases) {
     // Unlike buf, we still compare an excluded type if another file uses it.
     if !subject.ignored.is_empty() {
         let mut conditions = Table::new();
-        write_path_condition(&mut conditions, &subject.ignored, bases);
+        let paths = subject.ignored.iter();
+        let patterns = paths.map(|path| files.narrow(bases.path_pattern(path), path));
+        write_list(&mut conditions, "path", patterns);
         let reason = "buf.yaml ignores it, even where other files use it";
         allow(table, conditions, reason);
     }

@@ -7,7 +7,7 @@ use toml::Spanned;
 
 use super::document::Bases;
 use super::workspace::BufWorkspace;
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Origin, Result};
 use crate::settings::layer::Settings;
 use crate::source::{Inputs, Source, baseline_commits};
 use crate::vfs::buf::BUF_FILES;
@@ -16,6 +16,8 @@ use crate::wording;
 
 /// The buf files that a settings file extends.
 pub struct Extended<'a> {
+    /// The settings file.
+    path: PathBuf,
     /// Each starts with `root`.
     files: Vec<PathBuf>,
     /// The directory of the settings, or the top of the repository if a file is outside that.
@@ -70,6 +72,7 @@ impl<'a> Extended<'a> {
             }
         }
         Ok(Self {
+            path: path.to_owned(),
             files: files.into_iter().unique().collect(),
             root,
             bases,
@@ -96,10 +99,13 @@ impl<'a> Extended<'a> {
         .unique()
         .collect();
         for baseline in baseline_commits(&self.root, against, self.inputs)? {
-            schemas.extend(workspace.schemas(Some(&baseline))?);
-            if let Some(earlier) = self.read_if_valid(&baseline)? {
-                workspace.add_missing_modules(earlier);
+            let earlier_schemas = workspace.schemas(Some(&baseline))?;
+            let extended = self.as_of(&baseline)?;
+            if let Some(earlier) = extended.as_ref().unwrap_or(self).read_if_valid(&baseline)? {
+                workspace.add_missing_modules(earlier, &earlier_schemas);
             }
+            workspace.add_unlisted_modules(&baseline, &earlier_schemas)?;
+            schemas.extend(earlier_schemas);
         }
         let schemas = schemas.into_iter().unique().collect_vec();
         workspace.drop_empty_directories(&schemas)?;
@@ -137,6 +143,22 @@ impl<'a> Extended<'a> {
         });
         let is_same = matches!(&translations.collect_vec()[..], [new, old] if new == old);
         Ok(if is_same { Vec::new() } else { files })
+    }
+
+    /// Returns what the settings extend in `commit`, if they are valid there. A branch that migrates from
+    /// `buf.work.yaml` to `buf.yaml` names a file that says nothing about the baseline's modules.
+    fn as_of(&self, commit: &Snapshot) -> Result<Option<Self>> {
+        let workspace = BufWorkspace::new(&self.root, self.inputs);
+        let bytes = match workspace.read_file(&self.path, Some(commit)) {
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            bytes => bytes.ok().flatten().unwrap_or_default(),
+        };
+        let Ok(settings) = toml::from_slice(bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&bytes))
+        else {
+            return Ok(None);
+        };
+        let earlier = Self::new(&settings, &self.path, self.inputs).ok();
+        Ok(earlier.filter(|earlier| !earlier.files.is_empty() && earlier.root == self.root))
     }
 
     fn read(&self, commit: Option<&Snapshot>) -> Result<BufWorkspace<'a>> {

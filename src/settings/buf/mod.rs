@@ -114,8 +114,8 @@ impl BufWorkspace<'_> {
         if !unlisted.is_empty() {
             let paths = wording::list(unlisted.iter().map(|path| document::source_text(path)));
             self.notes.add(&format!(
-                "modules outside the workspace get the top-level settings: {paths}; to change that, add a \
-                 `[[subject]]` with a `name` and a `profile` for each, and set `proposed` to its directory"
+                "modules outside the workspace get the top-level settings: {paths}; to apply their own rules, \
+                 add each `buf.yaml` to `extends`, or add a `[[subject]]` with a `name`, `proposed` and `profile`"
             ));
         }
 

@@ -3,6 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
+use super::coverage::paths_outside;
 use super::notes::TranslationNotes;
 use crate::lang::Language;
 use crate::model::{ErrorKind, Result, is_test_or_third_party, with_slashes};
@@ -20,6 +23,8 @@ pub struct BufWorkspace<'a> {
     pub modules: Vec<BufModule>,
     /// The modules that git ignores. They have no baseline, and only provide imports.
     pub import_paths: BTreeSet<PathBuf>,
+    /// The files of the unlisted modules in the baselines.
+    earlier_files: BTreeSet<PathBuf>,
     /// Notes about settings that cannot be translated.
     pub notes: TranslationNotes,
     /// Empty for the working directory.
@@ -33,6 +38,7 @@ impl<'a> BufWorkspace<'a> {
             files: Vec::new(),
             modules: Vec::new(),
             import_paths: BTreeSet::new(),
+            earlier_files: BTreeSet::new(),
             notes: TranslationNotes::default(),
             root: root.to_owned(),
             inputs,
@@ -66,11 +72,43 @@ impl<'a> BufWorkspace<'a> {
         Ok(())
     }
 
-    /// Adds the modules of an `earlier` state whose directories are no modules any more.
-    pub fn add_missing_modules(&mut self, mut earlier: Self) {
-        let is_known = |path: &Path| self.modules.iter().any(|module| module.path == path);
-        earlier.modules.retain(|module| !is_known(&module.path));
-        self.modules.extend(earlier.modules);
+    /// Adds the modules of an `earlier` state whose directories are no modules any more, and those of its `schemas`
+    /// that a module's `includes` have lost since.
+    pub fn add_missing_modules(&mut self, earlier: Self, schemas: &[PathBuf]) {
+        let is_known = |old: &BufModule| self.modules.iter().any(|module| module.path == old.path);
+        let (known, missing): (Vec<_>, Vec<_>) = earlier.modules.into_iter().partition(is_known);
+        self.modules.extend(missing);
+
+        for old in known {
+            let files = schemas.iter().filter(|file| old.contains(file));
+            let lost = paths_outside(self.directories(), &files.cloned().collect_vec());
+            if let Some(module) = self
+                .modules
+                .iter_mut()
+                .find(|module| module.path == old.path)
+            {
+                module.includes.extend(lost);
+            }
+        }
+    }
+
+    /// Remembers the unlisted modules around the `schemas` of `commit`, whose files a branch may have deleted.
+    pub fn add_unlisted_modules(&mut self, commit: &Snapshot, schemas: &[PathBuf]) -> Result<()> {
+        let outside = schemas.iter().filter(|schema| !self.is_in_module(schema));
+        let directories: BTreeSet<&Path> = outside
+            .flat_map(|schema| schema.ancestors().skip(1))
+            .collect();
+        for directory in directories {
+            for file in MODULE_FILES.map(|name| directory.join(name)) {
+                if file.starts_with(&self.root)
+                    && let Some(place) = self.locate(&file, Some(commit))
+                    && place.exists()?
+                {
+                    self.earlier_files.insert(file);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Reads a file from `commit`, or else from the checkout. Returns `None` if there is no such file.
@@ -166,13 +204,19 @@ impl<'a> BufWorkspace<'a> {
         self.modules.iter().flat_map(BufModule::directories)
     }
 
+    fn is_in_module(&self, schema: &Path) -> bool {
+        self.directories().any(|path| schema.starts_with(path))
+    }
+
     /// Returns the directories whose `buf.yaml` was not read, and that have `schemas` outside all modules and
     /// all test and third-party directories.
     ///
     /// A team can check such a module on its own, although `buf.work.yaml` does not list it. But it can also hold
     /// examples, so it is not translated.
     pub fn unlisted_modules(&self, schemas: &[PathBuf]) -> BTreeSet<PathBuf> {
-        let is_unread = |file: PathBuf| file.is_file() && !self.files.contains(&file);
+        let is_unread = |file: PathBuf| {
+            (file.is_file() || self.earlier_files.contains(&file)) && !self.files.contains(&file)
+        };
         let has_unread_file = |directory: &&Path| {
             MODULE_FILES
                 .iter()
@@ -181,9 +225,8 @@ impl<'a> BufWorkspace<'a> {
 
         let mut unlisted = BTreeSet::new();
         for schema in schemas {
-            let is_in_module = self.directories().any(|path| schema.starts_with(path));
             let name = schema.strip_prefix(&self.root).unwrap_or(schema);
-            if is_in_module || is_test_or_third_party(&with_slashes(name), "") {
+            if self.is_in_module(schema) || is_test_or_third_party(&with_slashes(name), "") {
                 continue;
             }
             let mut directories = schema

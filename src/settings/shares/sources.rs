@@ -1,19 +1,20 @@
 //! Finds the sources that the files of a descriptor set or a saved copy were built from.
 //!
 //! A set knows `proto/shop/order.proto` only as `shop/order.proto`, so any file whose path ends like that is a
-//! candidate. All paths here are absolute.
+//! candidate, unless it declares another package. All paths here are absolute.
 
 use std::cell::OnceCell;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
+use crate::compiler::FileHeader;
 use crate::lang::{SCHEMA_SUFFIXES, is_schema};
 use crate::model::Result;
 use crate::source::{Contents, Inputs, baseline_commits};
-use crate::vfs::trailing_paths;
+use crate::vfs::{Snapshot, trailing_paths};
 
 /// The sources of each file of an input. A file that matches none has an empty list.
 pub type Sources = HashMap<String, Vec<PathBuf>>;
@@ -23,6 +24,8 @@ pub struct SourceFinder<'a> {
     top: &'a Path,
     /// The paths that the subjects name.
     owned: Vec<&'a Path>,
+    /// Where the branch started, if that is known.
+    start: OnceCell<Result<Vec<Snapshot>>>,
     /// The schemas in the working tree, and where the branch started.
     current: OnceCell<Result<PathIndex>>,
     /// The schemas that any earlier commit had. This needs the whole log.
@@ -38,6 +41,7 @@ impl<'a> SourceFinder<'a> {
             inputs,
             top,
             owned,
+            start: OnceCell::new(),
             current: OnceCell::new(),
             past: OnceCell::new(),
         }
@@ -101,24 +105,84 @@ impl<'a> SourceFinder<'a> {
         places: &[&Path],
     ) -> Result<Vec<PathBuf>> {
         let mut found = self.current()?.ending_with(name).cloned().collect_vec();
-        let is_owned = found.iter().any(|path| self.is_owned(path));
+        self.drop_other_packages(&mut found, name, version)?;
+        let is_at_root = found.iter().any(|path| self.is_at_root(path, name));
         // If the last version lacks the file, today's only match may be a backup of the deleted source.
-        if !is_owned && (found.is_empty() || !version.is_last) {
+        if !is_at_root && (found.is_empty() || !version.is_last) {
             let is_gone = found.is_empty();
             found.extend(self.past()?.ending_with(name).cloned());
+            self.drop_other_packages(&mut found, name, version)?;
             if is_gone && !version.is_last {
                 found.extend(self.moved_to_subject(name, names)?);
             }
         }
 
-        prefer(&mut found, |path| self.is_owned(path));
-        if found.iter().any(|path| self.is_owned(path)) {
-            prefer(&mut found, |path| {
-                places.iter().any(|place| path.starts_with(place))
+        let is_compared = |path: &Path| places.iter().any(|place| path.starts_with(place));
+        if found
+            .iter()
+            .any(|path| self.is_owned(path) && is_compared(path))
+        {
+            found.retain(|path| !self.is_owned(path) || is_compared(path));
+        }
+        // A subject's `drafts/common.proto` is no likelier a source of `common.proto` than a file of no subject.
+        // If both stay, the stricter settings count.
+        if found.iter().any(|path| self.is_at_root(path, name)) {
+            found.retain(|path| {
+                self.is_at_root(path, name) || places.contains(&import_root(path, name))
             });
-            prefer(&mut found, |path| self.is_at_root(path, name));
         }
         Ok(found.into_iter().unique().collect())
+    }
+
+    /// Drops the namesakes of a set's file, or an excluded `third_party/x/common.proto` would exclude every
+    /// `common.proto`. A subject's file with the very import path stays if no other fits, since the set may be from
+    /// before its package was renamed.
+    fn drop_other_packages(
+        &self,
+        found: &mut Vec<PathBuf>,
+        name: &str,
+        version: &Contents,
+    ) -> Result<()> {
+        let Some(package) = version.packages.get(name) else {
+            return Ok(());
+        };
+        // Most files have one such candidate, which need not be read.
+        if matches!(&found[..], [only] if self.is_at_root(only, name)) {
+            return Ok(());
+        }
+
+        let mut others = Vec::new();
+        let mut has_match = false;
+        for path in found.iter() {
+            match self.declares(path, package)? {
+                Some(true) => has_match = true,
+                Some(false) => others.push(path.clone()),
+                None => {}
+            }
+        }
+        found.retain(|path| !others.contains(path) || (!has_match && self.is_at_root(path, name)));
+        Ok(())
+    }
+
+    /// Whether `path` declares `package`, now or where the branch started. Returns `None` if it is readable in neither.
+    fn declares(&self, path: &Path, package: &str) -> Result<Option<bool>> {
+        let workspace = self.inputs.workspace();
+        let from_top = path.strip_prefix(self.top).unwrap_or(path);
+        let earlier = self
+            .start()?
+            .iter()
+            .map(|commit| workspace.snapshot(commit).at(from_top));
+
+        let mut declares = None;
+        for place in chain([workspace.disk().at(path)], earlier) {
+            if let Ok(text) = place.read(self.inputs.max_size) {
+                if FileHeader::scan(&text).package == package {
+                    return Ok(Some(true));
+                }
+                declares = Some(false);
+            }
+        }
+        Ok(declares)
     }
 
     /// Finds `api/shop/a.proto` for `proto/shop/a.proto`, which an old release has from before the subject's
@@ -148,11 +212,19 @@ impl<'a> SourceFinder<'a> {
         around.any(|owned| owned.starts_with(root))
     }
 
+    fn start(&self) -> Result<&[Snapshot]> {
+        let find = || baseline_commits(self.top, [], self.inputs);
+        self.start
+            .get_or_init(find)
+            .as_deref()
+            .map_err(Clone::clone)
+    }
+
     fn current(&self) -> Result<&PathIndex> {
         let list = || {
             let workspace = self.inputs.workspace();
-            let commits = baseline_commits(self.top, [], self.inputs)?;
-            let mut trees = commits
+            let mut trees = self
+                .start()?
                 .iter()
                 .map(|commit| workspace.snapshot(commit).at(""))
                 .collect_vec();
@@ -222,11 +294,4 @@ impl PathIndex {
 pub fn import_root<'p>(path: &'p Path, name: &str) -> &'p Path {
     let depth = Path::new(name).components().count();
     path.ancestors().nth(depth).unwrap_or(path)
-}
-
-/// Keeps only the preferred paths, if there are any.
-fn prefer(paths: &mut Vec<PathBuf>, is_preferred: impl Fn(&Path) -> bool) {
-    if paths.iter().any(|path| is_preferred(path)) {
-        paths.retain(|path| is_preferred(path));
-    }
 }

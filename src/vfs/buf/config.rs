@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use encoding_rs::UTF_8;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
+use serde_saphyr::UserMessageFormatter;
 
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::paths::without_dots;
@@ -178,7 +179,8 @@ impl BufConfig {
         };
         let (text, ..) = UTF_8.decode(bytes);
         let file: Option<BufFile> = serde_saphyr::from_str_with_options(&text, limits)
-            .map_err(|error| invalid(path, error.to_string()))?;
+            // The default wording advises programmers on the parser's options.
+            .map_err(|error| invalid(path, error.render_with_formatter(&UserMessageFormatter)))?;
         let file = file.unwrap_or_default();
 
         self.files.push(path.to_owned());
