@@ -35,6 +35,6 @@ pub use plan::{
     in_version_order, is_named_like_version, is_released, is_saved_history,
 };
 pub use project::{
-    Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits, head_commit,
-    merged_commits, settings_place,
+    Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,
+    default_baseline_commits, head_commit, merged_commits, settings_place,
 };

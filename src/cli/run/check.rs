@@ -18,7 +18,7 @@ use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
 use crate::model::{CheckReport, Summary, with_slashes};
 use crate::output::{Format, Verbosity};
-use crate::settings::{Selection, Settings};
+use crate::settings::{FILE_NAME, Selection, Settings};
 use crate::source::{
     BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
 };
@@ -211,8 +211,14 @@ impl ProjectChecker<'_> {
             && !self.args.comparison.no_config
             && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)
         {
+            // Settings only apply to a check of their directory, and `init` would write a second file.
+            let mut directories = Path::new(&file).ancestors().skip(1);
+            let command = match directories.find(|path| path.join(FILE_NAME).is_file()) {
+                Some(path) if path != Path::new("") => format!("check {}", with_slashes(path)),
+                _ => "init".to_owned(),
+            };
             report.diagnostics.note(format!(
-                "the breaking rules in `{file}` are not applied: run `protoward init` to use them"
+                "the breaking rules in `{file}` are not applied: run `protoward {command}` to use them"
             ));
         }
         Ok(report)

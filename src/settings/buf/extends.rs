@@ -9,7 +9,7 @@ use super::document::Bases;
 use super::workspace::BufWorkspace;
 use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Origin, Result};
 use crate::settings::layer::Settings;
-use crate::source::{Inputs, Source, baseline_commits};
+use crate::source::{Inputs, baseline_commits, default_baseline_commits};
 use crate::vfs::buf::BUF_FILES;
 use crate::vfs::{Snapshot, may_leave, path_below, relative_to_here, without_dots};
 use crate::wording;
@@ -91,14 +91,7 @@ impl<'a> Extended<'a> {
         let mut schemas = workspace.schemas(commit)?;
 
         // A branch must not escape the check of a module by deleting it, or just its line.
-        let layers = chain([&*settings], settings.subjects());
-        let against: Vec<&Source> = chain(
-            &self.inputs.against,
-            layers.flat_map(|layer| &layer.against),
-        )
-        .unique()
-        .collect();
-        for baseline in baseline_commits(&self.root, against, self.inputs)? {
+        for baseline in self.baselines(settings)? {
             let earlier_schemas = workspace.schemas(Some(&baseline))?;
             let extended = self.as_of(&baseline)?;
             if let Some(earlier) = extended.as_ref().unwrap_or(self).read_if_valid(&baseline)? {
@@ -143,6 +136,23 @@ impl<'a> Extended<'a> {
         });
         let is_same = matches!(&translations.collect_vec()[..], [new, old] if new == old);
         Ok(if is_same { Vec::new() } else { files })
+    }
+
+    /// Returns the commits whose modules count, although the checkout may lack them.
+    fn baselines(&self, settings: &Settings) -> Result<Vec<Snapshot>> {
+        let layers = chain([settings], settings.subjects());
+        let against = chain(
+            &self.inputs.against,
+            layers.flat_map(|layer| &layer.against),
+        );
+        let mut commits = baseline_commits(&self.root, against.unique(), self.inputs)?;
+        if self.inputs.against.is_empty() && settings.against.is_empty() {
+            commits.extend(default_baseline_commits(&self.root, self.inputs)?);
+        }
+        let commits = commits.into_iter();
+        Ok(commits
+            .unique_by(|snapshot| snapshot.commit.clone())
+            .collect())
     }
 
     /// Returns what the settings extend in `commit`, if they are valid there. A branch that migrates from

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::model::{ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Inputs, Source};
-use crate::vfs::{CheckedPath, NamedCommits, Snapshot};
+use crate::vfs::{CheckedPath, CheckedRevision, NamedCommits, Snapshot};
 
 /// Returns the commit where the branch of `directory` started, and the last commit of each whole revision in `against`. The
 /// check reports a revision that is missing.
@@ -32,5 +32,31 @@ pub fn baseline_commits<'s>(
         }
     }
     commits.dedup_by(|one, other| one.commit == other.commit);
+    Ok(commits)
+}
+
+/// Returns the commits that the proposed revisions, or else the working tree, are compared with by default. For a
+/// release, that is the previous release, which is older than the start of any branch.
+pub fn default_baseline_commits(directory: &Path, inputs: &Inputs) -> Result<Vec<Snapshot>> {
+    let Some(project) = inputs
+        .workspace()
+        .try_track(&Path::new(".").join(directory))?
+    else {
+        return Ok(Vec::new());
+    };
+    let named = inputs.proposed.iter().filter_map(Source::commit);
+    let mut checked: Vec<_> = named.map(CheckedRevision::Named).collect();
+    if checked.is_empty() {
+        checked.push(CheckedRevision::WorkTree);
+    }
+
+    let mut commits = Vec::new();
+    for revision in checked {
+        match project.bases(revision) {
+            Ok(bases) => commits.extend(bases.into_iter().filter_map(|base| base.snapshot)),
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            Err(_) => {}
+        }
+    }
     Ok(commits)
 }
