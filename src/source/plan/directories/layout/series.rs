@@ -429,8 +429,9 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
 /// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`.
 ///
 /// This only applies if two entries have the same version, and either different extensions or no type in
-/// common, or if one is named like `order-1.4_replayed`. Otherwise, the suffixes are taken for descriptions, as in `1-initial` and `2-add-note`.
-fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
+/// common, or if one is named like `order-1.4_replayed`. Otherwise, the suffixes are taken for descriptions, as in
+/// `1-initial` and `2-add-note`.
+fn split_by_suffix(mut entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
         one.extension() != other.extension()
             || !one.types.overlaps(&other.types)
@@ -441,6 +442,8 @@ fn split_by_suffix(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
         return vec![entries];
     }
 
+    // `order-1.1` continues the history, and `order-1.1-hotfix` starts its own.
+    entries.sort_by_cached_key(|entry| (entry.name.order(), entry.name.is_guessed));
     let mut groups = SuffixGroups::default();
     for entry in entries {
         groups.add(entry);
