@@ -44,7 +44,7 @@ pub fn reduce(
 
     // prost-reflect follows public imports by recursion, even in a cycle. Instead, the file directly imports the
     // files that declare its types. All of them are loaded already, so it cannot import itself.
-    let mut imports = BTreeSet::from_iter(file.dependency.drain(..));
+    let mut imports: BTreeSet<_> = file.dependency.drain(..).collect();
     imports.retain(|name| pool.get_file_by_name(name).is_some());
     for field in fields {
         if let Some(options) = &mut field.options {
