@@ -119,12 +119,11 @@ fn ambiguous_layout(doubt: &Doubt, breaks: &[Finding]) -> Option<FileViolation> 
         breaks.first()?.description.message
     );
     // Without `tree:`, numbered entries in a directory would be read as a history again.
-    let prefix = if is_input_name(old.path().as_ref()) {
-        ""
+    let baseline = if is_input_name(old.path().as_ref()) {
+        old.argument()
     } else {
-        "tree:"
+        format!("tree:{}", old.argument())
     };
-    let baseline = format!("{prefix}{}", old.argument());
     let command = CommandLine::protoward(["check", &new.operand(), "--against", &baseline]);
     let help = format!("if it is, see the breaks with `{command}`; otherwise, accept this");
     // Accepting these breaks must not cover later ones.

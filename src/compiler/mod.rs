@@ -14,18 +14,22 @@
 //!
 //! [Editions]: https://protobuf.dev/editions/overview/
 
+mod bundled;
 pub mod descriptor;
 pub mod schema;
 mod syntax;
 mod link;
 
+pub use bundled::bundled;
+#[cfg(test)]
+pub use bundled::bundled_paths;
 pub use link::{Declarations, OPTION_FILES, import_root, link};
+#[cfg(test)]
+pub use syntax::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use syntax::spans;
 pub use syntax::{
     Extends, FileHeader, Insertion, MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES,
-    OptionAssignment, Outline, PROTOC, Span, SyntaxError, bundled, field_key, parse,
-    parse_generated, scan_extension_names, scan_file, scan_tokens, scan_type_names, tokens,
+    OptionAssignment, Outline, PROTOC, Span, SyntaxError, field_key, parse, parse_generated,
+    scan_extension_names, scan_file, scan_tokens, scan_type_names, tokens,
 };
-#[cfg(test)]
-pub use syntax::{ParsedProto, bundled_paths};

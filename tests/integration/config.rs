@@ -15,6 +15,8 @@ fn the_examples_in_the_documentation_are_valid() {
         for directory in ["proto", "third_party"] {
             scratch.write(&format!("{directory}/README.md"), "");
         }
+        scratch.write("buf.yaml", "version: v2\nmodules:\n  - path: proto/api\n");
+        scratch.write("proto/api/b.proto", "message B {}");
         scratch.write("a.proto", "syntax = \"proto3\"; message A {}");
         scratch
             .check(".", &["a.proto", "--against", "a.proto"])

@@ -17,12 +17,12 @@ use super::fields::{FieldType, ResolvedType};
 use super::imports::import_root;
 use super::symbols::SymbolTable;
 use super::unknown::{UnknownTypes, nearest_scalar};
+use crate::compiler::bundled::bundled_path_of_type;
 use crate::compiler::descriptor::numbers;
 use crate::compiler::schema::{
     Enum, ExtensionField, ExtensionLocation, Field, FileId, Kind, LinkError, MessageId, Method,
     Reserved, Target, message_path,
 };
-use crate::compiler::syntax;
 
 /// Read-only data shared by all files during resolution. All IDs are pool IDs.
 pub(super) struct TypeResolver<'a> {
@@ -366,7 +366,7 @@ impl<'a> TypeResolver<'a> {
         let mut candidates = self.symbols.declaring_files(reference).take(MAX_FILES);
         let import = match candidates.find(|id| !imported.contains(&identity(id))) {
             Some(declaring) => Some(self.import_path(file_id, declaring).to_owned()),
-            None => syntax::bundled_path_of_type(reference.name),
+            None => bundled_path_of_type(reference.name),
         };
         if let Some(import) = import {
             return Some(format!("add `import \"{import}\";`"));

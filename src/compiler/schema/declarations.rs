@@ -12,11 +12,11 @@ use ecow::EcoString;
 use super::error::LinkError;
 use super::ids::{FileId, MessageId, Target};
 use super::reserved::Reserved;
+use crate::compiler::bundled::bundled;
 use crate::compiler::descriptor::defaults::DefaultValue;
 use crate::compiler::descriptor::features::Unsupported;
 use crate::compiler::descriptor::options::{Behaviors, WrittenOptions};
 use crate::compiler::descriptor::{FileFormat, Kind, Visibility, default_json_name};
-use crate::compiler::syntax::bundled;
 use crate::model::to_u32;
 use crate::wording;
 

@@ -14,9 +14,7 @@
 //! | `span`, `tag`, `outline`, `insertion` | source locations |
 //! | `header` | fast scan for a file's package and imports |
 //! | `scan` | fast scan for the types of a file, and their uses of each other |
-//! | `bundled` | `google/protobuf/*.proto` |
 
-mod bundled;
 mod span;
 mod tag;
 mod lexer;
@@ -30,9 +28,6 @@ mod outline;
 mod scan;
 mod type_names;
 
-#[cfg(test)]
-pub use bundled::bundled_paths;
-pub use bundled::{bundled, bundled_path_of_type};
 pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;

@@ -7,9 +7,9 @@
 
 mod rules;
 mod notes;
+mod coverage;
 mod workspace;
 mod policy;
-mod coverage;
 mod document;
 mod extends;
 
