@@ -24,6 +24,8 @@ pub(super) enum SetChange {
     InPlace,
     /// Its schema is now in this set or directory of sources, relative to the repository.
     MovedTo(PathBuf),
+    /// It is new, and takes the place of these deleted sources.
+    Replaces(Vec<PathBuf>),
     /// One of its versions is damaged, lacks an import, or is only a pointer of Git LFS.
     Unreadable,
 }
@@ -42,8 +44,11 @@ pub(super) fn classify(
     path: &Path,
     change: FileChange,
 ) -> Option<SetChange> {
-    if change == FileChange::Added || !may_be_set(path) {
+    if !may_be_set(path) {
         return None;
+    }
+    if change == FileChange::Added {
+        return replaced_sources(context, diff, path);
     }
     let roots = diff.roots.as_ref();
     let sets = roots.map(|root| read(context, &root.join(path)));
@@ -67,6 +72,26 @@ pub(super) fn classify(
         _ if !is_valid(&sets.new) => Some(SetChange::Unreadable),
         _ => Some(SetChange::InPlace),
     }
+}
+
+/// Finds the sources of the new set at `path` that the change deletes. Their messages would only count as removed,
+/// although they live on in the set, perhaps with a break.
+fn replaced_sources(context: &LoadContext<'_>, diff: &TreeDiff, path: &Path) -> Option<SetChange> {
+    let mut changes = diff.files.all();
+    changes
+        .find(|&(file, change)| change == FileChange::Deleted && Language::Protobuf.owns(file))?;
+
+    let set = read(context, &diff.roots.new.join(path))?;
+    let mut sources = Vec::new();
+    for id in set.top_files() {
+        let file = &set.pool()[id];
+        if import_root(context, &diff.roots.new, file).is_none()
+            && let Some(root) = import_root(context, &diff.roots.old, file)
+        {
+            sources.push(root.join(&*file.name));
+        }
+    }
+    (!sources.is_empty() && set.broken().is_empty()).then_some(SetChange::Replaces(sources))
 }
 
 /// Finds where the `files` of the deleted set at `path` went. Returns `None` if an older set beside it has them, as in a

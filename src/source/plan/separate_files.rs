@@ -22,7 +22,7 @@ use crate::vfs::{FileChange, TreeDiff, origin_of};
 pub(super) struct SeparateFiles {
     /// Those to compare with their own past.
     pub(super) paths: Vec<PathBuf>,
-    /// The comparisons of deleted sets with their successors.
+    /// The comparisons of deleted files with their successors.
     pub(super) jobs: Vec<Job>,
     pub(super) violations: Vec<FileViolation>,
     /// Whether nothing else has changed, so that the directory needs no job.
@@ -70,8 +70,14 @@ pub(super) fn find(
             Some(_) if !diff.differs(path) || is_version() => continue,
             Some(SetChange::InPlace) => found.paths.push(file.path),
             Some(SetChange::MovedTo(new)) => {
-                found.jobs.push(moved_set(whole, diff, path, &new));
+                found.jobs.push(moved_schema(whole, diff, path, &new));
                 names.extend(new.strip_prefix(checked).map(Path::to_owned));
+            }
+            Some(SetChange::Replaces(sources)) => {
+                let jobs = sources
+                    .iter()
+                    .map(|source| moved_schema(whole, diff, source, path));
+                found.jobs.extend(jobs);
             }
             Some(SetChange::Unreadable) => {
                 found.violations.push(unreadable_set(diff, path));
@@ -86,8 +92,8 @@ pub(super) fn find(
     found
 }
 
-/// Git need not see this move: the set can be compressed now, or have become sources.
-fn moved_set(whole: &Job, diff: &TreeDiff, old: &Path, new: &Path) -> Job {
+/// Git need not see this move: a set can be compressed now, or have changed places with its sources.
+fn moved_schema(whole: &Job, diff: &TreeDiff, old: &Path, new: &Path) -> Job {
     let old = PlannedVersion {
         commit: whole.provenance.base.clone(),
         ..PlannedVersion::at(&diff.roots.old.join(old), None)
