@@ -94,8 +94,9 @@ fn declarations_are_counted_before_they_are_stored() {
     scratch
         .inspect("a.binpb")
         .rejects("more than 2000000 messages, fields and values");
+    // The limit includes the program itself, whose debug build has about 60 MiB.
     #[cfg(target_os = "linux")]
-    inspect_within(&scratch, 64, "a.binpb").rejects("more than 2000000 messages");
+    inspect_within(&scratch, 80, "a.binpb").rejects("more than 2000000 messages");
 }
 
 #[test]

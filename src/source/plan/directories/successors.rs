@@ -10,7 +10,7 @@ use std::path::Path;
 use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
-use super::layout::{Intent, Series, VersionEntry, VersionName, is_named_like_version};
+use super::layout::{Intent, Series, VersionEntry, is_named_like_version};
 use crate::history::{Doubt, Evidence, Premise};
 use crate::model::{OldNew, Result};
 use crate::source::arguments::is_input_name;
@@ -28,48 +28,68 @@ const LESSONS: [&str; 14] = [
 pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let mut rivals = Vec::new();
-    for path in new_numbered_paths(scope)? {
-        let parent = path.parent().unwrap_or(path);
-        let is_it = |entry: &VersionEntry| parent.join(&entry.label).starts_with(path);
+    let paths = new_numbered_paths(scope)?;
+    let parents: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
+    for parent in parents {
         let directory = diff.roots.new.join(parent);
-        if !directory.is_dir()? {
+        if !directory.is_dir()? || !diff.roots.old.join(parent).exists()? {
             continue;
         }
-        // Only this intent lists a directory like `order-7/`, which no job takes for a version.
-        let is_ordinal = VersionName::of_path(path).is_some_and(|name| name.is_ordinal)
-            && diff.roots.new.join(path).is_dir()?;
-        let intent = if is_ordinal {
-            Intent::Versions
-        } else {
-            Intent::Discovered
+        let is_new = |entry: &VersionEntry| {
+            parent
+                .join(&entry.label)
+                .ancestors()
+                .any(|path| paths.contains(path))
         };
-        let all = Series::in_directory(context, &directory, intent, is_it)?;
-        let Some((series, index)) = all
-            .iter()
-            .find_map(|series| Some((series, series.entries.iter().position(is_it)?)))
-        else {
-            continue;
-        };
-        let new = &series.entries[index];
-        if is_exempt(context, new, &diff.roots.new.join(checked)) {
-            continue;
-        }
 
-        // `1.1-hotfix` can be in another series than `1.1`, or sort before it.
-        let entries = all.iter().flat_map(|series| &series.entries);
-        let mut earlier: Vec<_> = entries
-            .filter(|old| old.name.order() == new.name.order() && old.types.overlaps(&new.types))
-            .collect();
-        if is_ordinal || !series.is_history() {
-            earlier.extend(series.entries[..index].last());
-        }
-        for old in earlier.into_iter().unique_by(|old| &old.label) {
-            if diff.roots.old.join(parent.join(&old.label)).exists()? {
+        // Only the second intent lists a directory like `order-7/`, which no job takes for a version.
+        let mut all = Series::in_directory(context, &directory, Intent::Discovered, is_new)?;
+        let is_new_ordinal = |entry: &VersionEntry| entry.is_chapter() && is_new(entry);
+        all.extend(Series::in_directory(
+            context,
+            &directory,
+            Intent::Versions,
+            is_new_ordinal,
+        )?);
+
+        for OldNew { old, new } in uncompared_pairs(&all) {
+            if is_new(new)
+                && !is_new(old)
+                && !is_exempt(context, new, &diff.roots.new.join(checked))
+            {
                 rivals.extend(as_successor(old, new));
             }
         }
     }
     Ok(rivals)
+}
+
+/// Pairs each entry with those that it may succeed, unless the job of a history compares the two.
+fn uncompared_pairs(all: &[Series]) -> Vec<OldNew<&VersionEntry>> {
+    let mut pairs = Vec::new();
+    for series in all {
+        for (old, new) in series.entries.iter().tuple_windows() {
+            if new.is_chapter() || !series.is_history() {
+                pairs.push(OldNew { old, new });
+            }
+        }
+    }
+
+    // `1.1-hotfix` can be in another series than `1.1`, or sort before it.
+    let entries = all.iter().flat_map(|series| &series.entries);
+    let sorted = entries
+        .sorted_by_cached_key(|entry| (&entry.name.prefix, entry.name.order(), &entry.name.suffix));
+    for (old, new) in sorted.tuple_windows() {
+        let is_same_version =
+            old.name.prefix == new.name.prefix && old.name.order() == new.name.order();
+        if is_same_version && old.types.overlaps(&new.types) {
+            pairs.push(OldNew { old, new });
+        }
+    }
+    pairs
+        .into_iter()
+        .unique_by(|pair| (&pair.old.label, &pair.new.label))
+        .collect()
 }
 
 fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<BTreeSet<&Path>> {
