@@ -357,7 +357,12 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
             .entry((entry.name.order(), entry.name.suffix.clone()))
             .or_default();
         let is_form = |other: &VersionEntry| {
-            other.extension() != entry.extension() && other.types.overlaps(&entry.types)
+            // A damaged `v2.binpb.gz` beside `v2.proto` must not start a second series, which would end the history.
+            let is_damaged = |form: &VersionEntry| {
+                !form.is_dir && !form.types.has_sources && form.types.names.is_empty()
+            };
+            other.extension() != entry.extension()
+                && (other.types.overlaps(&entry.types) || is_damaged(other) || is_damaged(&entry))
         };
         let Some(&index) = same_name.iter().find(|&&index| is_form(&merged[index])) else {
             same_name.push(merged.len());
