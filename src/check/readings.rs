@@ -5,7 +5,7 @@ use std::mem;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::history::{Doubt, Evidence, LoadedVersion, Premise, Reading};
+use crate::history::{Doubt, Evidence, History, LoadedVersion, Premise, Reading};
 use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
@@ -27,7 +27,6 @@ pub struct OtherBreaks {
 impl OtherBreaks {
     /// Takes the errors from the `result` of checking a `reading`. A warning is not worth the doubt.
     pub fn add(&mut self, reading: &Reading, result: SubjectResult) {
-        let is_invalid = |finding: &Finding| finding.cause == Some(Cause::InvalidBaseline);
         let mut errors = result.diagnostics.errors();
         // Other errors are about the reading itself. For example, a root can be newer than the unedited baseline.
         let error = errors
@@ -53,26 +52,43 @@ impl OtherBreaks {
                     .extend(ambiguous_layout(doubt, &mem::take(&mut findings)));
             }
             Premise::RivalImport { help } => {
-                // The baseline was built, so a rival with which it does not compile is not the imported file.
-                let baseline = reading.history.full_versions().iter().rev().nth(1);
-                let is_too_large = error.is_some_and(|error| error.kind == ErrorKind::TooLarge);
-                if baseline.is_some_and(|old| old.content.is_err()) && !is_too_large {
-                    return;
-                }
-                let has_valid_baseline = baseline.is_none_or(LoadedVersion::is_valid)
-                    && !findings.iter().any(is_invalid);
-                if has_valid_baseline || is_too_large {
-                    self.violations
-                        .extend(error.map(|error| unusable_rival(error, help)));
-                }
-                findings.retain(|finding| !is_invalid(finding));
-                for finding in &mut findings {
-                    finding.description.help.extend([help.clone()]);
-                }
+                findings = self.breaks_with_rival(&reading.history, findings, error, help);
             }
         }
         self.findings
             .extend(findings.into_iter().map(|finding| (finding, notes.clone())));
+    }
+
+    /// Returns the `findings` that count if an import means its rival, each with the `help` that rules that out.
+    /// Records an `error` that the rival causes.
+    fn breaks_with_rival(
+        &mut self,
+        history: &History,
+        mut findings: Vec<Finding>,
+        error: Option<&InputError>,
+        help: &str,
+    ) -> Vec<Finding> {
+        // The baseline was built, so a rival with which it does not compile is not the imported file.
+        let baseline = history.full_versions().iter().rev().nth(1);
+        let is_too_large = error.is_some_and(|error| error.kind == ErrorKind::TooLarge);
+        if baseline.is_some_and(|old| old.content.is_err()) && !is_too_large {
+            return Vec::new();
+        }
+
+        let is_invalid = |finding: &Finding| finding.cause == Some(Cause::InvalidBaseline);
+        let has_valid_baseline =
+            baseline.is_none_or(LoadedVersion::is_valid) && !findings.iter().any(is_invalid);
+        if let Some(error) = error
+            && (has_valid_baseline || is_too_large)
+        {
+            self.violations.push(unusable_rival(error, help));
+        }
+
+        findings.retain(|finding| !is_invalid(finding));
+        for finding in &mut findings {
+            finding.description.help.extend([help.to_owned()]);
+        }
+        findings
     }
 
     /// Returns a result for each reading that could not be compared. After an input error, they would only repeat it.

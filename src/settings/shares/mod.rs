@@ -213,15 +213,7 @@ impl Divider<'_> {
 
         self.share(input.holder, input, |name, paths| {
             // A file that the branch moves to another subject must not look deleted.
-            let homes = paths
-                .iter()
-                .filter(|path| shares_baseline && is_owned(path) && path.exists())
-                .collect_vec();
-            if !homes.is_empty()
-                && !homes
-                    .iter()
-                    .any(|path| is_own(path) || input.is_checked(path))
-            {
+            if shares_baseline && self.lives_only_elsewhere(input, paths) {
                 return Ok(false);
             }
             for path in paths {
@@ -240,6 +232,21 @@ impl Divider<'_> {
             }
             Ok(paths.is_empty())
         })
+    }
+
+    /// Whether one of a file's `paths` exists in a subject, and none of those belongs to `input`.
+    fn lives_only_elsewhere(&self, input: &Input<'_>, paths: &[PathBuf]) -> bool {
+        let mut is_elsewhere = false;
+        for path in paths {
+            if !self.owners.iter().any(|owner| owner.owns(path)) || !path.exists() {
+                continue;
+            }
+            if input.is_checked(path) || input.holder.is_some_and(|holder| holder.owns(path)) {
+                return false;
+            }
+            is_elsewhere = true;
+        }
+        is_elsewhere
     }
 
     /// Whether it can matter to `subject` where its files come from. Most checks compare sources with their own past.

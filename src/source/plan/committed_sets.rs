@@ -59,7 +59,7 @@ pub(super) fn classify(
     // A file that another one imports can be a library that the build downloads.
     let top_files = set.top_files().into_iter().map(|id| &set.pool()[id]);
     let only_here: Vec<_> = top_files
-        .filter(|file| import_root(context, root, file).is_none())
+        .filter(|file| find_source_root(context, root, file).is_none())
         .collect();
     if only_here.is_empty() {
         return None;
@@ -85,8 +85,8 @@ fn replaced_sources(context: &LoadContext<'_>, diff: &TreeDiff, path: &Path) -> 
     let mut sources = Vec::new();
     for id in set.top_files() {
         let file = &set.pool()[id];
-        if import_root(context, &diff.roots.new, file).is_none()
-            && let Some(root) = import_root(context, &diff.roots.old, file)
+        if find_source_root(context, &diff.roots.new, file).is_none()
+            && let Some(root) = find_source_root(context, &diff.roots.old, file)
         {
             sources.push(root.join(&*file.name));
         }
@@ -130,7 +130,7 @@ fn after_deletion(
     }
     let sources = files
         .iter()
-        .find_map(|file| import_root(context, top, file));
+        .find_map(|file| find_source_root(context, top, file));
     Some(sources.map_or(SetChange::InPlace, SetChange::MovedTo))
 }
 
@@ -141,7 +141,7 @@ fn read(context: &LoadContext<'_>, place: &TreePath) -> Option<FileSet> {
 
 /// Finds the directory below `top` that has the source of a set's `file`. A fixture is none, and neither is a
 /// `common.proto` of another package.
-fn import_root(context: &LoadContext<'_>, top: &TreePath, file: &File) -> Option<PathBuf> {
+fn find_source_root(context: &LoadContext<'_>, top: &TreePath, file: &File) -> Option<PathBuf> {
     let index = top.tree.index(&top.path).ok()?;
     let mut roots = index.files.import_roots(&file.name).map(PathBuf::from);
     roots.find(|root| {

@@ -6,6 +6,8 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use foldhash::HashSet;
+
 use super::committed_sets::{self, SetChange};
 use super::job::{ChangeScope, Job, PlannedVersion, VersionRole};
 use super::uploads::is_upload_at;
@@ -15,7 +17,7 @@ use crate::model::{Cause, FileViolation, is_test_or_third_party, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::Extent;
 use crate::source::context::LoadContext;
-use crate::vfs::{FileChange, TreeDiff, origin_of};
+use crate::vfs::{FileChange, TreeDiff, TreePath, origin_of};
 
 /// The files that have changed, and that the job of their directory does not read.
 #[derive(Default)]
@@ -27,6 +29,41 @@ pub(super) struct SeparateFiles {
     pub(super) violations: Vec<FileViolation>,
     /// Whether nothing else has changed, so that the directory needs no job.
     pub(super) are_all_changes: bool,
+    /// The files that `paths` and `jobs` compare, relative to the checked directory.
+    covered: BTreeSet<PathBuf>,
+}
+
+/// Each `path` is relative to the repository.
+impl SeparateFiles {
+    fn add_in_place(&mut self, scope: &ChangeScope, path: &Path) {
+        self.paths.push(scope.diff.roots.new.join(path).path);
+        self.cover(scope, path);
+    }
+
+    fn add_set(&mut self, whole: &Job, scope: &ChangeScope, path: &Path, change: SetChange) {
+        let diff = &scope.diff;
+        match change {
+            SetChange::InPlace => self.add_in_place(scope, path),
+            SetChange::MovedTo(new) => {
+                self.jobs.push(moved_schema(whole, diff, path, &new));
+                self.cover(scope, path);
+                self.cover(scope, &new);
+            }
+            SetChange::Replaces(sources) => {
+                for source in sources {
+                    self.jobs.push(moved_schema(whole, diff, &source, path));
+                }
+                self.cover(scope, path);
+            }
+            SetChange::Unreadable => self.violations.push(unreadable_set(diff, path)),
+        }
+    }
+
+    fn cover(&mut self, scope: &ChangeScope, path: &Path) {
+        if let Ok(name) = path.strip_prefix(&scope.checked) {
+            self.covered.insert(name.to_owned());
+        }
+    }
 }
 
 /// Finds those in the directory of the `whole` job, unless one of the `others` has them as a version.
@@ -43,8 +80,8 @@ pub(super) fn find(
     let ChangeScope { diff, checked } = scope;
     let versions = others.iter().flat_map(|job| &job.versions);
     let places = versions.filter_map(|version| version.source.place());
+    let claimed: HashSet<_> = places.map(TreePath::location).collect();
 
-    let mut names = BTreeSet::new();
     for (path, change) in diff.files.below(checked) {
         let name = path.strip_prefix(checked).unwrap_or(path);
         let file = diff.roots.new.join(path);
@@ -54,41 +91,25 @@ pub(super) fn find(
         {
             continue;
         }
-        let kind = match extent {
-            _ if change != FileChange::Deleted && is_upload_at(&file) => Some(SetChange::InPlace),
-            Extent::Files => committed_sets::classify(context, diff, path, change),
-            // A root selects its own files.
-            Extent::Roots => None,
-        };
-        let is_version = || {
-            places
-                .clone()
-                .any(|place| place.location() == file.location())
-        };
-        match kind {
-            None => continue,
-            Some(_) if !diff.differs(path) || is_version() => continue,
-            Some(SetChange::InPlace) => found.paths.push(file.path),
-            Some(SetChange::MovedTo(new)) => {
-                found.jobs.push(moved_schema(whole, diff, path, &new));
-                names.extend(new.strip_prefix(checked).map(Path::to_owned));
+        let needs_job = || diff.differs(path) && !claimed.contains(&file.location());
+
+        if change != FileChange::Deleted && is_upload_at(&file) {
+            if needs_job() {
+                found.add_in_place(scope, path);
             }
-            Some(SetChange::Replaces(sources)) => {
-                let jobs = sources
-                    .iter()
-                    .map(|source| moved_schema(whole, diff, source, path));
-                found.jobs.extend(jobs);
-            }
-            Some(SetChange::Unreadable) => {
-                found.violations.push(unreadable_set(diff, path));
-                continue;
-            }
+        // A root selects its own files, so a check with one leaves sets alone.
+        } else if extent == Extent::Files
+            && let Some(change) = committed_sets::classify(context, diff, path, change)
+            && needs_job()
+        {
+            found.add_set(whole, scope, path, change);
         }
-        names.insert(name.to_owned());
     }
+
     // With several baseline commits, the diff starts at the latest one.
-    found.are_all_changes =
-        !names.is_empty() && whole.versions.len() <= 2 && !scope.has_changes_besides(&names);
+    found.are_all_changes = !found.covered.is_empty()
+        && whole.versions.len() <= 2
+        && !scope.has_changes_besides(&found.covered);
     found
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A history is recognized by a full name that two entries share. If `v2.proto` renames the package of `v1.proto`,
 //! there is none, and the worst break of all would pass as a new schema. Packages that contain their version, such
-//! as `shop.v2`, are separate APIs and never get here.
+//! as `shop.v2`, are separate APIs.
 
 use std::collections::BTreeSet;
 use std::path::Path;

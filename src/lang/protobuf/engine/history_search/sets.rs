@@ -119,15 +119,11 @@ impl Trace for PastSets<'_> {
         };
         let mut renamed = HashSet::default();
         if followed.iter().any(has_come_or_gone) {
-            let sets = OldNew::from([&set, later]);
-            for types in Matching::of_files(sets, &PackageHistory::default()).declared_types() {
-                let names = sets.map(|set| &**set.pool()).type_names(*types);
-                by_name.extend(names.map(|names| (names.new, types.old)));
-                renamed.extend(
-                    names
-                        .filter(|names| names.old != names.new)
-                        .map(|names| names.old),
-                );
+            for (names, target) in matched_types(OldNew::from([&set, later])) {
+                by_name.insert(names.new, target);
+                if names.old != names.new {
+                    renamed.insert(names.old);
+                }
             }
         }
 
@@ -167,4 +163,16 @@ impl Trace for PastSets<'_> {
     ) -> Result<()> {
         Ok(())
     }
+}
+
+/// Returns the names of each type that both `sets` have, and that type in the old one.
+fn matched_types(sets: OldNew<&FileSet>) -> Vec<(OldNew<&str>, Target)> {
+    let pools = sets.map(|set| &**set.pool());
+    let mut matched = Vec::new();
+    for types in Matching::of_files(sets, &PackageHistory::default()).declared_types() {
+        if let Some(names) = pools.type_names(*types) {
+            matched.push((names, types.old));
+        }
+    }
+    matched
 }
