@@ -1,16 +1,14 @@
 //! Adds the breaks that only another [reading](Reading) of the inputs has.
 
-use std::mem;
-
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use crate::history::{Doubt, Evidence, History, LoadedVersion, Premise, Reading};
+use crate::history::{Evidence, History, LoadedVersion, Premise, Reading};
 use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
-    Cause, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError, Level, OldNew,
-    SubjectResult,
+    Cause, ChangeKind, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError,
+    Level, OldNew, Origin, SubjectResult,
 };
 use crate::shell::CommandLine;
 use crate::source::is_input_name;
@@ -27,9 +25,11 @@ pub struct OtherBreaks {
 impl OtherBreaks {
     /// Takes the errors from the `result` of checking a `reading`. A warning is not worth the doubt.
     pub fn add(&mut self, reading: &Reading, result: SubjectResult) {
-        let mut errors = result.diagnostics.errors();
+        let errors = result.diagnostics.errors().collect_vec();
         // Other errors are about the reading itself. For example, a root can be newer than the unedited baseline.
         let error = errors
+            .iter()
+            .copied()
             .find(|error| matches!(error.kind, ErrorKind::InvalidSchema | ErrorKind::TooLarge));
         let mut findings = result.findings;
         findings.retain(|finding| finding.level == Level::Error);
@@ -40,16 +40,31 @@ impl OtherBreaks {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
             Premise::EmptyBaseline => findings.retain(|finding| finding.cause.is_none()),
-            Premise::Layout(doubt) if doubt.evidence == Evidence::Strong => {
-                let OldNew { old, new } = &doubt.versions;
+            // If the copies are live, a client has only dropped its own, and nothing was removed.
+            Premise::StaleCopies => findings
+                .retain(|finding| finding.cause.is_none() && finding.kind() != ChangeKind::Removal),
+            Premise::Layout(evidence) => {
+                let [first, .., last] = &reading.history.versions[..] else {
+                    return;
+                };
+                let versions = OldNew {
+                    old: first,
+                    new: last,
+                }
+                .map(|side| &side.version.origin);
+                let error = errors.iter().find(|error| !shows_unrelated(error));
+                self.violations
+                    .extend(error.map(|error| unusable_layout(versions, error)));
+                if *evidence == Evidence::Weak {
+                    findings.retain(Finding::fails);
+                    self.violations
+                        .extend(ambiguous_layout(versions, &findings));
+                    return;
+                }
+                let OldNew { old, new } = versions;
                 notes.push(format!(
                     "`{new}` looks like a later version of `{old}`, so the two were compared"
                 ));
-            }
-            Premise::Layout(doubt) => {
-                findings.retain(Finding::fails);
-                self.violations
-                    .extend(ambiguous_layout(doubt, &mem::take(&mut findings)));
             }
             Premise::RivalImport { help } => {
                 findings = self.breaks_with_rival(&reading.history, findings, error, help);
@@ -128,8 +143,10 @@ impl OtherBreaks {
 }
 
 /// Reports the `breaks` that two paths have if they are versions of one schema.
-fn ambiguous_layout(doubt: &Doubt, breaks: &[Finding]) -> Option<FileViolation> {
-    let OldNew { old, new } = &doubt.versions;
+fn ambiguous_layout(
+    OldNew { old, new }: OldNew<&Origin>,
+    breaks: &[Finding],
+) -> Option<FileViolation> {
     let message = format!(
         "`{new}` may be a later version of `{old}`, and would break it: {}",
         breaks.first()?.description.message
@@ -153,6 +170,27 @@ fn ambiguous_layout(doubt: &Doubt, breaks: &[Finding]) -> Option<FileViolation> 
             .with_content([old.to_string(), keys].into())
             .in_file(new),
     )
+}
+
+/// Whether an `error` means that one of two possible versions lacks the checked schema, so that it cannot break.
+fn shows_unrelated(error: &InputError) -> bool {
+    use ErrorKind::{NoRoot, NoSchema, NothingToCompare, UnknownRoot, Usage};
+    matches!(
+        error.kind,
+        NoRoot | UnknownRoot | NoSchema | NothingToCompare | Usage
+    )
+}
+
+fn unusable_layout(OldNew { old, new }: OldNew<&Origin>, error: &InputError) -> FileViolation {
+    let message = format!(
+        "`{new}` may be a later version of `{old}`, but they were not compared, because `{}` has errors: {}",
+        error.file(),
+        error.message
+    );
+    let help = "correct that file, or review the two by hand and accept this";
+    not_compared::change(Cause::AmbiguousLayout, new.path(), message, help)
+        .with_content([old.to_string(), error.message.clone()].into())
+        .located(error.location.clone())
 }
 
 fn unusable_rival(error: &InputError, help: &str) -> FileViolation {

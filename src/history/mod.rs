@@ -12,7 +12,7 @@ mod roots;
 pub use accept_files::{AcceptFileList, AcceptFiles};
 pub use roots::{ResolvedHistory, RootOptions, guessed_root};
 pub use sequence::{
-    Baseline, Doubt, Evidence, FormerState, History, HistoryBeforeBranch, HistoryGap, HistoryKind,
+    Baseline, Evidence, FormerState, History, HistoryBeforeBranch, HistoryGap, HistoryKind,
     NewSchema, Notes, Premise, Provenance, Reading,
 };
 pub use version::{Content, LoadedVersion, ProposedSchema, no_sources};

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, IncompleteCause,
-    InputError, Ledger, OldNew, Origin, Strategy,
+    InputError, Ledger, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -58,15 +58,10 @@ pub enum Premise {
     /// A path that the baseline lacks was empty there. A new file breaks no reader, but it can repeat a route of its
     /// directory, or bring back a deleted message.
     EmptyBaseline,
-    /// The names of files and directories mean something else than the planner has guessed.
-    Layout(Doubt),
-}
-
-/// Two paths that may be versions of one schema, and that the planner's guess does not compare.
-#[derive(Clone, Debug)]
-pub struct Doubt {
-    pub versions: OldNew<Origin>,
-    pub evidence: Evidence,
+    /// Two paths that the planner's guess keeps apart are versions of one schema.
+    Layout(Evidence),
+    /// The unchanged copies of a type that the branch removes are out of date, and no program is built from them.
+    StaleCopies,
 }
 
 /// What suggests that two paths are versions of one schema.

@@ -115,7 +115,7 @@ impl Language {
     }
 
     /// Like [`Self::scan_type_names`], but includes the other declarations that can move to another file
-    /// on their own: Protobuf extensions and nested Avro types.
+    /// on their own: Protobuf extensions, nested Avro types and Avro protocols.
     pub fn scan_movable_names(self, path: &Path, text: &[u8]) -> Vec<String> {
         match self {
             Self::Protobuf => [
@@ -123,11 +123,22 @@ impl Language {
                 compiler::scan_extension_names(text),
             ]
             .concat(),
-            Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
-                .types
-                .into_keys()
-                .collect(),
+            Self::Avro => {
+                let outline = avro::AvroOutline::new(avro::AvroForm::detect(path, text), text);
+                let protocol = outline.protocol().map(|protocol| protocol.name.clone());
+                outline.types.into_keys().chain(protocol).collect()
+            }
         }
+    }
+
+    /// Returns the names that the versions of a file share: its [type names](Self::scan_type_names), or that
+    /// of an Avro protocol without types.
+    pub fn scan_identity(self, path: &Path, text: &[u8]) -> Vec<String> {
+        let names = self.scan_type_names(path, text);
+        if names.is_empty() && self == Self::Avro {
+            return self.scan_movable_names(path, text);
+        }
+        names
     }
 
     /// Whether a file without [type names](Self::scan_type_names) may still be a schema, because it is

@@ -86,13 +86,12 @@ pub struct Exclusions {
     share: Arc<Share>,
 }
 
-/// What a branch does to a file of a saved release or an export. Either way, no type lives on in that file.
+/// How a check treats a file of a saved release or an export. Either way, no type lives on in that file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SavedCopy {
-    /// The file is excluded.
-    Unchanged,
-    /// The file is added or edited, so it is still checked. It may be a live file that only looks like a release.
-    Changed,
+    Excluded,
+    /// It may be a live file that only looks like a release, and the branch may have affected it.
+    Checked,
 }
 
 impl Exclusions {
@@ -249,10 +248,10 @@ impl Exclusions {
         !self.includes_named_directory() && !sources.is_empty() && sources.iter().all(is_excluded)
     }
 
-    /// Whether `file` is an unchanged saved copy, or matches a pattern either as it is or relative to the
+    /// Whether `file` is an excluded saved copy, or matches a pattern either as it is or relative to the
     /// `checked` directory.
     pub fn excludes_file(&self, file: &Path, checked: &Path) -> bool {
-        self.saved_copy(file) == Some(SavedCopy::Unchanged)
+        self.saved_copy(file) == Some(SavedCopy::Excluded)
             || match file.strip_prefix(checked) {
                 Ok(name) => self.excludes_entry(&with_slashes(name), || file.to_owned()),
                 Err(_) => self.excludes_path(file),

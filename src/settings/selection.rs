@@ -110,13 +110,7 @@ impl Selection {
                 let mut paths = settings.proposed.iter();
                 invocation.is_proposed_by_settings = !paths.all(|path| self.names_path(path));
             }
-            if self.names_saved_history(&subject) {
-                let inputs = &mut subject.inputs;
-                inputs.proposed.clone_from(&self.command_line.proposed);
-                inputs.against.clear();
-                inputs.invocation.replaces_baseline = true;
-            }
-            subjects.push(subject);
+            subjects.extend(self.split_off_saved_histories(subject));
         }
         Ok(subjects)
     }
@@ -188,25 +182,43 @@ impl Selection {
         self.command_line.proposed.is_empty()
     }
 
-    /// Whether the only argument is a [saved history](is_saved_history) in `subject`, so that the configured
-    /// baseline would empty the check.
-    ///
-    /// One of several arguments does not count, because `check */` also names an excluded `upstream/`.
-    fn names_saved_history(&self, subject: &Subject) -> bool {
+    /// Gives the arguments that are [saved histories](is_saved_history) a subject without the configured baseline,
+    /// which would empty their check. The other paths of `subject` keep it.
+    fn split_off_saved_histories(&self, mut subject: Subject) -> Vec<Subject> {
+        let mut histories = self.command_line.proposed.clone();
+        histories.retain(|argument| self.is_saved_history_in(&subject, argument));
+        if histories.is_empty() {
+            return vec![subject];
+        }
+
+        let mut saved = subject.clone();
+        saved.inputs.against.clear();
+        saved.inputs.invocation.replaces_baseline = true;
+        // The only argument selects nothing else of a subject around it.
+        let is_alone = self.command_line.proposed.len() == 1;
+        subject.inputs.proposed.retain(|path| {
+            let is_covered = |history: &Source| {
+                is_same_source(history, path) || (is_alone && lies_in(history, path))
+            };
+            !histories.iter().any(is_covered)
+        });
+        saved.inputs.proposed = histories;
+
+        let mut subjects = vec![saved, subject];
+        subjects.retain(|subject| !subject.inputs.proposed.is_empty());
+        subjects
+    }
+
+    /// Whether `argument` is a saved history, to which the configured baseline of `subject` would apply.
+    fn is_saved_history_in(&self, subject: &Subject, argument: &Source) -> bool {
         let inputs = &subject.inputs;
-        if let [argument] = &self.command_line.proposed[..]
-            && self.top_level.subject_named(argument).is_none()
+        // Planning reports an unreadable argument.
+        self.top_level.subject_named(argument).is_none()
             && self.command_line.against.is_empty()
             && !inputs.against.is_empty()
             && !subject.is_deployment()
-            && let Some(path) = place_of(argument)
-        {
-            let mut proposed = inputs.proposed.iter().filter_map(place_of);
-            // Planning reports an unreadable argument.
-            return proposed.all(|outer| is_within(&path, &outer))
-                && is_saved_history(inputs, argument) == Ok(true);
-        }
-        false
+            && inputs.proposed.iter().any(|outer| lies_in(argument, outer))
+            && is_saved_history(inputs, argument) == Ok(true)
     }
 
     /// Whether an argument is the path of `source`. The name of a subject does not count as a path.
@@ -551,4 +563,9 @@ fn is_same_source(one: &Source, other: &Source) -> bool {
 /// Returns the canonical path of a source, or `None` if it is not on disk.
 fn real_path(source: &Source) -> Option<PathBuf> {
     dunce::canonicalize(source.path()?).ok()
+}
+
+fn lies_in(inner: &Source, outer: &Source) -> bool {
+    let places = place_of(inner).zip(place_of(outer));
+    places.is_some_and(|(inner, outer)| is_within(&inner, &outer))
 }

@@ -81,7 +81,7 @@ pub struct Invocation {
     pub is_proposed_by_settings: bool,
     /// Whether `proposed` has the changed schemas that belong to no `[[subject]]`, so that nobody named it.
     pub is_outside_subjects: bool,
-    /// Whether its only argument is a saved history, which takes the place of the configured baseline.
+    /// Whether `proposed` has only saved histories, which take the place of the configured baseline.
     pub replaces_baseline: bool,
 }
 

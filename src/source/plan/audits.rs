@@ -15,12 +15,12 @@ use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
-use super::named_versions;
+use super::{named_versions, saved_copies};
 use crate::history::{HistoryGap, HistoryKind, Provenance};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::shell::CommandLine;
-use crate::source::arguments::{LoadOptions, Source};
+use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
 use crate::wording;
@@ -61,6 +61,9 @@ pub(super) fn audit_jobs(
         job: &mut job,
     }
     .add(&Against::Named(series.as_deref().unwrap_or(sources).into()))?;
+    if options.extent == Extent::Files {
+        saved_copies::set_aside_in_each_step(context, &mut job)?;
+    }
     let added = of_added_versions(context, &job, options)?;
     Ok([job].into_iter().chain(added).collect())
 }
@@ -302,13 +305,8 @@ fn of_added_versions(
     releases: &Job,
     options: LoadOptions<'_>,
 ) -> Result<Vec<Job>> {
-    let directories = releases
-        .versions
-        .iter()
-        .filter_map(|release| match &release.source {
-            VersionSource::Directory(directory) => Some(directory.clone()),
-            _ => None,
-        });
+    let sources = releases.versions.iter().map(|release| &release.source);
+    let directories = sources.filter_map(VersionSource::directory).cloned();
 
     let mut jobs: Vec<Job> = Vec::new();
     // Maps the path of each job's latest version to the index of the job.

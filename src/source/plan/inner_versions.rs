@@ -13,12 +13,12 @@ use std::path::{Path, PathBuf};
 
 use super::directories::layout::{DeclaredTypes, VersionName};
 use super::git::moves::TypeFlow;
-use super::job::{PlannedVersion, VersionSource};
+use super::job::{ChangeScope, PlannedVersion, VersionSource};
 use super::named_versions::SchemaPaths;
-use crate::lang::{Language, is_schema};
+use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, OldNew, Result};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileTree, TreeDiff, TreePath};
+use crate::vfs::{FileTree, TreePath};
 
 /// A version strictly below a directory, which may or may not list its files.
 struct VersionBelow {
@@ -127,25 +127,17 @@ fn hides_removal(
         old: earlier.at(""),
         new: outer.clone(),
     };
-    let (Some(diff), Some(tracked)) = (
-        TreeDiff::of_repository(&paths)?,
-        outer.tree.track(&outer.path)?,
-    ) else {
+    let Some(ChangeScope { diff, checked }) = ChangeScope::between(&paths)? else {
         return Ok(false);
     };
-    let inner = tracked.path.join(name);
-    let mut outside = TypeFlow::default();
-    for (file, _) in diff.files.below(&tracked.path) {
-        if let Some(language) = Language::of(file)
+    let inner = checked.join(name);
+    let is_around = |file: &Path| {
+        is_schema(file)
+            && file.starts_with(&checked)
             && !file.starts_with(&inner)
-            && !context.exclusions().excludes_file(file, &tracked.path)
-        {
-            let flow = TypeFlow::scan(context, &diff, file, language)?;
-            outside.gained.extend(flow.gained);
-            outside.lost.extend(flow.lost);
-        }
-    }
-    let gone = &outside.lost - &outside.gained;
+            && !context.exclusions().excludes_file(file, &checked)
+    };
+    let gone = TypeFlow::total(context, &diff, is_around)?.gone();
     if gone.is_empty() {
         return Ok(false);
     }

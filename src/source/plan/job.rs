@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::history::{FormerState, Notes, Premise, Provenance, no_sources};
+use crate::history::{Evidence, FormerState, Notes, Premise, Provenance, no_sources};
 use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::protobuf::{FileSet, is_image};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
@@ -69,6 +69,16 @@ pub struct Job {
 pub struct Rival {
     pub premise: Premise,
     pub job: Job,
+}
+
+impl Rival {
+    /// Compares two `versions` that the planner's guess about a layout keeps apart.
+    pub fn of_layout(evidence: Evidence, versions: Vec<PlannedVersion>) -> Self {
+        Self {
+            premise: Premise::Layout(evidence),
+            job: Job::of(versions),
+        }
+    }
 }
 
 /// What one proposed source is compared with.
@@ -142,6 +152,18 @@ pub struct ChangeScope {
 }
 
 impl ChangeScope {
+    /// Returns the changes to the whole repository, if the old path is in a commit of the new one's repository.
+    pub fn between(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
+        let Some(diff) = TreeDiff::of_repository(paths)? else {
+            return Ok(None);
+        };
+        let tracked = paths.new.tree.track(&paths.new.path)?;
+        Ok(tracked.map(|new| Self {
+            diff,
+            checked: new.path,
+        }))
+    }
+
     /// Returns the changed files at or below `path`, relative to the checked path.
     pub fn files_in(&self, path: &Path) -> impl Iterator<Item = PathBuf> {
         self.diff
@@ -185,6 +207,13 @@ pub enum SkipReason {
 }
 
 impl Job {
+    pub fn of(versions: Vec<PlannedVersion>) -> Self {
+        Self {
+            versions,
+            ..Self::default()
+        }
+    }
+
     pub fn proposed(&self) -> Option<&PlannedVersion> {
         self.versions
             .last()
@@ -243,12 +272,10 @@ impl Job {
         let [.., old, _] = &self.versions[..] else {
             return None;
         };
-        match (&old.source, &self.proposed()?.source) {
-            (VersionSource::Directory(old), VersionSource::Directory(new)) => {
-                Some(OldNew { old, new }.map(Clone::clone))
-            }
-            _ => None,
-        }
+        let new = self.proposed()?;
+        OldNew { old, new }
+            .map(|version| version.source.directory().cloned())
+            .both()
     }
 }
 
@@ -378,6 +405,13 @@ impl VersionSource {
                     message,
                 ))
             }
+        }
+    }
+
+    pub fn directory(&self) -> Option<&TreePath> {
+        match self {
+            Self::Directory(directory) => Some(directory),
+            _ => None,
         }
     }
 

@@ -18,7 +18,6 @@ use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::audits::audit_jobs;
@@ -38,10 +37,7 @@ use super::{separate_files, uploads};
 use crate::history::{HistoryKind, Premise};
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
-use crate::model::{
-    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Origin, Result,
-    SavedCopy,
-};
+use crate::model::{Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Origin, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
@@ -550,7 +546,10 @@ impl Planner<'_> {
         }
         // A root is found even in an excluded file. With saved copies, a deleted root would seem to exist.
         if self.options.extent == Extent::Files {
-            job.saved_copies = self.saved_copies(source, &job)?;
+            saved_copies::set_aside(self.context, &mut job)?;
+            if self.options.is_transitive() && job.versions.len() > 2 {
+                saved_copies::set_aside_in_each_step(self.context, &mut job)?;
+            }
         }
         // Outside CI, untracked sources are probably about to be added.
         if let (Some(followed), Some(proposed)) = (followed, job.proposed())
@@ -563,27 +562,6 @@ impl Planner<'_> {
             job.provenance.kind == HistoryKind::Found && self.options.is_transitive();
         self.plan.jobs.push(job);
         Ok(())
-    }
-
-    /// Finds the saved copies for a `job` that compares `source` with its past in git, or with that of a part of it.
-    fn saved_copies(&self, source: &Source, job: &Job) -> Result<HashMap<String, SavedCopy>> {
-        let Some(directories) = job.directories() else {
-            return Ok(HashMap::default());
-        };
-        let OldNew { old, new } = directories.as_ref().map(TreePath::location);
-        let is_part = old != new && old.starts_with(new);
-        if (job.provenance.base.is_some() || is_part)
-            && let Some(diff) = TreeDiff::of_repository(&directories)?
-        {
-            let checked = self.context.track(source)?.path;
-            let scope = ChangeScope { diff, checked };
-            let mut copies = saved_copies::find(self.context, &scope, &job.move_candidates)?;
-            // In `check . --against git:main:released`, excluding those files would empty the baseline.
-            copies
-                .retain(|file, _| !(is_part && Path::new(file).starts_with(&directories.old.path)));
-            return Ok(copies);
-        }
-        Ok(HashMap::default())
     }
 
     /// Fails, and drops all jobs, if the subject needs a registry's verdict (it has a live registry, or an

@@ -59,13 +59,10 @@ fn saved_version_around(file: &TrackedPath, inputs: &Inputs) -> Result<Option<Pa
         Some(intent)
     };
     let context = LoadContext::new(inputs)?;
-    for (directory, series) in
-        Series::around(&context, &file.top(), [&*file.path].into_iter(), intent)?
-    {
-        if let Some(version) = series
-            .paths_from(&directory)
-            .find(|version| file.path.starts_with(version))
-        {
+    for history in Series::around(&context, &file.top(), [&*file.path].into_iter(), intent) {
+        let (directory, series) = history?;
+        let mut versions = series.paths_from(&directory);
+        if let Some(version) = versions.find(|version| file.path.starts_with(version)) {
             return Ok(Some(version));
         }
     }

@@ -7,23 +7,26 @@
 //! The name of a directory is not enough evidence, because a live service can be called `history`. The file
 //! must also share a type with a live file that the branch deletes or edits. An export can have any name, and is
 //! recognized by what it mirrors, or because buf does not build it.
+//!
+//! Both guesses can be wrong. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that
+//! the copies in ordinary directories are stale.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::directories::layout::{Intent, Series, is_within};
-use super::git::moves::{TypeFlow, read_for_scan};
-use super::job::ChangeScope;
-use crate::compiler::import_root;
-use crate::lang::Language;
+use super::git::moves::{TypeFlow, movable_names, read_for_scan};
+use super::job::{ChangeScope, Job, Rival};
+use crate::compiler::{FileHeader, import_root};
+use crate::history::{Notes, Premise};
+use crate::lang::{Language, is_schema};
 use crate::model::{OldNew, Result, SavedCopy, file_name, is_test_or_third_party, with_slashes};
-use crate::parallel;
 use crate::source::context::LoadContext;
 use crate::vfs::buf::BufWorkspaces;
-use crate::vfs::{FileChange, TreeDiff, TreePath, path_below};
+use crate::vfs::{FileChange, TreeDiff, TreePath, path_below, trailing_paths};
+use crate::{parallel, wording};
 
 /// Conventional names for directories of saved releases and exports.
 const RELEASE_DIRECTORIES: [&str; 15] = [
@@ -50,16 +53,102 @@ const MANY_CHANGES: usize = 100;
 /// The number of files per parallel scan task.
 const FILES_PER_TASK: usize = 32;
 
-/// Returns the saved copies of the files in the checked path, in the `-I` directories and among the
+/// Sets the saved copies of a `job` that compares a directory with its past in git, or with that of a part of it.
+pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> {
+    let Some(directories) = job.directories() else {
+        return Ok(());
+    };
+    let OldNew { old, new } = directories.as_ref().map(TreePath::location);
+    let is_part = old != new && old.starts_with(new);
+    if (job.provenance.base.is_some() || is_part)
+        && let Some(scope) = ChangeScope::between(&directories)?
+    {
+        let mut stale = Vec::new();
+        for (file, state) in find(context, &scope, &job.move_candidates)? {
+            match state {
+                // In `check . --against git:main:released`, excluding those files would empty the baseline.
+                _ if is_part && Path::new(&file).starts_with(&directories.old.path) => {}
+                Some(state) => _ = job.saved_copies.insert(file, state),
+                None => stale.push(file),
+            }
+        }
+        if !stale.is_empty() && may_rename_type(context, &scope)? {
+            job.rivals.push(with_stale_copies(job, stale));
+        }
+    }
+    Ok(())
+}
+
+/// Adds the saved copies of the types that any commit of a `job` loses. They stay checked, because each may be live
+/// in another commit.
+pub(super) fn set_aside_in_each_step(context: &LoadContext<'_>, job: &mut Job) -> Result<()> {
+    let directories = job
+        .versions
+        .iter()
+        .filter_map(|version| version.source.directory())
+        .collect_vec();
+    for (&old, &new) in directories.iter().tuple_windows() {
+        let changes_until = |new| ChangeScope::between(&OldNew { old, new }.map(Clone::clone));
+        if old.location() == new.location()
+            && let Some(step) = changes_until(new)?
+            && !flow_in(context, &step)?.gone().is_empty()
+        {
+            // A release can be saved long after the next one has deleted a service.
+            let rest = changes_until(directories[directories.len() - 1])?;
+            for scope in [step].into_iter().chain(rest) {
+                let copies = find(context, &scope, &[])?.into_iter();
+                for (file, _) in copies.filter(|(_, state)| state.is_some()) {
+                    job.saved_copies.entry(file).or_insert(SavedCopy::Checked);
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+fn flow_in(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<TypeFlow> {
+    let is_checked = |file: &Path| is_schema(file) && file.starts_with(&scope.checked);
+    TypeFlow::total(context, &scope.diff, is_checked)
+}
+
+fn may_rename_type(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<bool> {
+    let TypeFlow { gained, lost } = flow_in(context, scope)?;
+    Ok(!gained.is_subset(&lost) && !lost.is_subset(&gained))
+}
+
+/// If `sdk/python/pot.proto` keeps `Pot` alive, renaming it to `Vase` in `proto/` looks like adding a new message.
+fn with_stale_copies(job: &Job, mut stale: Vec<String>) -> Rival {
+    let mut job = Job {
+        rivals: Vec::new(),
+        notes: Notes::default(),
+        ..job.clone()
+    };
+    stale.sort();
+    job.notes.diagnostics.note(format!(
+        "a type looks renamed, although a copy with its old name remains in {}",
+        wording::list(&stale)
+    ));
+    job.saved_copies
+        .extend(stale.into_iter().map(|file| (file, SavedCopy::Checked)));
+    Rival {
+        premise: Premise::StaleCopies,
+        job,
+    }
+}
+
+/// A file with a type of a changed one. It has no state if nothing suggests that it was saved.
+type FoundCopy = (String, Option<SavedCopy>);
+
+/// Returns the copies of the files in the checked path, in the `-I` directories and among the
 /// `move_candidates`. All paths are relative to the repository.
 ///
 /// A change elsewhere must not exclude a checked file: `check services/history` would miss a break in an
 /// import of that service, just because the branch also edits a client's copy.
-pub(super) fn find(
+fn find(
     context: &LoadContext<'_>,
     scope: &ChangeScope,
     move_candidates: &[PathBuf],
-) -> Result<HashMap<String, SavedCopy>> {
+) -> Result<Vec<FoundCopy>> {
     let TreeDiff { roots, files } = &scope.diff;
     let import_paths = context.inputs.proto_paths.iter();
     let imported = import_paths.filter_map(|path| path_below(&roots.new.location(), path));
@@ -77,7 +166,7 @@ pub(super) fn find(
     let releases: HashSet<_> = releases.filter_map(in_repository).collect();
     let workspaces = roots.clone().map(BufWorkspaces::below);
 
-    let mut copies = HashMap::default();
+    let mut copies = Vec::new();
     for (language, changed) in regular.into_group_map_by(|file| Language::of(file.as_ref())) {
         if let Some(language) = language {
             let search = CopySearch {
@@ -108,7 +197,7 @@ struct CopySearch<'a> {
 }
 
 impl CopySearch<'_> {
-    fn run(&self) -> Result<Vec<(String, SavedCopy)>> {
+    fn run(&self) -> Result<Vec<FoundCopy>> {
         let diff = &self.scope.diff;
         let candidates = self.candidates()?;
         if candidates.is_empty() {
@@ -119,6 +208,7 @@ impl CopySearch<'_> {
             return Ok(Vec::new());
         }
 
+        let is_affected = self.affected_imports()?;
         let top = diff.roots.new.for_reading(candidates.len())?;
         let copies = parallel::map(candidates, FILES_PER_TASK, |(file, evidence)| {
             let path = Path::new(&file);
@@ -127,6 +217,7 @@ impl CopySearch<'_> {
             let is_changed = diff.files.contains(path) && diff.differs(path);
 
             let related = names.iter().filter_map(|name| originals.get(name));
+            let mut may_be_stale = false;
             for original in related.flatten() {
                 let is_saved = if is_changed {
                     self.is_saved_anew(original, &file, evidence, &names)?
@@ -134,17 +225,58 @@ impl CopySearch<'_> {
                     original.is_saved_as(&file, evidence)
                 };
                 if is_saved || self.is_export(original, &file)? {
-                    let state = if is_changed {
-                        SavedCopy::Changed
-                    } else {
-                        SavedCopy::Unchanged
+                    let is_isolated = || {
+                        let imports = FileHeader::scan(&text).imports;
+                        self.language == Language::Protobuf
+                            && !imports
+                                .iter()
+                                .any(|import| is_affected(original, path, &import.path))
                     };
-                    return Ok(Some((file, state)));
+                    let is_certain =
+                        is_within(path, self.releases) || original.is_in_named_history(evidence);
+                    let state = if !is_changed && (is_certain || is_isolated()) {
+                        SavedCopy::Excluded
+                    } else {
+                        SavedCopy::Checked
+                    };
+                    return Ok(Some((file, Some(state))));
                 }
+                may_be_stale |= original.is_lost && !is_changed;
             }
-            Ok(None)
+            Ok(may_be_stale.then_some((file, None)))
         });
         copies.into_iter().flatten_ok().collect()
+    }
+
+    /// Returns a test for whether the branch may affect a copy of an original through one of its imports. If
+    /// `archive/` is a live service, excluding it would hide that the branch deletes a message that it uses.
+    fn affected_imports(&self) -> Result<impl Fn(&Original<'_>, &Path, &str) -> bool> {
+        let ChangeScope { diff, checked } = self.scope;
+        let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
+        let changed = diff.files.all().map(|(file, _)| file);
+        let changed = changed
+            .filter(|file| self.language.owns(file))
+            .collect_vec();
+        // A file outside the checked path is only compared through its importers, however indirect.
+        let has_unchecked_change = changed.iter().any(|file| !file.starts_with(checked));
+        let mut changed_imports = HashSet::default();
+        for file in changed {
+            changed_imports.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
+        }
+
+        Ok(move |original: &Original<'_>, copy: &Path, import: &str| {
+            let release = copy
+                .ancestors()
+                .take_while(|outer| !Path::new(original.file).starts_with(outer));
+            let mut saved = release.map(|root| root.join(import));
+            match saved.find(|file| index.contains(&with_slashes(file))) {
+                Some(file) => diff.files.contains(&file) && diff.differs(&file),
+                None => {
+                    changed_imports.contains(import)
+                        || (has_unchecked_change && index.matches(import).next().is_some())
+                }
+            }
+        })
     }
 
     /// Returns the files in histories and release directories, and those that may be exports. A symlink such as
@@ -203,10 +335,7 @@ impl CopySearch<'_> {
         {
             // A team can turn its sources into a new history, or add a type to its next `history/v3.proto`.
             let history = Path::new(file).ancestors().nth(depth + 1);
-            let source = read_for_scan(self.context, &old.join(original.file))?;
-            let known = self
-                .language
-                .scan_movable_names(original.file.as_ref(), &source);
+            let known = movable_names(self.context, &old.join(original.file))?;
             let is_copy = depth > 0 || names.iter().all(|name| known.contains(name));
             return Ok(is_copy && old.join(history.unwrap_or(Path::new(""))).exists()?);
         }
@@ -254,21 +383,15 @@ impl CopySearch<'_> {
             }
             // Two packages can each have a `service.proto`, so the copy must repeat a type that stays.
             for file in sources {
-                let [kept, copied] =
-                    [from, to].map(|directory| self.new_names(&directory.join(file.name)));
+                let names =
+                    |top: &Path| movable_names(self.context, &roots.new.join(top.join(file.name)));
+                let [kept, copied] = [from, to].map(names);
                 if !kept?.is_disjoint(&copied?) {
                     return Ok(true);
                 }
             }
         }
         Ok(false)
-    }
-
-    fn new_names(&self, file: &Path) -> Result<BTreeSet<String>> {
-        let text = read_for_scan(self.context, &self.scope.diff.roots.new.join(file))?;
-        Ok(BTreeSet::from_iter(
-            self.language.scan_movable_names(file, &text),
-        ))
     }
 
     /// Returns the paths under which the changed files are probably imported, or `None` if a file may have
@@ -282,7 +405,8 @@ impl CopySearch<'_> {
         }
         let mut endings = Vec::new();
         for file in &self.changed {
-            if !self.lost_names(file.as_ref())?.is_empty() {
+            let flow = TypeFlow::scan(self.context, &self.scope.diff, file.as_ref())?;
+            if !flow.lost.is_empty() {
                 return Ok(None);
             }
             let text = read_for_scan(self.context, &self.scope.diff.roots.old.join(file))?;
@@ -314,8 +438,8 @@ impl CopySearch<'_> {
                 continue;
             }
 
-            let lost = self.lost_names(path)?;
-            let top_level = self.language.scan_type_names(path, &old);
+            let lost = TypeFlow::scan(self.context, &self.scope.diff, path)?.lost;
+            let top_level = self.language.scan_identity(path, &old);
             for name in top_level.iter().chain(&lost) {
                 let original = Original {
                     file,
@@ -338,16 +462,14 @@ impl CopySearch<'_> {
             && !exclusions.excludes_namespace(&namespace)
     }
 
-    fn lost_names(&self, file: &Path) -> Result<BTreeSet<String>> {
-        Ok(TypeFlow::scan(self.context, &self.scope.diff, file, self.language)?.lost)
-    }
-
     /// Returns the paths of all versions in the histories that contain one of `files`, and the configured baselines.
     fn versions_around(&self, top: &TreePath, files: &[&str]) -> Result<HashSet<PathBuf>> {
         let intent = |_: &Path| Some(Intent::Discovered);
         let histories = Series::around(self.context, top, files.iter().map(Path::new), intent);
         let mut versions = self.releases.clone();
-        for (directory, history) in unless_unfetched(top, histories)? {
+        let (histories, errors): (Vec<_>, Vec<_>) = histories.into_iter().partition_result();
+        unless_unfetched(top, errors.into_iter().try_for_each(Err))?;
+        for (directory, history) in histories {
             versions.extend(history.paths_from(&directory));
         }
         Ok(versions)
@@ -366,8 +488,7 @@ pub fn is_named_like_copy(copy: &Path, source: &Path) -> bool {
 }
 
 /// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
-/// Such a file stands in for nothing, and loading adds a note about it. If the error ends the search for
-/// histories, only the [`RELEASE_DIRECTORIES`] are recognized.
+/// Such a file stands in for nothing, and loading adds a note about it.
 fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
     if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
         return Ok(T::default());
@@ -417,6 +538,11 @@ impl Original<'_> {
 
         // An edit to `cart/cart.proto` must not exclude `api/v2/oven.proto` because both have an `Empty`.
         is_live && is_in_release && (self.is_lost || self.may_be_source_of(file, copy))
+    }
+
+    /// Whether both a history and the name of a directory mark the `copy`, as in `releases/v2/`.
+    fn is_in_named_history(&self, copy: ReleaseEvidence) -> bool {
+        copy.depth_in_version.is_some() && copy.counts != self.evidence.counts
     }
 
     fn may_be_source_of(&self, file: &str, copy: ReleaseEvidence) -> bool {

@@ -35,8 +35,8 @@ use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
 use crate::model::rules::{added, schema_reconstruction_failed};
 use crate::model::{
-    BrokerFacts, Diagnostic, Direction, ErrorKind, InputError, OldNew, Profile, SchemaSize,
-    SourceFile, Version, Violation,
+    BrokerFacts, Diagnostic, Direction, ErrorKind, InputError, OldNew, Profile, SavedCopy,
+    SchemaSize, SourceFile, Version, Violation,
 };
 use crate::parallel::lock;
 use crate::wording;
@@ -298,7 +298,7 @@ impl Engine for AvroEngine {
                 .count();
             let counted = set
                 .checked_files()
-                .filter(|(file, _)| !exclusions.is_saved_copy(file));
+                .filter(|(file, _)| exclusions.saved_copy(file) != Some(SavedCopy::Excluded));
             size.excluded = counted.count().saturating_sub(size.files);
         }
 

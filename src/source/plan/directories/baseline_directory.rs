@@ -15,10 +15,10 @@ use super::layout::{
     is_hidden_or_document, is_within, naming_error,
 };
 use crate::compiler::schema::FileId;
-use crate::history::{Doubt, Evidence, Premise};
+use crate::history::Evidence;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
-use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, is_test_or_third_party};
+use crate::model::{ErrorKind, InputError, Origin, Result, is_test_or_third_party};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
@@ -120,27 +120,13 @@ impl BaselineDirectory<'_> {
             .map(|service| (service.file, &*service.name));
         Ok(
             match continued_by(services, series, &self.numbered_files(set, series)?) {
-                Some(history) if history.is_history() => {
-                    self.rival(plan_entry(history.latest()), Evidence::Strong)
-                }
+                Some(history) if history.is_history() => Some(Rival::of_layout(
+                    Evidence::Strong,
+                    vec![plan_entry(history.latest())],
+                )),
                 _ => None,
             },
         )
-    }
-
-    /// Returns the comparison with another `baseline`, to which the planner adds the proposed version.
-    fn rival(&self, baseline: PlannedVersion, evidence: Evidence) -> Option<Rival> {
-        let versions = OldNew {
-            old: baseline.version.origin.clone(),
-            new: self.proposed.as_ref()?.origin(),
-        };
-        Some(Rival {
-            premise: Premise::Layout(Doubt { versions, evidence }),
-            job: Job {
-                versions: vec![baseline],
-                ..Job::default()
-            },
-        })
     }
 
     /// Finds sources of the proposed schema outside the `series`. This directory may then be an older checkout, whose
@@ -169,23 +155,19 @@ impl BaselineDirectory<'_> {
                 && DeclaredTypes::scan(self.context, &place)?
                     .overlaps(types.as_ref().map_err(Clone::clone)?)
             {
-                if is_file {
-                    return Ok(self.rival(PlannedVersion::at(&place, None), Evidence::Weak));
+                let baseline = if is_file { &place } else { self.directory };
+                let mut rival =
+                    Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(baseline, None)]);
+                if !is_file {
+                    let versions =
+                        self.files_in(series.iter().flat_map(|series| &series.entries))?;
+                    rival.job.omitted.old =
+                        versions.into_iter().map(|file| file.name.into()).collect();
                 }
-                return self.without_versions(series);
+                return Ok(Some(rival));
             }
         }
         Ok(None)
-    }
-
-    /// Returns the comparison with the rest of this directory.
-    fn without_versions(&self, series: &[Series]) -> Result<Option<Rival>> {
-        let versions = self.files_in(series.iter().flat_map(|series| &series.entries))?;
-        let mut rival = self.rival(PlannedVersion::at(self.directory, None), Evidence::Weak);
-        if let Some(Rival { job, .. }) = &mut rival {
-            job.omitted.old = versions.into_iter().map(|file| file.name.into()).collect();
-        }
-        Ok(rival)
     }
 
     fn proposed_types(&self) -> Result<DeclaredTypes> {

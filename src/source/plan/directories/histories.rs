@@ -13,7 +13,7 @@ use super::entries::{
 use super::layout::{DeclaredTypes, Intent, Series, VersionEntry, VersionName, declare_same_name};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
 use super::{shared_types, successors};
-use crate::history::{Doubt, Evidence, FormerState, HistoryKind, Premise};
+use crate::history::{Evidence, FormerState, HistoryKind};
 use crate::lang::{SharedTypes, is_schema};
 use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, FileViolation, OldNew, Result};
@@ -319,22 +319,11 @@ impl<'a> HistoryPlanner<'a> {
                 .push(history_rewritten::edited(&new.path, &tree.editable(path)));
 
             // The edit can also break the next version, if both are in use.
-            let pair = OldNew {
-                old: new.entry(),
-                new: &new.history.entries[new.index + 1],
-            };
-            let doubt = Doubt {
-                versions: pair.map(|entry| entry.place.origin()),
-                evidence: Evidence::Strong,
-            };
-            self.planned.rivals.push(Rival {
-                premise: Premise::Layout(doubt),
-                job: Job {
-                    versions: vec![plan_entry(pair.old), plan_entry(pair.new)],
-                    former_state: Some(FormerState::Predecessor(before.clone())),
-                    ..Job::default()
-                },
-            });
+            let pair = &new.history.entries[new.index..][..2];
+            let mut rival =
+                Rival::of_layout(Evidence::Strong, pair.iter().map(plan_entry).collect());
+            rival.job.former_state = Some(FormerState::Predecessor(before.clone()));
+            self.planned.rivals.push(rival);
         }
         if new.index > 0 {
             self.planned.jobs.push(Job {

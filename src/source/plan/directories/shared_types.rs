@@ -13,7 +13,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::version_changes::HistoryVersion;
-use crate::lang::{Language, SharedTypes};
+use crate::lang::{Language, SharedTypes, is_schema};
 use crate::model::{OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::git::moves::TypeFlow;
@@ -33,8 +33,11 @@ pub(super) fn find(
         return Ok(shared);
     }
     let checked = scope.diff.roots.new.join(&scope.checked);
-    let flow = flow_outside(context, scope, omitted)?;
-    let mut gone = &flow.lost - &flow.gained;
+    let is_omitted = |name: &Path| omitted.old.contains(name) || omitted.new.contains(name);
+    let flow = TypeFlow::total(context, &scope.diff, |file| {
+        is_schema(file) && !file.strip_prefix(&scope.checked).is_ok_and(is_omitted)
+    })?;
+    let mut gone = flow.gone();
     // If a type disappeared elsewhere, any type that is new to a history may be that type, renamed.
     let may_have_renames = !gone.is_empty();
     let outside = LazyCell::new(|| names_outside(context, &checked, added));
@@ -64,26 +67,6 @@ pub(super) fn find(
         }
     }
     Ok(shared)
-}
-
-/// Returns the names that the files other than the `omitted` ones gained and lost.
-fn flow_outside(
-    context: &LoadContext<'_>,
-    scope: &ChangeScope,
-    omitted: &OldNew<BTreeSet<PathBuf>>,
-) -> Result<TypeFlow> {
-    let is_omitted = |file: &Path| omitted.old.contains(file) || omitted.new.contains(file);
-    let mut total = TypeFlow::default();
-    for (file, _) in scope.diff.files.all() {
-        if let Some(language) = Language::of(file)
-            && !file.strip_prefix(&scope.checked).is_ok_and(is_omitted)
-        {
-            let flow = TypeFlow::scan(context, &scope.diff, file, language)?;
-            total.gained.extend(flow.gained);
-            total.lost.extend(flow.lost);
-        }
-    }
-    Ok(total)
 }
 
 /// Returns the names that the `checked` files declare outside the histories of the `added` versions.

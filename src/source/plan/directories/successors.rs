@@ -11,11 +11,11 @@ use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
 use super::layout::{Intent, Series, VersionEntry, is_named_like_version};
-use crate::history::{Doubt, Evidence, Premise};
+use crate::history::Evidence;
 use crate::model::{OldNew, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{ChangeScope, Job, Rival};
+use crate::source::plan::job::{ChangeScope, Rival};
 use crate::vfs::FileChange;
 
 /// The words for the parts of a tutorial, which changes its schema freely from `ch07/` to `ch08/`.
@@ -130,17 +130,8 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
     } else {
         Evidence::Weak
     };
-    let doubt = Doubt {
-        versions: OldNew { old, new }.map(|entry| entry.place.origin()),
-        evidence,
-    };
-    Some(Rival {
-        premise: Premise::Layout(doubt),
-        job: Job {
-            versions: vec![plan_entry(old), plan_entry(new)],
-            ..Job::default()
-        },
-    })
+    let versions = vec![plan_entry(old), plan_entry(new)];
+    Some(Rival::of_layout(evidence, versions))
 }
 
 /// Whether a package has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do for `v2/`.

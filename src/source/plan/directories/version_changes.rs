@@ -273,9 +273,8 @@ fn histories_around<'f>(
         })
     };
 
-    let mut found = Series::around(context, root, inputs, intent_for)?;
-    found.retain(|(_, series)| series.is_history());
-    Ok(found)
+    let found = Series::around(context, root, inputs, intent_for).into_iter();
+    found.filter_ok(|(_, series)| series.is_history()).collect()
 }
 
 /// Drops the changes inside an added or deleted version. If `v3/` is new, a history below `v3/` is just a

@@ -27,27 +27,21 @@ pub fn crossing_files(
 ) -> Result<Vec<PathBuf>> {
     let mut crossing = Vec::new();
     for language in Language::all() {
-        let changed = || {
-            let files = diff.files.all().map(|(file, _)| file);
-            files.filter(|file| {
-                Language::of_schema(file) == language
-                    && (is_schema(file) || json.contains(&diff.roots.new.join(file)))
-            })
+        let is_relevant = |file: &Path| {
+            Language::of_schema(file) == language
+                && (is_schema(file) || json.contains(&diff.roots.new.join(file)))
         };
-        let outside = changed()
-            .filter(|file| !file.starts_with(checked))
+        let changed = diff.files.all().map(|(file, _)| file);
+        let outside = changed
+            .filter(|file| !file.starts_with(checked) && is_relevant(file))
             .collect_vec();
         if outside.is_empty() {
             continue;
         }
 
-        let mut total = TypeFlow::default();
-        for file in changed().filter(|file| file.starts_with(checked)) {
-            let flow = TypeFlow::scan(context, diff, file, language)?;
-            total.gained.extend(flow.gained);
-            total.lost.extend(flow.lost);
-        }
-
+        let total = TypeFlow::total(context, diff, |file| {
+            file.starts_with(checked) && is_relevant(file)
+        })?;
         if total.gained.is_empty() && total.lost.is_empty() {
             continue;
         }
@@ -55,7 +49,7 @@ pub fn crossing_files(
             // A move can leave a symlink at the old path. A scan reads through the symlink, and so would
             // not see that the file lost its types.
             if leads_into(diff, file, checked)
-                || TypeFlow::scan(context, diff, file, language)?.may_be_related_to(&total)
+                || TypeFlow::scan(context, diff, file)?.may_be_related_to(&total)
             {
                 crossing.push(file.to_owned());
             }
@@ -97,32 +91,25 @@ pub fn classify_move(
         return Ok(PathMove::Partial { needs_own_job });
     }
 
-    let (mut moved, mut elsewhere) = (TypeFlow::default(), TypeFlow::default());
-    for (file, _) in diff.files.all() {
-        let Some(language) = Language::of(file) else {
-            continue;
-        };
-        let flow = TypeFlow::scan(context, diff, file, language)?;
-        if file.starts_with(paths.new) {
-            moved.gained.extend(flow.gained);
-        } else if file.starts_with(paths.old) {
-            moved.lost.extend(flow.lost);
-        } else {
-            elsewhere.lost.extend(flow.lost);
-            elsewhere.gained.extend(flow.gained);
-        }
-    }
+    let is_in = |file: &Path, path| is_schema(file) && file.starts_with(path);
+    let gained = TypeFlow::total(context, diff, |file| is_in(file, paths.new))?.gained;
+    let lost = TypeFlow::total(context, diff, |file| {
+        is_in(file, paths.old) && !is_in(file, paths.new)
+    })?
+    .lost;
+    let is_elsewhere =
+        |file: &Path| is_schema(file) && !is_in(file, paths.old) && !is_in(file, paths.new);
+    let deleted = TypeFlow::total(context, diff, is_elsewhere)?.gone();
 
     // A merge: `a/` and `b/` each had a copy of a type, and `c/` replaces both. A split: some files of
     // `a/` moved to `c/`, and others stayed. In both cases, `a/` is not simply the old version of `c/`.
-    let deleted = &elsewhere.lost - &elsewhere.gained;
-    let is_merge = !(&moved.lost & &moved.gained).is_disjoint(&deleted);
-    let is_split = !moved.lost.is_empty() && leaves_protobuf_behind(diff, paths)?;
+    let is_merge = !(&lost & &gained).is_disjoint(&deleted);
+    let is_split = !lost.is_empty() && leaves_protobuf_behind(diff, paths)?;
     if !is_merge && !is_split {
         return Ok(PathMove::Whole);
     }
     Ok(PathMove::Partial {
-        needs_own_job: !moved.lost.is_subset(&moved.gained),
+        needs_own_job: !lost.is_subset(&gained),
     })
 }
 
@@ -189,28 +176,46 @@ impl TypeFlow {
         feeds(self, other) || feeds(other, self) || !self.lost.is_disjoint(&other.lost)
     }
 
-    pub fn scan(
+    /// Returns the names that were lost, and did not move to another of the files.
+    pub fn gone(&self) -> BTreeSet<String> {
+        &self.lost - &self.gained
+    }
+
+    /// Adds up the changed schemas that match `is_counted`.
+    pub fn total(
         context: &LoadContext<'_>,
         diff: &TreeDiff,
-        file: &Path,
-        language: Language,
+        is_counted: impl Fn(&Path) -> bool,
     ) -> Result<Self> {
-        let names = |root: &TreePath| {
-            read_for_scan(context, &root.join(file))
-                .map(|text| BTreeSet::from_iter(language.scan_movable_names(file, &text)))
-        };
-        let old = names(&diff.roots.old)?;
+        let mut total = Self::default();
+        for (file, _) in diff.files.all().filter(|(file, _)| is_counted(file)) {
+            let flow = Self::scan(context, diff, file)?;
+            total.gained.extend(flow.gained);
+            total.lost.extend(flow.lost);
+        }
+        Ok(total)
+    }
+
+    pub fn scan(context: &LoadContext<'_>, diff: &TreeDiff, file: &Path) -> Result<Self> {
+        let old = movable_names(context, &diff.roots.old.join(file))?;
         // If only the case of its path changed, a deleted file can still be read on macOS and Windows.
         let new = if diff.files.is_deleted(file) {
             BTreeSet::new()
         } else {
-            names(&diff.roots.new)?
+            movable_names(context, &diff.roots.new.join(file))?
         };
         Ok(Self {
             gained: &new - &old,
             lost: &old - &new,
         })
     }
+}
+
+/// Returns the [names](Language::scan_movable_names) in a schema. Fails as [`read_for_scan`] does.
+pub fn movable_names(context: &LoadContext<'_>, file: &TreePath) -> Result<BTreeSet<String>> {
+    let text = read_for_scan(context, file)?;
+    let names = Language::of_schema(&file.path).scan_movable_names(&file.path, &text);
+    Ok(BTreeSet::from_iter(names))
 }
 
 /// Reads a file, and only fails if git does. After another error, the text is empty: the file is missing, or

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::moves::TypeFlow;
 use crate::lang::avro::JsonSchemas;
-use crate::lang::{Language, is_schema};
+use crate::lang::is_schema;
 use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
@@ -57,7 +57,7 @@ pub fn former_home(
         if !is_schema(file) && !json.contains(&diff.roots.new.join(file)) {
             continue;
         }
-        let flow = TypeFlow::scan(context, diff, file, Language::of_schema(file))?;
+        let flow = TypeFlow::scan(context, diff, file)?;
         lost.extend(among_roots(flow.lost, roots).map(|name| (name, file)));
         if file.starts_with(checked) {
             gained.extend(among_roots(flow.gained, roots));

@@ -444,10 +444,10 @@ impl FileSet {
         let from_top =
             |name: &str| without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
         let saved_copy = |name: &str| exclusions.saved_copy(&from_top(name));
-        let is_unchanged_copy = |name: &str| saved_copy(name) == Some(SavedCopy::Unchanged);
+        let is_excluded_copy = |name: &str| saved_copy(name) == Some(SavedCopy::Excluded);
         let has_excluded_path = |name: &str| exclusions.excludes_entry(name, || from_top(name));
         self.broken
-            .retain(|file| !has_excluded_path(&file.name) && !is_unchanged_copy(&file.name));
+            .retain(|file| !has_excluded_path(&file.name) && !is_excluded_copy(&file.name));
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
@@ -460,7 +460,7 @@ impl FileSet {
             if matches_pattern || saved_copy(&file.name).is_some() {
                 self.retired.insert(id);
             }
-            if !matches_pattern && !is_foreign && !is_unchanged_copy(&file.name) {
+            if !matches_pattern && !is_foreign && !is_excluded_copy(&file.name) {
                 continue;
             }
             self.excluded.insert(id);

@@ -158,10 +158,7 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
     let scanned = match Language::of(path) {
         Some(language) => match tree.read(path, context.inputs.max_size) {
             Ok(text) if is_upload(&text) => load_names(context, tree, path),
-            Ok(text) => Ok(TypeName::all(
-                language,
-                language.scan_type_names(path, &text),
-            )),
+            Ok(text) => Ok(TypeName::all(language, language.scan_identity(path, &text))),
             Err(error) => Err(vec![error]),
         },
         None => load_names(context, tree, path),

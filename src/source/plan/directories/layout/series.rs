@@ -118,7 +118,8 @@ impl Series {
             .map(Path::new)
             .filter(|file| !is_within(file, &versions));
         let in_subdirectories = |parent: &Path| parent.file_name().map(|_| Intent::Discovered);
-        for (parent, series) in Self::around(context, directory, others, in_subdirectories)? {
+        for history in Self::around(context, directory, others, in_subdirectories) {
+            let (parent, series) = history?;
             if !is_within(&parent, &versions) {
                 versions.extend(series.paths_from(&parent));
                 found.push(series);
@@ -130,13 +131,14 @@ impl Series {
     /// Lists the histories that may contain one of `files`, each with the path of its directory. Includes
     /// those without a clear order.
     ///
-    /// Paths are relative to `root`. Directories without an `intent` are not searched.
+    /// Paths are relative to `root`. Directories without an `intent` are not searched, and each one that
+    /// cannot be searched yields an error.
     pub fn around<'f>(
         context: &LoadContext<'_>,
         root: &TreePath,
         files: impl Iterator<Item = &'f Path>,
         intent: impl Fn(&Path) -> Option<Intent> + Sync,
-    ) -> Result<Vec<(PathBuf, Self)>> {
+    ) -> Vec<Result<(PathBuf, Self)>> {
         let numbered = numbered_ancestors(files);
         let parents: BTreeSet<_> = numbered.iter().filter_map(|path| path.parent()).collect();
         let results = parallel::map(Vec::from_iter(&parents), MANY_ENTRIES, |parent| {
@@ -157,16 +159,14 @@ impl Series {
             if claimed.contains(parent) {
                 continue;
             }
-            for series in found?.into_iter().filter(Self::is_related) {
-                claimed.extend(
-                    series
-                        .paths_from(parent)
-                        .map(|path| path.with_file_name("")),
-                );
-                histories.push((parent.to_owned(), series));
+            histories.extend(found.as_ref().err().cloned().map(Err));
+            for series in found.into_iter().flatten().filter(Self::is_related) {
+                let versions = series.paths_from(parent);
+                claimed.extend(versions.map(|path| path.with_file_name("")));
+                histories.push(Ok((parent.to_owned(), series)));
             }
         }
-        Ok(histories)
+        histories
     }
 
     /// Returns the paths of the entries, given the path of their directory.
