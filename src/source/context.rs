@@ -6,7 +6,9 @@ use std::sync::Arc;
 use super::arguments::{Inputs, Source};
 use crate::lang::protobuf::{FileSet, descriptor_set};
 use crate::lang::{FileOptions, ImportHints, Loader};
-use crate::model::{ErrorKind, Exclusions, InputError, Origin, Result};
+use crate::model::{
+    ErrorKind, Exclusions, InputError, Origin, Result, is_test_or_third_party, with_slashes,
+};
 use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
 
 #[derive(Clone)]
@@ -71,6 +73,13 @@ impl<'a> LoadContext<'a> {
 
     pub fn exclusions(&self) -> &Arc<Exclusions> {
         &self.loader.options.exclusions
+    }
+
+    /// Whether `file` is excluded, or in a test or vendor directory below the `checked` path. Both are relative to
+    /// the repository.
+    pub fn is_exempt(&self, file: &Path, checked: &Path) -> bool {
+        let inside = with_slashes(file.strip_prefix(checked).unwrap_or(file));
+        is_test_or_third_party(&inside, "") || self.exclusions().excludes_file(file, checked)
     }
 
     pub fn workspace(&self) -> &Workspace {

@@ -163,6 +163,15 @@ impl Source {
         matches!(self, Self::Tree(_) | Self::Git { is_tree: true, .. })
     }
 
+    /// Returns `git:NAME`.
+    pub(crate) fn of_commit(name: String) -> Self {
+        Self::Git {
+            revision: Revision::Commit(name),
+            path: None,
+            is_tree: false,
+        }
+    }
+
     /// Returns the same path at `revision`. Sources that are not on disk are returned unchanged.
     #[must_use]
     pub(crate) fn at_revision(&self, revision: &Revision) -> Self {

@@ -9,20 +9,20 @@ use super::directories::entries::{
     covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionName, in_version_order, is_hidden_or_document,
+    DeclaredTypes, Intent, Series, VersionName, entries_of, in_version_order, is_hidden_or_document,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
 use super::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use super::{named_versions, saved_copies};
-use crate::history::{HistoryGap, HistoryKind, Provenance};
+use crate::history::{HistoryGap, HistoryKind};
 use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
-use crate::vfs::{NamedCommits, Revision, TrackedPath, TreeDiff, TreePath};
+use crate::vfs::{NamedCommits, TrackedPath, TreeDiff, TreePath};
 use crate::wording;
 
 /// Plans one job per history in a directory, one for the commits of a single file, or otherwise one in
@@ -33,23 +33,19 @@ pub(super) fn audit_jobs(
     options: LoadOptions<'_>,
     diagnostics: &mut Diagnostics,
 ) -> Result<Vec<Job>> {
-    let roots = options.roots;
     let sources = &context.inputs.against;
 
-    if let Some(directory) = globbed_directory(context, sources)? {
-        let jobs = of_directory(context, &directory, roots, diagnostics)?;
-        if !jobs.is_empty() {
-            return Ok(jobs);
-        }
-    }
-    if let [only] = &sources[..] {
-        let jobs = match context.locate_version_directory(only)? {
-            Some(directory) => of_directory(context, &directory, roots, diagnostics)?,
-            None => Vec::from_iter(of_tracked_file(context, only)?),
-        };
-        if !jobs.is_empty() {
-            return Ok(jobs);
-        }
+    let directory = match &sources[..] {
+        [only] => context.locate_version_directory(only)?,
+        _ => globbed_directory(context, sources)?,
+    };
+    let jobs = match (directory, &sources[..]) {
+        (Some(directory), _) => of_directory(context, &directory, options.roots, diagnostics)?,
+        (None, [only]) => Vec::from_iter(of_tracked_file(context, only)?),
+        (None, _) => Vec::new(),
+    };
+    if !jobs.is_empty() {
+        return Ok(jobs);
     }
 
     let series = in_version_order(sources);
@@ -72,17 +68,14 @@ pub(super) fn audit_jobs(
 /// document such as `README.md`, or several histories that are not [one sequence](is_one_sequence). The
 /// arguments are then not the versions of one schema, so the directory is audited instead.
 fn globbed_directory(context: &LoadContext<'_>, sources: &[Source]) -> Result<Option<TreePath>> {
-    let Ok(Some(parent)) = sources
-        .iter()
-        .map(|source| source.path()?.parent())
-        .all_equal_value()
-    else {
+    let mut parents = sources.iter().map(|source| source.path()?.parent());
+    let Ok(Some(parent)) = parents.all_equal_value() else {
         return Ok(None);
     };
     let directory = context.workspace().disk().at(".").join(parent);
     let mut children = directory.tree.list(&directory.path).unwrap_or_default();
     children.retain(|child| !child.name.starts_with('.'));
-    if sources.len() < 2 || children.len() != sources.len() {
+    if children.len() != sources.len() {
         return Ok(None);
     }
 
@@ -108,39 +101,29 @@ fn of_directory(
 
     let split = notes_on_split(&series)?;
     let histories = covered_histories(within, directory, series, roots)?;
-    let plan = |history: &Series| Job {
-        provenance: Provenance {
-            kind: HistoryKind::Explicit,
-            title: (histories.len() > 1 || history.directory != *directory)
-                .then(|| history.title()),
-            ..Provenance::default()
-        },
-        versions: history.entries.iter().map(plan_entry).collect(),
-        ordered_by: Some(history.directory.origin()),
-        ..Job::default()
-    };
     if !histories.is_empty() {
         let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
         notes.extend(split.into_iter().map(Diagnostic::suggestion));
         notes.extend(note_on_other_files(directory, &histories)?);
         diagnostics.extend(notes);
     }
-    let mut jobs = histories.iter().map(plan).collect_vec();
-    for job in &mut jobs {
+    let plan = |history: &Series| {
+        let mut job = Job::of(history.entries.iter().map(plan_entry).collect());
         named_versions::include(context, &mut job.versions);
-    }
-    Ok(jobs)
+        job.ordered_by = Some(history.directory.origin());
+        job.provenance.kind = HistoryKind::Explicit;
+        if histories.len() > 1 || history.directory != *directory {
+            job.provenance.title = Some(history.title());
+        }
+        job
+    };
+    Ok(histories.iter().map(plan).collect())
 }
 
 /// Whether the names of all entries form one sequence: they have the same prefix, and no version occurs
 /// twice. `v1/` to `v4/` do, even if a change of package splits them into two series.
 fn is_one_sequence(series: &[Series]) -> bool {
-    let names = || {
-        series
-            .iter()
-            .flat_map(|series| &series.entries)
-            .map(|entry| &entry.name)
-    };
+    let names = || entries_of(series).map(|entry| &entry.name);
     let orders: BTreeSet<_> = names().map(VersionName::order).collect();
     names().map(|name| &name.prefix).all_equal() && orders.len() == names().count()
 }
@@ -171,8 +154,7 @@ fn audit_command(series: &[Series]) -> Result<String> {
     let directory = &series[0].directory;
     let children = directory.tree.list(&directory.path)?;
     let visible = children.iter().filter(|child| !child.name.starts_with('.'));
-    let entry_count: usize = series.iter().map(|series| series.entries.len()).sum();
-    if visible.count() == entry_count && !directory.origin().is_in_git() {
+    if visible.count() == entries_of(series).count() && !directory.origin().is_in_git() {
         let command = CommandLine::protoward(["audit", &directory.origin().operand()]);
         return Ok(format!("{command}/*"));
     }
@@ -247,23 +229,18 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     let Some(tracked) = disk.track(path)? else {
         return Ok(None);
     };
-    let NamedCommits {
-        snapshots,
-        incomplete,
-        ..
-    } = NamedCommits::changing(&tracked.repository, &paths_that_change(&tracked)?)?;
-    let Some(latest) = snapshots.last() else {
+    let commits = NamedCommits::changing(&tracked.repository, &paths_that_change(&tracked)?)?;
+    let Some(latest) = commits.snapshots.last() else {
         return Ok(None);
     };
 
     let mut job = Job::default();
-    job.provenance.gap = incomplete.as_ref().and_then(HistoryGap::of_shallow_clone);
-    job.notes.diagnostics.extend(incomplete);
-    let source = Source::Git {
-        revision: Revision::Commit("HEAD".to_owned()),
-        path: None,
-        is_tree: false,
-    };
+    job.provenance.gap = commits
+        .incomplete
+        .as_ref()
+        .and_then(HistoryGap::of_shallow_clone);
+    job.notes.diagnostics.extend(commits.incomplete);
+    let source = Source::of_commit("HEAD".to_owned());
     CommitPlanner {
         roots: &[],
         context,
@@ -272,7 +249,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
         is_checked_path: true,
         job: &mut job,
     }
-    .add(&snapshots)?;
+    .add(&commits.snapshots)?;
     if tracked.diff_since(latest)?.differs(&tracked.path) {
         job.versions.push(PlannedVersion::at(&disk.at(path), None));
     }
@@ -317,37 +294,29 @@ fn of_added_versions(
             diff: TreeDiff::of_names(OldNew { old, new })?,
             checked: PathBuf::new(),
         };
-        for change in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
-            let VersionChange::Added(added) = change else {
+        for added in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
+            let earlier = &added.history.entries[..added.index];
+            let (Some(previous), VersionChange::Added) = (earlier.last(), &added.change) else {
                 continue;
             };
-            if added.index == 0 || !added.history.matches_roots(options.roots) {
+            if !added.history.matches_roots(options.roots) {
                 continue;
             }
-            let previous = &added.history.entries[added.index - 1];
-            let first = if options.is_transitive() {
-                0
-            } else {
-                added.index - 1
-            };
-            let known = previous
-                .place
-                .location()
+
+            let location = previous.place.location();
+            let known = location
                 .strip_prefix(&top)
                 .ok()
                 .and_then(|path| job_by_latest.remove(path));
             let index = known.unwrap_or_else(|| {
-                jobs.push(Job {
-                    provenance: Provenance {
-                        title: Some(added.history.title()),
-                        ..Provenance::default()
-                    },
-                    versions: added.history.entries[first..added.index]
-                        .iter()
-                        .map(plan_entry)
-                        .collect(),
-                    ..Job::default()
-                });
+                let count = if options.is_transitive() {
+                    earlier.len()
+                } else {
+                    1
+                };
+                let mut job = Job::of(earlier.iter().tail(count).map(plan_entry).collect());
+                job.provenance.title = Some(added.history.title());
+                jobs.push(job);
                 jobs.len() - 1
             });
             jobs[index].versions.push(plan_entry(added.entry()));

@@ -104,20 +104,14 @@ fn after_deletion(
 ) -> Option<SetChange> {
     let top = &diff.roots.new;
     let has_them = |place: &TreePath| {
+        let is_in = |set: &FileSet, file: &File| set.pool().file_named(&file.name).is_some();
         may_be_set(&place.path)
-            && read(context, place).is_some_and(|other| {
-                files
-                    .iter()
-                    .any(|file| other.pool().file_named(&file.name).is_some())
-            })
+            && read(context, place).is_some_and(|set| files.iter().any(|file| is_in(&set, file)))
     };
 
     let directory = path.with_file_name("");
-    for child in top
-        .tree
-        .list(&top.join(&directory).path)
-        .unwrap_or_default()
-    {
+    let siblings = top.tree.list(&top.join(&directory).path);
+    for child in siblings.unwrap_or_default() {
         if !diff.files.contains(&directory.join(&child.name)) && has_them(&top.tree.at(child.path))
         {
             return None;

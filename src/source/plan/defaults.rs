@@ -150,27 +150,20 @@ pub(super) fn default_bases(context: &LoadContext<'_>, source: &Source) -> Resul
         None => CheckedRevision::WorkTree,
     };
     let help = match source {
-        Source::Stdin => Some("pass `--against OLD`".to_owned()),
-        Source::Registry(_) => Some(format!(
+        Source::Stdin => "pass `--against OLD`".to_owned(),
+        Source::Registry(_) => format!(
             "to check a schema, pass `{}`",
             CommandLine::arguments(["SCHEMA", "--against"]).with([source])
-        )),
-        _ => None,
-    };
-    if let Some(help) = help {
-        return Err(usage(source, "nothing to compare with").help(help));
-    }
-    match context.track(source) {
-        Ok(tracked) => tracked.bases(checked),
-        Err(_)
-            if source
-                .path()
-                .is_some_and(|path| is_in_bare_repository(context, path)) =>
-        {
-            Err(bare_repository_error(source))
+        ),
+        _ => {
+            let is_bare = |path| is_in_bare_repository(context, path);
+            return match context.track(source) {
+                Err(_) if source.path().is_some_and(is_bare) => Err(bare_repository_error(source)),
+                tracked => tracked?.bases(checked),
+            };
         }
-        Err(error) => Err(error),
-    }
+    };
+    Err(usage(source, "nothing to compare with").help(help))
 }
 
 fn is_in_bare_repository(context: &LoadContext<'_>, path: &Path) -> bool {

@@ -18,8 +18,8 @@ use crate::source::arguments::{LoadOptions, NameResolver, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, GitPath, NamedCommits, Revision, Snapshot,
-    TrackedPath, TreePath, name_or_head,
+    BaseCommit, CheckedPath, CheckedRevision, GitPath, Revision, Snapshot, TrackedPath, TreePath,
+    name_or_head,
 };
 
 /// Adds the existing versions to a job.
@@ -67,12 +67,7 @@ impl<'a> BaselinePlanner<'a> {
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
         self.job.provenance.compared_with = Some(base.description.clone());
         // This source only appears in suggested commands. The commit itself is `base.snapshot`.
-        let revision = Revision::Commit(base.description.commit.clone().unwrap_or_default());
-        let source = Source::Git {
-            revision,
-            path: None,
-            is_tree: false,
-        };
+        let source = Source::of_commit(base.description.commit.clone().unwrap_or_default());
         self.add_commits(&source, &self.find_in_git(None)?, base.snapshot.as_slice())
     }
 
@@ -145,24 +140,19 @@ impl<'a> BaselinePlanner<'a> {
         } else {
             self.context
         };
-        let NamedCommits {
-            snapshots,
-            note,
-            incomplete,
-        } = self.at(&tracked).commits(
-            revision,
-            CheckedPath {
-                imports: &imports,
-                first_parent_only: self.proposed.is_none(),
-                ..context.checked(&tracked.path)
-            },
-        )?;
+        let checked = CheckedPath {
+            imports: &imports,
+            first_parent_only: self.proposed.is_none(),
+            ..context.checked(&tracked.path)
+        };
+        let commits = self.at(&tracked).commits(revision, checked)?;
+        let snapshots = commits.snapshots;
         let diagnostics = &mut self.job.notes.diagnostics;
-        diagnostics.extend(note.map(Diagnostic::note));
-        if let Some(missing) = &incomplete {
-            self.job.provenance.gap = HistoryGap::of_shallow_clone(missing);
+        diagnostics.extend(commits.note.map(Diagnostic::note));
+        if let Some(missing) = commits.incomplete {
+            self.job.provenance.gap = HistoryGap::of_shallow_clone(&missing);
+            diagnostics.push(missing);
         }
-        diagnostics.extend(incomplete);
 
         if let [only] = &snapshots[..]
             && source.may_list_versions()
@@ -171,7 +161,7 @@ impl<'a> BaselinePlanner<'a> {
             return Ok(());
         }
         if let Some(latest) = snapshots.last() {
-            self.explain_baseline(source, revision, path, &tracked, latest)?;
+            self.explain_baseline(source, &tracked, latest)?;
         }
         self.add_commits(source, &tracked, &snapshots)?;
         if let (Some(_), Some(path), Some(latest)) = (self.proposed, path, snapshots.last())
@@ -223,27 +213,24 @@ impl<'a> BaselinePlanner<'a> {
     /// Resolves the `PATH` in `git:REF:PATH`. Defaults to the proposed schema's path, then to the
     /// repository root.
     fn find_in_git(&self, path: Option<&GitPath>) -> Result<TrackedPath> {
+        let top = GitPath::FromTop(PathBuf::new());
         match (path, self.proposed) {
-            (Some(path), _) => self.context.workspace().track(path),
             (None, Some(proposed)) => self.context.track(proposed),
-            (None, None) => self
-                .context
-                .workspace()
-                .track(&GitPath::FromTop(PathBuf::new())),
+            _ => self.context.workspace().track(path.unwrap_or(&top)),
         }
     }
 
-    /// Tells the user where `revision` may not be the baseline that they expect: if it is the checked commit
-    /// itself, a branch that has moved ahead or, without a `path`, a merge base.
+    /// Tells the user where `source` may not be the baseline that they expect: if it is the checked commit
+    /// itself, a branch that has moved ahead or, without a path, a merge base.
     fn explain_baseline(
         &mut self,
         source: &Source,
-        revision: &Revision,
-        path: Option<&GitPath>,
         tracked: &TrackedPath,
         latest: &Snapshot,
     ) -> Result<()> {
-        let (Some(proposed), Some(id)) = (self.proposed, &latest.commit) else {
+        let (Source::Git { revision, path, .. }, Some(id), Some(_)) =
+            (source, &latest.commit, self.proposed)
+        else {
             return Ok(());
         };
         if matches!(revision, Revision::Tags { .. }) && self.at(tracked).is_proposed_in(latest)? {
@@ -255,7 +242,7 @@ impl<'a> BaselinePlanner<'a> {
         }
         if path.is_some() {
             // Here, only the hint needs the checkout and its history, so a failure must not stop the check.
-            _ = self.hint_if_behind(proposed, source, path, latest);
+            _ = self.hint_if_behind(source, path.as_ref(), latest);
             return Ok(());
         }
 
@@ -265,19 +252,20 @@ impl<'a> BaselinePlanner<'a> {
             let commit = latest.repository.abbreviate(id)?;
             self.job.provenance.compared_with = Some(GitBaseline::fork_point(commit, &latest.name));
         }
-        self.hint_if_behind(proposed, source, path, latest)
+        self.hint_if_behind(source, path.as_ref(), latest)
     }
 
     /// Suggests the merge base if `baseline` is a branch with commits that the checked one lacks, because their
     /// additions look like removals.
     fn hint_if_behind(
         &mut self,
-        proposed: &Source,
         baseline: &Source,
         path: Option<&GitPath>,
         tip: &Snapshot,
     ) -> Result<()> {
-        let (Some(branch), Some(id)) = (baseline.commit(), &tip.commit) else {
+        let (Some(proposed), Some(branch), Some(id)) =
+            (self.proposed, baseline.commit(), &tip.commit)
+        else {
             return Ok(());
         };
         // A set that is piped or written outside git was presumably built from the working directory.

@@ -9,7 +9,7 @@ use std::path::Path;
 use crate::history::Notes;
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
-use crate::model::{Cause, OldNew, Result, is_test_or_third_party, operand, with_slashes};
+use crate::model::{Cause, OldNew, Result, operand, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
@@ -43,17 +43,11 @@ pub(super) fn report(
         let message =
             format!("`{new}` has changed schemas, but hidden directories are not compared");
         let command = context.inputs.suggest(&["check", &new, "--against", &old]);
-        let exclude = CommandLine::option(
-            "--exclude",
-            operand(&format!("{}/", globset::escape(&name))),
-        );
+        let pattern = operand(&format!("{}/", globset::escape(&name)));
+        let exclude = CommandLine::option("--exclude", pattern);
         let help = format!("check it with `{command}`, and leave it out here with `{exclude}`");
-        notes.violations.push(not_compared::change(
-            Cause::HiddenDirectory,
-            name,
-            message,
-            help,
-        ));
+        let violation = not_compared::change(Cause::HiddenDirectory, name, message, help);
+        notes.violations.push(violation);
     }
     if !skipped.is_empty() {
         let names = wording::list(&skipped);
@@ -71,11 +65,7 @@ fn has_change(
     name: &Path,
 ) -> Result<bool> {
     let roots = directories.as_ref().map(|top| top.join(name));
-    let is_checked = |file: &Path| {
-        let file = name.join(file);
-        !is_test_or_third_party(&with_slashes(&file), "")
-            && !context.exclusions().excludes_file(&file, Path::new(""))
-    };
+    let is_checked = |file: &Path| !context.is_exempt(&name.join(file), Path::new(""));
     if !roots.old.exists()? || !roots.new.exists()? {
         return Ok(false);
     }

@@ -11,7 +11,10 @@ use crate::history::{Evidence, FormerState, Notes, Premise, Provenance, no_sourc
 use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
 use crate::lang::protobuf::{FileSet, is_image};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
-use crate::model::{ErrorKind, Exclusions, InputError, OldNew, Origin, Result, SavedCopy, Version};
+use crate::model::{
+    Diagnostic, ErrorKind, Exclusions, FileViolation, InputError, OldNew, Origin, Result,
+    SavedCopy, Version,
+};
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
@@ -78,6 +81,49 @@ impl Rival {
             premise: Premise::Layout(evidence),
             job: Job::of(versions),
         }
+    }
+}
+
+/// The comparisons for the parts of a checked path that the job for the whole path cannot read as sources: the
+/// versions in history directories, uploads and descriptor sets.
+#[derive(Default)]
+pub struct Parts {
+    pub jobs: Vec<Job>,
+    /// The paths to compare with their own past.
+    pub paths: Vec<PathBuf>,
+    pub rivals: Vec<Rival>,
+    pub violations: Vec<FileViolation>,
+    pub notes: Vec<Diagnostic>,
+    /// The locations of the changed files that nothing can compare.
+    pub skipped: Vec<(PathBuf, SkipReason)>,
+    /// The sources that the whole job must leave out, relative to the checked path.
+    pub omitted: OldNew<BTreeSet<PathBuf>>,
+    /// The other files that these parts account for, which the whole job does not read anyway.
+    pub covered: BTreeSet<PathBuf>,
+    pub shared_types: SharedTypes,
+    /// Whether the checked path cannot be loaded as one schema.
+    pub replaces_whole: bool,
+}
+
+impl Parts {
+    /// Whether these parts account for every change, so that the job for the `whole` path is not needed.
+    pub fn cover_all_changes(&self, whole: &Job) -> bool {
+        // Only a diff from git shows whether imported files changed.
+        let Some(scope) = whole.proposed().and_then(|new| new.changes.as_ref()) else {
+            return false;
+        };
+        // Without other jobs, `whole` is the only result of the check. And with several baseline commits, the diff
+        // starts at the latest one, so it misses earlier changes.
+        if (self.jobs.is_empty() && self.paths.is_empty()) || whole.versions.len() > 2 {
+            return false;
+        }
+
+        // If the path has no baseline, and these parts cover all of its files, `whole` has nothing to
+        // compare, even if an imported file changed.
+        let covered = &self.omitted.new | &self.covered;
+        let mut files = scope.files_in(&scope.checked);
+        let is_all_new = whole.versions.len() == 1 && files.all(|file| covered.contains(&file));
+        is_all_new || !scope.has_changes_besides(&covered)
     }
 }
 
@@ -292,6 +338,14 @@ impl PlannedVersion {
             exclusions: None,
             inner_files: BTreeSet::new(),
         }
+    }
+
+    pub fn with_role(self, role: VersionRole) -> Self {
+        Self { role, ..self }
+    }
+
+    pub fn emptied(place: TreePath) -> Self {
+        Self::new(place.origin(), VersionSource::Emptied(place))
     }
 
     pub fn unavailable(origin: Origin, error: InputError) -> Self {

@@ -22,18 +22,17 @@ use itertools::Itertools;
 
 use super::audits::audit_jobs;
 use super::defaults::Operands;
-use super::directories::histories::{HistoryJobs, HistoryPlanner};
+use super::directories::histories::HistoryPlanner;
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{
-    Against, ChangeScope, Job, PlannedVersion, Rival, SkipReason, VersionRole, VersionSource,
+    Against, ChangeScope, Job, Parts, PlannedVersion, Rival, SkipReason, VersionRole, VersionSource,
 };
 use super::{
-    hidden_directories, inner_versions, named_versions, saved_copies, unedited_baseline,
-    version_roots,
+    hidden_directories, inner_versions, named_versions, saved_copies, separate_files,
+    unedited_baseline, uploads, version_roots,
 };
-use super::{separate_files, uploads};
 use crate::history::{HistoryKind, Premise};
 use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
@@ -208,7 +207,7 @@ impl Planner<'_> {
     /// or in one that is the configured baseline. Returns `None` for any other source, and if a baseline applies.
     ///
     /// The directory is not compared with git, so its other files stay excluded.
-    fn plan_saved_histories(&self, source: &Source) -> Result<Option<HistoryJobs>> {
+    fn plan_saved_histories(&self, source: &Source) -> Result<Option<Parts>> {
         let inputs = self.context.inputs;
         let is_argument = !inputs.proposed.is_empty() && !inputs.invocation.is_proposed_by_settings;
         let is_saved = inputs.invocation.replaces_baseline
@@ -283,7 +282,7 @@ impl Planner<'_> {
     }
 
     /// Adds the `histories` in `source`, and skips its other files, which have no earlier version.
-    fn add_only_histories(&mut self, source: &Source, histories: HistoryJobs) {
+    fn add_only_histories(&mut self, source: &Source, histories: Parts) {
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
         self.skip(source, SkipReason::NoEarlierVersion);
@@ -341,50 +340,40 @@ impl Planner<'_> {
             }
         }
 
-        let histories = self.changed_histories(source, changes.as_ref())?;
-        let files =
-            separate_files::find(self.context, self.options.extent, &whole, &histories.jobs);
-        let is_covered = histories.cover_all_changes(&whole) || files.are_all_changes;
-        let needs_whole = histories.separate.is_none() && !is_covered;
-        self.plan.jobs.extend(histories.jobs);
-        self.plan.diagnostics.extend(histories.notes);
+        let mut parts = self.changed_histories(source, changes.as_ref())?;
+        separate_files::add(self.context, self.options.extent, &whole, &mut parts);
+        let needs_whole = !parts.replaces_whole && !parts.cover_all_changes(&whole);
+        self.plan.jobs.extend(parts.jobs);
+        self.plan.diagnostics.extend(parts.notes);
+        self.plan.skipped.extend(parts.skipped);
 
         // If only some files moved here, their former path needs a job of its own.
-        let mut parts = Vec::from_iter(whole.former_paths.clone());
-        parts.extend(files.paths);
-        self.plan.jobs.extend(files.jobs);
-        self.plan.violations.extend(files.violations);
+        let paths = whole.former_paths.clone().into_iter().chain(parts.paths);
         if needs_whole {
-            whole.omitted = histories.omitted;
-            whole.shared_types = histories.shared_types;
-            whole.notes.violations.extend(histories.violations);
+            whole.omitted = parts.omitted;
+            whole.shared_types = parts.shared_types;
+            whole.notes.violations.extend(parts.violations);
             self.push(source, whole, followed)?;
         } else {
-            self.plan.violations.extend(histories.violations);
-        }
-        if let Some(separate) = histories.separate {
-            parts.extend(separate.compared);
-            self.plan.skipped.extend(separate.skipped);
+            self.plan.violations.extend(parts.violations);
         }
 
-        for path in parts.into_iter().unique() {
-            self.add_part(&source.with_path(path), against)?;
+        for part in paths.unique().map(|path| source.with_path(path)) {
+            let followed = self.follow(&part, against)?;
+            let job = self.job(&part, against, followed.as_ref())?;
+            self.push(&part, job, followed.as_ref())?;
         }
         if let Some(job) = self.plan.jobs.last_mut() {
-            job.rivals.extend(histories.rivals);
+            job.rivals.extend(parts.rivals);
         }
         Ok(())
     }
 
     /// A new version in a history directory is compared with its predecessor, not with git. The prefix `tree:` turns
     /// off the detection of history directories.
-    fn changed_histories(
-        &self,
-        source: &Source,
-        changes: Option<&ChangeScope>,
-    ) -> Result<HistoryJobs> {
+    fn changed_histories(&self, source: &Source, changes: Option<&ChangeScope>) -> Result<Parts> {
         let (Some(scope), false) = (changes, source.is_tree()) else {
-            return Ok(HistoryJobs::default());
+            return Ok(Parts::default());
         };
         // `diff main history` reads an excluded history, so it must also recognize its versions.
         let context = if self.options.names_both_versions {
@@ -394,13 +383,6 @@ impl Planner<'_> {
             self.context
         };
         HistoryPlanner::new(context, self.options, source)?.plan_changes(scope)
-    }
-
-    /// Adds a single job for a path that belongs to a proposed source.
-    fn add_part(&mut self, part: &Source, against: &Against<'_>) -> Result<()> {
-        let followed = self.follow(part, against)?;
-        let job = self.job(part, against, followed.as_ref())?;
-        self.push(part, job, followed.as_ref())
     }
 
     /// Finds `source` in git. Returns `None` unless `source` is compared with its own git history.
@@ -454,16 +436,12 @@ impl Planner<'_> {
         let proposed = match followed {
             Some(followed) => followed.proposed(context, source, &job, extent)?,
             None => match self.deleted_subject(source)? {
-                Some(place) => PlannedVersion::new(place.origin(), VersionSource::Emptied(place)),
+                Some(place) => PlannedVersion::emptied(place),
                 None => PlannedVersion::of_source(context, source),
             },
         };
-        let changes = followed.and_then(|followed| followed.changes.clone());
-        let proposed = PlannedVersion {
-            role: VersionRole::Proposed,
-            changes,
-            ..proposed
-        };
+        let mut proposed = proposed.with_role(VersionRole::Proposed);
+        proposed.changes = followed.and_then(|followed| followed.changes.clone());
         for rival in &mut job.rivals {
             rival.job.versions.push(proposed.clone());
         }
@@ -474,16 +452,13 @@ impl Planner<'_> {
             let files = json.files.all().map(|(file, _)| file);
             job.json_schemas = JsonSchemas::among(files, &json, context.inputs.max_size);
             hidden_directories::report(context, &directories, &mut job.notes)?;
-        }
-        // Without git, the changed files come from comparing the two directories. That diff would say
-        // nothing about a third version, and a root selects its own files.
-        if let Some(directories) = job.directories()
-            && job.versions.len() == 2
-            && extent == Extent::Files
-            && job.changes().is_none()
-        {
-            let diff = TreeDiff::of_directories(directories, context.inputs.max_size)?;
-            job.directory_diff = Some(diff);
+
+            // Without git, the changed files come from comparing the two directories. That diff would say
+            // nothing about a third version, and a root selects its own files.
+            if job.versions.len() == 2 && extent == Extent::Files {
+                let diff = TreeDiff::of_directories(directories, context.inputs.max_size)?;
+                job.directory_diff = Some(diff);
+            }
         }
         Ok(job)
     }

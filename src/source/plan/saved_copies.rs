@@ -11,6 +11,7 @@
 //! Both guesses can be wrong. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that
 //! the copies in ordinary directories are stale.
 
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
@@ -18,7 +19,7 @@ use itertools::Itertools;
 
 use super::directories::layout::{Intent, Series, is_within};
 use super::git::moves::{TypeFlow, movable_names, read_for_scan};
-use super::job::{ChangeScope, Job, Rival};
+use super::job::{ChangeScope, Job, Rival, VersionSource};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
 use crate::lang::{Language, is_schema};
@@ -82,11 +83,8 @@ pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> 
 /// Adds the saved copies of the types that any commit of a `job` loses. They stay checked, because each may be live
 /// in another commit.
 pub(super) fn set_aside_in_each_step(context: &LoadContext<'_>, job: &mut Job) -> Result<()> {
-    let directories = job
-        .versions
-        .iter()
-        .filter_map(|version| version.source.directory())
-        .collect_vec();
+    let sources = job.versions.iter().map(|version| &version.source);
+    let directories = sources.filter_map(VersionSource::directory).collect_vec();
     for (&old, &new) in directories.iter().tuple_windows() {
         let changes_until = |new| ChangeScope::between(&OldNew { old, new }.map(Clone::clone));
         if old.location() == new.location()
@@ -208,7 +206,7 @@ impl CopySearch<'_> {
             return Ok(Vec::new());
         }
 
-        let is_affected = self.affected_imports()?;
+        let is_isolated = self.isolation_test()?;
         let top = diff.roots.new.for_reading(candidates.len())?;
         let copies = parallel::map(candidates, FILES_PER_TASK, |(file, evidence)| {
             let path = Path::new(&file);
@@ -225,21 +223,12 @@ impl CopySearch<'_> {
                     original.is_saved_as(&file, evidence)
                 };
                 if is_saved || self.is_export(original, &file)? {
-                    let is_isolated = || {
-                        let imports = FileHeader::scan(&text).imports;
-                        self.language == Language::Protobuf
-                            && !imports
-                                .iter()
-                                .any(|import| is_affected(original, path, &import.path))
-                    };
                     let is_certain =
                         is_within(path, self.releases) || original.is_in_named_history(evidence);
-                    let state = if !is_changed && (is_certain || is_isolated()) {
-                        SavedCopy::Excluded
-                    } else {
-                        SavedCopy::Checked
-                    };
-                    return Ok(Some((file, Some(state))));
+                    if !is_changed && (is_certain || is_isolated(original, path, &text)) {
+                        return Ok(Some((file, Some(SavedCopy::Excluded))));
+                    }
+                    return Ok(Some((file, Some(SavedCopy::Checked))));
                 }
                 may_be_stale |= original.is_lost && !is_changed;
             }
@@ -248,34 +237,35 @@ impl CopySearch<'_> {
         copies.into_iter().flatten_ok().collect()
     }
 
-    /// Returns a test for whether the branch may affect a copy of an original through one of its imports. If
-    /// `archive/` is a live service, excluding it would hide that the branch deletes a message that it uses.
-    fn affected_imports(&self) -> Result<impl Fn(&Original<'_>, &Path, &str) -> bool> {
+    /// Returns a test for whether the branch cannot affect a Protobuf copy, given its path and text. If `archive/`
+    /// is a live service, excluding it would hide that the branch deletes a message that it imports. A complete
+    /// release must be excluded, because `-I` would give it today's imports in place of its own.
+    fn isolation_test(&self) -> Result<impl Fn(&Original<'_>, &Path, &[u8]) -> bool> {
         let ChangeScope { diff, checked } = self.scope;
         let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
-        let changed = diff.files.all().map(|(file, _)| file);
-        let changed = changed
-            .filter(|file| self.language.owns(file))
-            .collect_vec();
-        // A file outside the checked path is only compared through its importers, however indirect.
-        let has_unchecked_change = changed.iter().any(|file| !file.starts_with(checked));
         let mut changed_imports = HashSet::default();
-        for file in changed {
-            changed_imports.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
+        // A file outside the checked path is only compared through its importers, however indirect.
+        let mut has_unchecked_change = false;
+        for (file, _) in diff.files.all() {
+            if Language::Protobuf.owns(file) {
+                changed_imports.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
+                has_unchecked_change |= !file.starts_with(checked);
+            }
         }
 
-        Ok(move |original: &Original<'_>, copy: &Path, import: &str| {
-            let release = copy
-                .ancestors()
-                .take_while(|outer| !Path::new(original.file).starts_with(outer));
-            let mut saved = release.map(|root| root.join(import));
-            match saved.find(|file| index.contains(&with_slashes(file))) {
-                Some(file) => diff.files.contains(&file) && diff.differs(&file),
-                None => {
-                    changed_imports.contains(import)
-                        || (has_unchecked_change && index.matches(import).next().is_some())
+        Ok(move |original: &Original<'_>, copy: &Path, text: &[u8]| {
+            let is_in_release = |outer: &&Path| !Path::new(original.file).starts_with(outer);
+            let is_affected = |import: &str| {
+                let roots = copy.ancestors().take_while(is_in_release);
+                let mut saved = roots.map(|root| root.join(import));
+                match saved.find(|file| index.contains(&with_slashes(file))) {
+                    Some(file) => diff.files.contains(&file) && diff.differs(&file),
+                    None if changed_imports.contains(import) => true,
+                    None => has_unchecked_change && index.matches(import).next().is_some(),
                 }
-            }
+            };
+            let imports = || FileHeader::scan(text).imports.into_iter();
+            Language::Protobuf.owns(copy) && !imports().any(|import| is_affected(&import.path))
         })
     }
 
@@ -478,13 +468,8 @@ impl CopySearch<'_> {
 
 /// Whether the names of their directories suggest that `copy` was saved or generated from `source`.
 pub fn is_named_like_copy(copy: &Path, source: &Path) -> bool {
-    let [copy, source] = [copy, source]
-        .map(|file| ReleaseEvidence::of(&with_slashes(file), &HashSet::default()).counts);
-    copy != source
-        && source
-            .iter()
-            .zip(&copy)
-            .all(|(in_source, in_copy)| in_source <= in_copy)
+    let evidence = |file| ReleaseEvidence::of(&with_slashes(file), &HashSet::default());
+    evidence(copy).outweighs(evidence(source))
 }
 
 /// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
@@ -517,6 +502,13 @@ impl ReleaseEvidence {
             counts: RELEASE_DIRECTORIES.map(count),
         }
     }
+
+    /// Whether this file is part of a release, and `source` is live. Names in both paths cancel out, so
+    /// `proto/history/a.proto` is live beside `released/history/a.proto` and `history/v1/history/a.proto`.
+    fn outweighs(self, source: Self) -> bool {
+        let is_live = zip(source.counts, self.counts).all(|(theirs, ours)| theirs <= ours);
+        is_live && (self.depth_in_version.is_some() || self.counts != source.counts)
+    }
 }
 
 /// The old definition of a type, in a file that the branch deletes or edits.
@@ -530,14 +522,8 @@ struct Original<'a> {
 impl Original<'_> {
     /// Whether this definition is live, and the one in the unchanged `file` is part of a release.
     fn is_saved_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
-        // Names in both paths cancel out, so `proto/history/a.proto` is live beside
-        // `released/history/a.proto` and `history/v1/history/a.proto`.
-        let mut counts = self.evidence.counts.iter().zip(&copy.counts);
-        let is_live = counts.all(|(in_original, in_copy)| in_original <= in_copy);
-        let is_in_release = copy.depth_in_version.is_some() || copy.counts != self.evidence.counts;
-
         // An edit to `cart/cart.proto` must not exclude `api/v2/oven.proto` because both have an `Empty`.
-        is_live && is_in_release && (self.is_lost || self.may_be_source_of(file, copy))
+        copy.outweighs(self.evidence) && (self.is_lost || self.may_be_source_of(file, copy))
     }
 
     /// Whether both a history and the name of a directory mark the `copy`, as in `releases/v2/`.

@@ -3,7 +3,7 @@
 //! Statuses are derived from the finished jobs, not recorded while planning. If planning drops a
 //! file, the file therefore has no status, and the check is undecided.
 
-use std::cell::OnceCell;
+use std::cell::{LazyCell, OnceCell};
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,9 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::committed_sets::{self, may_be_set};
-use super::job::{Job, SkipReason, VersionSource};
+use super::directories::layout::is_within;
+use super::git::moves::movable_names;
+use super::job::{ChangeScope, Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use super::uploads::{self, is_upload_at, may_be_upload};
 use crate::lang::avro::{is_json_avro, may_hold_avro};
@@ -80,14 +82,14 @@ impl Plan {
     /// Returns each changed schema file once. Reads files to tell whether they really changed.
     pub fn files(&self) -> Vec<PlannedFile<'_>> {
         let claims = Claims::new(self);
-        claims.describe(self.candidates(is_schema))
+        claims.describe(self.candidates())
     }
 
     /// Returns the violations that belong to no job, such as edited settings. Each changed file without a status
     /// becomes an obligation in `ledger`, which nothing will settle.
     pub fn violations(&self, ledger: &mut Ledger) -> Vec<FileViolation> {
         let claims = Claims::new(self);
-        let unchecked = self.candidates(is_schema).filter(|file| {
+        let unchecked = self.candidates().filter(|file| {
             claims.jobs_for(file).next().is_none() && claims.skip_reason(file).is_none()
         });
         for PlannedFile { origin, status, .. } in claims.describe(unchecked) {
@@ -134,7 +136,7 @@ impl Plan {
                 outside.allowed.push(file.origin());
             } else if file.change == FileChange::Deleted
                 && !is_set_name(file.path)
-                && Self::lives_on(&file, &claims)?
+                && Self::lives_on(&context, &file, &claims)?
             {
                 // The subject's check covers its types.
             } else if !file.is_exempt(project) {
@@ -153,22 +155,21 @@ impl Plan {
     }
 
     /// Whether a `deleted` file was a copy, such as an export: a subject has its types in a file of the same name.
-    fn lives_on(deleted: &ChangedSchema<'_>, claims: &Claims<'_>) -> Result<bool> {
+    fn lives_on(
+        context: &LoadContext<'_>,
+        deleted: &ChangedSchema<'_>,
+        claims: &Claims<'_>,
+    ) -> Result<bool> {
         let OldNew { old, new } = &deleted.diff.roots;
-        let names = |file: TreePath| {
-            let text = file.read(MaxSize::default()).unwrap_or_default();
-            BTreeSet::from_iter(
-                Language::of_schema(&file.path).scan_movable_names(&file.path, &text),
-            )
-        };
-        let declared = names(old.join(deleted.path));
+        let declared = movable_names(context, &old.join(deleted.path))?;
         let index = new.tree.index(&new.path)?.files;
         let root = new.location();
         let name = with_slashes(deleted.path);
         Ok(index.matches(file_name(&name)).map(Path::new).any(|path| {
             let namesake = ChangedSchema::new(deleted.diff, &root, path, FileChange::Edited);
             matches!(claims.status(&namesake), Some(FileStatus::Checked(_)))
-                && declared.is_subset(&names(new.join(path)))
+                && movable_names(context, &new.join(path))
+                    .is_ok_and(|names| declared.is_subset(&names))
         }))
     }
 
@@ -178,30 +179,36 @@ impl Plan {
     /// A comparison with git gives each a job of its own, unless git does not see that it moved. A comparison of two
     /// directories does not.
     fn skipped_uploads(&self, claims: &Claims<'_>) -> Vec<FileViolation> {
-        let scopes = self
-            .subjects
-            .iter()
-            .flat_map(|subject| subject.changes.iter().chain(&subject.uploads));
-        let uploads = scopes.flat_map(|scope| {
-            claims.uncompared_uploads(ChangedSchema::list(
-                &scope.diff,
-                Some(&scope.checked),
-                may_be_upload,
-            ))
-        });
-        uploads
-            .unique_by(|file| file.location.clone())
-            .map(|file| file.report_as_upload())
-            .collect()
+        let mut skipped = Vec::new();
+        for subject in &self.subjects {
+            for ChangeScope { diff, checked } in subject.changes.iter().chain(&subject.uploads) {
+                let moved = LazyCell::new(|| diff.moved_files(may_be_upload));
+                let files = ChangedSchema::list(diff, Some(checked), may_be_upload);
+                skipped.extend(files.filter(|file| {
+                    file.change != FileChange::Added
+                        && matches!(
+                            claims.skip_reason(file),
+                            None | Some(SkipReason::InputError)
+                        )
+                        && !claims.by_location.contains_key(&file.location)
+                        && !claims.is_excluded(file)
+                        && file.sides().iter().any(is_upload_at)
+                        && diff.differs(file.path)
+                        && !moved.contains(file.path)
+                }));
+            }
+        }
+        let distinct = skipped.iter().unique_by(|file| &file.location);
+        distinct.map(ChangedSchema::report_as_upload).collect()
     }
 
-    /// Lists the files that match `filter` and may have changed: first those of each subject since its own
-    /// baseline, and then those that the branch changed outside all subjects.
-    fn candidates(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
+    /// Lists the schemas that may have changed: first those of each subject since its own baseline, and then those
+    /// that the branch changed outside all subjects.
+    fn candidates(&self) -> impl Iterator<Item = ChangedSchema<'_>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let inside = scopes
-            .flat_map(move |scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), filter));
-        inside.chain(self.outside_subjects(filter))
+            .flat_map(|scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), is_schema));
+        inside.chain(self.outside_subjects(is_schema))
     }
 
     /// Lists the matching files that the branch may have changed, and that no subject selects.
@@ -213,12 +220,7 @@ impl Plan {
 
         let diff = self.branch.diff.iter();
         let files = diff.flat_map(move |diff| ChangedSchema::list(diff, None, filter));
-        files.filter(move |file| {
-            !file
-                .location
-                .ancestors()
-                .any(|path| selected.contains(path))
-        })
+        files.filter(move |file| !is_within(&file.location, &selected))
     }
 }
 
@@ -272,12 +274,6 @@ impl<'p> ChangedSchema<'p> {
                 .any(|file| is_avro(file) || is_upload_at(file))
     }
 
-    fn is_changed_upload(&self) -> bool {
-        self.change != FileChange::Added
-            && self.sides().iter().any(is_upload_at)
-            && self.diff.differs(self.path)
-    }
-
     fn sides(&self) -> [TreePath; 2] {
         [&self.diff.roots.new, &self.diff.roots.old].map(|root| root.join(self.path))
     }
@@ -289,11 +285,8 @@ impl<'p> ChangedSchema<'p> {
         let name = with_slashes(inside.unwrap_or(self.path));
         let violation = match uploads::successor(self.diff, self.path) {
             Some(new) => {
-                let [new, old] = [
-                    self.diff.roots.new.join(new),
-                    self.diff.roots.old.join(self.path),
-                ]
-                .map(|file| file.origin());
+                let new = self.diff.roots.new.join(new).origin();
+                let old = self.diff.roots.old.join(self.path).origin();
                 let command =
                     CommandLine::protoward(["check", &new.operand(), "--against", &old.argument()]);
                 let pattern = format!("./{}", globset::escape(&name));
@@ -313,21 +306,12 @@ impl<'p> ChangedSchema<'p> {
     /// An existing file is judged by its old package. Otherwise, a branch could hide a break by changing
     /// the package to an excluded one, such as `shop.v1alpha1`.
     fn is_excluded_by(&self, subject: &SubjectPlan) -> bool {
-        let SubjectPlan {
-            exclusions, inputs, ..
-        } = subject;
-        let project = || {
-            path_below(&self.diff.roots.new.location(), &inputs.project_directory)
-                .unwrap_or_default()
-        };
-        if exclusions.excludes_file(
-            self.path,
-            &self.checked.map_or_else(project, Path::to_owned),
-        ) {
-            return true;
-        }
-
-        exclusions.has_namespaces() && exclusions.excludes_namespace(self.namespace())
+        let exclusions = &subject.exclusions;
+        let project = &subject.inputs.project_directory;
+        let project = || path_below(&self.diff.roots.new.location(), project).unwrap_or_default();
+        let checked = self.checked.map_or_else(project, Path::to_owned);
+        exclusions.excludes_file(self.path, &checked)
+            || (exclusions.has_namespaces() && exclusions.excludes_namespace(self.namespace()))
     }
 
     /// Whether the file is in a test or third-party directory of the `project`, which no buf module names.
@@ -401,21 +385,16 @@ impl<'p> Claims<'p> {
                 _ if version.commit.is_some() => Some(FileChange::Deleted),
                 _ => continue,
             };
-            let mut locations = version
-                .source
-                .place()
-                .map(TreePath::locations)
-                .unwrap_or_default();
+            let place = version.source.place();
+            let mut locations = place.map(TreePath::locations).unwrap_or_default();
             if let (VersionSource::Directory(directory), None) = (&version.source, only) {
                 // The job also reads the targets of symlinks in the directory. If listing them fails, they
                 // remain unclaimed.
                 locations.extend(directory.linked_files().unwrap_or_default());
             }
             for location in locations {
-                self.by_location
-                    .entry(location)
-                    .or_default()
-                    .push(Claim { subject, job, only });
+                let claims = self.by_location.entry(location).or_default();
+                claims.push(Claim { subject, job, only });
             }
         }
     }
@@ -516,49 +495,21 @@ impl<'p> Claims<'p> {
         subjects.any(|subject| file.is_excluded_by(subject))
     }
 
-    /// Returns the upload files that changed without being compared, unless they only moved. All `files`
-    /// must have the same baseline.
-    fn uncompared_uploads(
-        &self,
-        files: impl Iterator<Item = ChangedSchema<'p>>,
-    ) -> impl Iterator<Item = ChangedSchema<'p>> {
-        let mut uploads = files.collect_vec();
-        uploads.retain(|file| self.lacks_comparison(file) && file.is_changed_upload());
-        if let Some(first) = uploads.first() {
-            let moved = first.diff.moved_files(may_be_upload);
-            uploads.retain(|file| !moved.contains(file.path));
-        }
-        uploads.into_iter()
-    }
-
-    /// Whether a possible upload file is not skipped or excluded, and no job names it as a version.
-    fn lacks_comparison(&self, file: &ChangedSchema<'_>) -> bool {
-        matches!(self.skip_reason(file), None | Some(SkipReason::InputError))
-            && !self.by_location.contains_key(&file.location)
-            && !self.is_excluded(file)
-    }
-
     /// Returns the jobs that would notice the change to `file`, the most specific first.
     fn jobs_for(&self, file: &ChangedSchema<'_>) -> impl Iterator<Item = Claim<'p>> {
         file.location.ancestors().flat_map(move |place| {
             let claims = self.by_location.get(place).into_iter().flatten().copied();
             claims.filter(move |Claim { job, only, .. }| {
-                let is_omitted = !job.omitted.new.is_empty()
-                    && file
-                        .location
-                        .strip_prefix(place)
-                        .is_ok_and(|name| job.omitted.new.contains(name));
+                let name = file.location.strip_prefix(place);
+                let is_omitted = name.is_ok_and(|name| job.omitted.new.contains(name));
                 !is_omitted && only.is_none_or(|change| change == file.change)
             })
         })
     }
 
     fn skip_reason(&self, file: &ChangedSchema<'_>) -> Option<SkipReason> {
-        if let Some(reason) = file
-            .location
-            .ancestors()
-            .find_map(|path| self.skipped.get(path))
-        {
+        let mut around = file.location.ancestors();
+        if let Some(reason) = around.find_map(|path| self.skipped.get(path)) {
             return Some(*reason);
         }
         match &self.plan.branch.project {

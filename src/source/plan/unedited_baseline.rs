@@ -25,18 +25,14 @@ pub(super) fn plan(
     against: &Against<'_>,
     job: &Job,
 ) -> Result<Option<Job>> {
-    let Against::Named(baselines) = against else {
+    let (Against::Named(baselines), false) = (against, options.is_changelog) else {
         return Ok(None);
     };
     let saved = baselines.iter().map(|baseline| {
         locate(context, baseline).or_else(|| locate_in_checked_commit(context, source, baseline))
     });
     let saved: Vec<_> = saved.collect();
-    let (Some(first), Some(proposed), false) = (
-        saved.iter().flatten().next(),
-        job.proposed(),
-        options.is_changelog,
-    ) else {
+    let (Some(first), Some(proposed)) = (saved.iter().flatten().next(), job.proposed()) else {
         return Ok(None);
     };
     let Some(start) = first.branch_start_if_known()? else {
@@ -142,10 +138,7 @@ impl Branch {
     fn checked_at_start(&self) -> Option<PlannedVersion> {
         let version = PlannedVersion::at(&self.diff.roots.old.join(self.checked.as_ref()?), None);
         let exists = !matches!(version.source, VersionSource::Unavailable(_));
-        exists.then_some(PlannedVersion {
-            role: VersionRole::Searched,
-            ..version
-        })
+        exists.then(|| version.with_role(VersionRole::Searched))
     }
 
     fn edits(&self, baseline: &[PathBuf]) -> bool {

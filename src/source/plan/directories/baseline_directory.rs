@@ -8,11 +8,12 @@ use foldhash::HashSet;
 use itertools::{Itertools, iproduct};
 
 use super::entries::{
-    note_on_other_files, notes_on_unnumbered, other_entries, plan_entry, unread_versions,
+    DirectoryFiles, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
+    unread_versions,
 };
 use super::layout::{
-    DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name,
-    is_hidden_or_document, is_within, naming_error,
+    DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name, entries_of,
+    forms_of, is_hidden_or_document, naming_error,
 };
 use crate::compiler::schema::FileId;
 use crate::history::Evidence;
@@ -59,10 +60,7 @@ impl BaselineDirectory<'_> {
             return Ok(false);
         }
 
-        let proposes_source_file = self
-            .proposed
-            .as_ref()
-            .is_some_and(|proposed| is_schema(&proposed.path));
+        let proposes_source_file = matches!(&self.proposed, Some(file) if is_schema(&file.path));
         let series = if proposes_source_file {
             Series::below(context, directory, Intent::Versions)?
         } else {
@@ -70,9 +68,8 @@ impl BaselineDirectory<'_> {
         };
         if !series.is_empty()
             && let Some(set) = &*self.proposed_set
-            && self.is_source_tree_of(set, &series)?
+            && self.add_as_sources_of(set, &series, job)?
         {
-            job.rivals.extend(self.version_continued_by(set, &series)?);
             return Ok(false);
         }
         let Some(history) = self.select(&series, &children)? else {
@@ -111,58 +108,30 @@ impl BaselineDirectory<'_> {
         Ok(true)
     }
 
-    /// A new `v3/oven.proto` with only a service continues `v2/`, even though the messages of its `set` are in `v1/`.
-    fn version_continued_by(&self, set: &FileSet, series: &[Series]) -> Result<Option<Rival>> {
-        let services = set
-            .pool()
-            .services
-            .iter()
-            .map(|service| (service.file, &*service.name));
-        Ok(
-            match continued_by(services, series, &self.numbered_files(set, series)?) {
-                Some(history) if history.is_history() => Some(Rival::of_layout(
-                    Evidence::Strong,
-                    vec![plan_entry(history.latest())],
-                )),
-                _ => None,
-            },
-        )
-    }
-
     /// Finds sources of the proposed schema outside the `series`. This directory may then be an older checkout, whose
     /// releases are even older than its sources.
     fn unnumbered_sources(&self, series: &[Series]) -> Result<Option<Rival>> {
-        let Some(proposed) = &self.proposed else {
+        let (Some(proposed), false) = (&self.proposed, self.contains_proposed()) else {
             return Ok(None);
         };
-        if self.contains_proposed() {
-            return Ok(None);
-        }
 
         let is_file = is_schema(&proposed.path);
-        let entries = series.iter().flat_map(|series| &series.entries);
-        let versions = entries
-            .flat_map(VersionEntry::forms)
-            .map(|form| form.place.location())
-            .collect();
+        let files = DirectoryFiles::split(self.directory, forms_of(series))?;
         let types = LazyCell::new(|| self.proposed_types());
-        for file in self.directory.tree.files_below(&self.directory.path)? {
+        for file in &files.others {
             let place = self.directory.join(&file.name);
             if is_schema(&place.path)
                 && (!is_file || place.path.file_name() == proposed.path.file_name())
-                && !is_within(&place.location(), &versions)
                 && !is_test_or_third_party(&file.name, "")
                 && DeclaredTypes::scan(self.context, &place)?
                     .overlaps(types.as_ref().map_err(Clone::clone)?)
             {
-                let baseline = if is_file { &place } else { self.directory };
+                let sources = if is_file { &place } else { self.directory };
                 let mut rival =
-                    Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(baseline, None)]);
+                    Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(sources, None)]);
                 if !is_file {
-                    let versions =
-                        self.files_in(series.iter().flat_map(|series| &series.entries))?;
-                    rival.job.omitted.old =
-                        versions.into_iter().map(|file| file.name.into()).collect();
+                    let versions = files.in_versions.iter().map(|file| (&file.name).into());
+                    rival.job.omitted.old = versions.collect();
                 }
                 return Ok(Some(rival));
             }
@@ -235,23 +204,30 @@ impl BaselineDirectory<'_> {
         Ok(series.iter().any(Series::is_related))
     }
 
-    /// Whether this directory has earlier sources of the proposed `set`, although some entries are numbered.
+    /// Returns whether this directory has earlier sources of the proposed `set`, although some entries are
+    /// numbered. If so, adds the reading in which they are releases to `job`.
     ///
     /// With `v1/oven.proto` beside `probe/ping.proto`, taking `v1/` for a release would leave `probe/`
     /// unchecked. But a first release beside its imports looks the same, so only the set can tell them apart.
-    fn is_source_tree_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
-        let entries = || series.iter().flat_map(|series| &series.entries);
-        let numbered = self.numbered_files(set, series)?;
-        let messages = set
-            .pool()
-            .messages
-            .iter()
-            .map(|message| (message.file, &*message.name));
+    fn add_as_sources_of(&self, set: &FileSet, series: &[Series], job: &mut Job) -> Result<bool> {
+        let files = DirectoryFiles::split(self.directory, entries_of(series))?;
+        let numbered = files_among(set, &files.in_versions);
+        // A new `v3/oven.proto` continues `v2/oven.proto`, even if it imports `v1/common.proto`.
+        let continued_by = |declarations: Vec<(FileId, &str)>| {
+            let others = declarations
+                .into_iter()
+                .filter(|(file, _)| !numbered.contains(file));
+            let types = DeclaredTypes::of_protobuf(others.map(|(_, name)| name).collect());
+            series.iter().find(|series| series.overlaps(&types))
+        };
+        let messages = set.pool().messages.iter().map(|it| (it.file, &*it.name));
+        let services = set.pool().services.iter().map(|it| (it.file, &*it.name));
+
         // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
         // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
         let is_source_tree = if has_releases_of(set, series) {
             !numbered.is_empty()
-                && continued_by(messages, series, &numbered).is_none()
+                && continued_by(messages.collect()).is_none()
                 && self.has_unnumbered_source_of(set, series)?
         } else {
             !numbered.is_empty() || self.has_unnumbered_source_of(set, series)?
@@ -259,35 +235,23 @@ impl BaselineDirectory<'_> {
         if !is_source_tree {
             return Ok(false);
         }
-        // A set beside its sources, such as `v1/descriptor.pb` for a proxy, is no saved version.
-        let saved = self.files_in(entries().filter(|entry| !entry.types.has_sources))?;
-        self.ensure_no_version_of(set, &saved)?;
+        self.ensure_no_version_of(set, series)?;
+
+        // A new version can have only a service, and keep its messages in `v1/`.
+        if let Some(history) = continued_by(services.collect()).filter(|series| series.is_history())
+        {
+            let latest = plan_entry(history.latest());
+            job.rivals
+                .push(Rival::of_layout(Evidence::Strong, vec![latest]));
+        }
         Ok(true)
-    }
-
-    /// Returns the files of `set` that are in an entry of the `series`.
-    fn numbered_files(&self, set: &FileSet, series: &[Series]) -> Result<HashSet<FileId>> {
-        let entries = series.iter().flat_map(|series| &series.entries);
-        Ok(files_among(set, &self.files_in(entries)?))
-    }
-
-    /// Lists the files in the `entries`, relative to this directory.
-    fn files_in<'e>(
-        &self,
-        entries: impl Iterator<Item = &'e VersionEntry>,
-    ) -> Result<Vec<DirectoryFile>> {
-        let labels = entries.map(|entry| (&entry.label).into()).collect();
-        let mut files = self.directory.tree.files_below(&self.directory.path)?;
-        files.retain(|file| is_within(file.name.as_ref(), &labels));
-        Ok(files)
     }
 
     /// Whether a source outside the `series` identifies the `set`. If a change deletes or renames `v1/`,
     /// `probe/` still does, but an import does not.
     fn has_unnumbered_source_of(&self, set: &FileSet, series: &[Series]) -> Result<bool> {
         let types = DeclaredTypes::of_protobuf(set.identifying_names());
-        let entries = series.iter().flat_map(|series| &series.entries);
-        for child in other_entries(self.directory, entries.map(|entry| &entry.place))? {
+        for child in other_entries(self.directory, entries_of(series).map(|entry| &entry.place))? {
             let other = DeclaredTypes::scan(self.context, &self.directory.tree.at(child.path))?;
             let is_copy = series.iter().any(|series| series.overlaps(&other));
             if other.has_sources && other.overlaps(&types) && !is_copy {
@@ -297,34 +261,29 @@ impl BaselineDirectory<'_> {
         Ok(false)
     }
 
-    /// Fails if one of the `files` is a saved set with a message that the proposed `set` has, and this
+    /// Fails if one of the `series` has a saved set with a message that the proposed `set` has, and this
     /// directory's sources lack.
     ///
     /// A saved set is only known by its top files, so renaming a service can hide that it is an earlier
     /// version. But it could also be another API with the same library, so neither reading is safe.
-    fn ensure_no_version_of(&self, set: &FileSet, files: &[DirectoryFile]) -> Result<()> {
+    fn ensure_no_version_of(&self, set: &FileSet, series: &[Series]) -> Result<()> {
+        // A set beside its sources, such as `v1/descriptor.pb` for a proxy, is no saved version.
+        let entries = entries_of(series).filter(|entry| !entry.types.has_sources);
+        let files = DirectoryFiles::split(self.directory, entries)?.in_versions;
         if files.is_empty() {
             return Ok(());
         }
 
         // A scan only finds top-level types.
         let sources = DeclaredTypes::scan(self.context, self.directory)?;
-        let pool = set.pool();
-        let messages = pool
-            .messages
-            .iter()
-            .filter(|message| message.parent.is_none());
-        let mut lacking: HashSet<_> = messages.map(|message| &*message.name).collect();
+        let messages = set.pool().messages.iter();
+        let top_level = messages.filter(|message| message.parent.is_none());
+        let mut lacking: HashSet<_> = top_level.map(|message| &*message.name).collect();
         lacking.retain(|name| !sources.has_full_name(name));
 
-        let TreePath { tree, path } = self.directory;
-        for file in files {
-            let place = tree.at(path.join(&file.name));
+        for place in files.iter().map(|file| self.directory.join(&file.name)) {
             if let Some(saved) = PlannedVersion::at(&place, None).read_set(self.context)
-                && saved
-                    .declared_names()
-                    .iter()
-                    .any(|name| lacking.contains(name))
+                && !lacking.is_disjoint(&HashSet::from_iter(saved.declared_names()))
             {
                 let origin = self.directory.origin();
                 let message = "contains both sources and saved sets of the proposed schema";
@@ -365,12 +324,8 @@ impl BaselineDirectory<'_> {
         };
 
         // A `v2.proto` is numbered, even if `v2.binpb` stands for that version.
-        let entries = versions.iter().flat_map(|series| &series.entries);
-        let forms = entries.flat_map(VersionEntry::forms);
-        let labels = forms.map(|form| (&form.label).into()).collect();
-        let mut files = self.directory.tree.files_below(&self.directory.path)?;
-        files.retain(|file| !is_within(file.name.as_ref(), &labels));
-        let sources = files_among(set, &files);
+        let files = DirectoryFiles::split(self.directory, forms_of(versions))?;
+        let sources = files_among(set, &files.others);
         if !decisive_files.iter().any(|file| sources.contains(file)) {
             return Ok(());
         }
@@ -413,19 +368,20 @@ impl BaselineDirectory<'_> {
         let types = self.proposed_types()?;
         // If no series has the proposed types but an unnumbered file does, the directory is a single
         // version. If no file has them, all types were renamed, and a series is still chosen. For a
-        // descriptor set, `is_source_tree_of` has already decided that.
+        // descriptor set, `add_as_sources_of` has already decided that. A proposed schema inside the directory
+        // would match itself.
         if self.proposed_set.is_none()
             && !series.iter().any(|series| series.overlaps(&types))
-            && self.declares_proposed_type(&types)?
+            && !self.contains_proposed()
+            && !types.names.is_empty()
+            && DeclaredTypes::scan(self.context, self.directory)?.overlaps(&types)
         {
             return Ok(None);
         }
 
         let best = series.into_iter().max_set_by_key(|series| {
-            let shared_types = series
-                .entries
-                .iter()
-                .map(|entry| entry.types.count_shared(&types));
+            let entries = series.entries.iter();
+            let shared_types = entries.map(|entry| entry.types.count_shared(&types));
             let is_direct = series.directory == *self.directory;
             (shared_types.max(), series.entries.len() > 1, is_direct)
         });
@@ -440,14 +396,6 @@ impl BaselineDirectory<'_> {
         Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
     }
 
-    /// Whether any file in this directory declares one of the proposed `types`. False if the directory
-    /// contains the proposed schema, which would match itself.
-    fn declares_proposed_type(&self, types: &DeclaredTypes) -> Result<bool> {
-        Ok(!self.contains_proposed()
-            && !types.names.is_empty()
-            && DeclaredTypes::scan(self.context, self.directory)?.overlaps(types))
-    }
-
     fn contains_proposed(&self) -> bool {
         self.proposed.as_ref().is_some_and(|proposed| {
             proposed.tree == self.directory.tree
@@ -457,11 +405,8 @@ impl BaselineDirectory<'_> {
 
     /// Returns the index of the entry that is or contains the proposed schema.
     fn position_in(&self, series: &Series) -> Option<usize> {
-        let proposed = self
-            .proposed
-            .as_ref()
-            .filter(|proposed| proposed.tree == self.directory.tree)?
-            .locations();
+        let is_in_tree = |proposed: &&TreePath| proposed.tree == self.directory.tree;
+        let proposed = self.proposed.as_ref().filter(is_in_tree)?.locations();
         let directories = series.directory.locations();
         series.entries.iter().position(|entry| {
             iproduct!(entry.forms(), &proposed, &directories).any(|(form, proposed, directory)| {
@@ -494,18 +439,6 @@ fn files_among(set: &FileSet, files: &[DirectoryFile]) -> HashSet<FileId> {
         endings.any(|ending| paths.contains(ending))
     };
     set.pool().file_ids().filter(is_among).collect()
-}
-
-/// Finds the series that has one of a set's `declarations` from outside its `numbered` files. A new `v3/oven.proto`
-/// must be compared with `v2/oven.proto`, even if it imports `v1/common.proto`.
-fn continued_by<'d, 's>(
-    declarations: impl Iterator<Item = (FileId, &'d str)>,
-    series: &'s [Series],
-    numbered: &HashSet<FileId>,
-) -> Option<&'s Series> {
-    let others = declarations.filter(|(file, _)| !numbered.contains(file));
-    let types = DeclaredTypes::of_protobuf(others.map(|(_, name)| name).collect());
-    series.iter().find(|series| series.overlaps(&types))
 }
 
 /// Whether `series` is a history that has only its first version so far.

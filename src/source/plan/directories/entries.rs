@@ -7,7 +7,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::layout::{
-    DeclaredTypes, Intent, Series, VersionEntry, is_hidden_or_document, is_packed,
+    DeclaredTypes, Intent, Series, VersionEntry, entries_of, forms_of, is_hidden_or_document,
+    is_packed, is_within,
 };
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
@@ -18,7 +19,7 @@ use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::PlannedVersion;
 use crate::source::plan::named_versions::{context_within, is_wholly_excluded};
-use crate::vfs::{Child, TreePath, walk_files};
+use crate::vfs::{Child, DirectoryFile, TreePath, walk_files};
 use crate::wording;
 
 /// Plans an entry as a version. If its version is not a single number, it is identified by its label, such
@@ -106,17 +107,13 @@ pub fn notes_on_unnumbered(
     histories: &[Series],
     proposed: Option<&TreePath>,
 ) -> Result<Vec<Diagnostic>> {
-    let direct = histories
-        .iter()
-        .filter(|history| history.directory == *directory)
-        .collect_vec();
+    let mut direct = Vec::from_iter(histories);
+    direct.retain(|history| history.directory == *directory);
     if direct.is_empty() {
         return Ok(Vec::new());
     }
 
-    let versions = histories.iter().flat_map(|history| &history.entries);
-    let forms = versions.flat_map(VersionEntry::forms);
-    let known = forms.map(|form| &form.place).chain(proposed);
+    let known = forms_of(histories).map(|form| &form.place).chain(proposed);
     let mut notes = Vec::new();
     for child in other_entries(directory, known)? {
         let place = directory.tree.at(&child.path);
@@ -164,25 +161,38 @@ pub fn note_on_other_files(
     directory: &TreePath,
     histories: &[Series],
 ) -> Result<Option<Diagnostic>> {
-    let versions: HashSet<PathBuf> = histories
-        .iter()
-        .flat_map(|history| &history.entries)
-        .map(|entry| entry.place.location())
-        .collect();
-    let mut others = directory.tree.files_below(&directory.path)?;
-    let is_in_version = |file: &PathBuf| file.ancestors().any(|path| versions.contains(path));
-    others.retain(|file| {
-        is_schema(file.name.as_ref())
-            && !directory
-                .join(&file.name)
-                .locations()
-                .iter()
-                .any(is_in_version)
-    });
+    let mut others = DirectoryFiles::split(directory, entries_of(histories))?.others;
+    others.retain(|file| is_schema(file.name.as_ref()));
 
     let list = wording::list(others.iter().map(|file| &file.name));
     let note = format!("not part of a history, and not checked: {list}");
     Ok((!others.is_empty()).then(|| Diagnostic::note(note)))
+}
+
+/// The inputs below a directory that has versions.
+pub struct DirectoryFiles {
+    /// Includes the files that a symlink such as `latest` repeats.
+    pub in_versions: Vec<DirectoryFile>,
+    pub others: Vec<DirectoryFile>,
+}
+
+impl DirectoryFiles {
+    pub fn split<'e>(
+        directory: &TreePath,
+        versions: impl Iterator<Item = &'e VersionEntry>,
+    ) -> Result<Self> {
+        let versions = versions.map(|entry| entry.place.location()).collect();
+        let is_in_version = |path: &PathBuf| is_within(path, &versions);
+        let files = directory.tree.files_below(&directory.path)?.into_iter();
+        let (in_versions, others) = files.partition(|file| {
+            let place = directory.join(&file.name);
+            is_in_version(&place.location()) || place.locations().iter().any(is_in_version)
+        });
+        Ok(Self {
+            in_versions,
+            others,
+        })
+    }
 }
 
 /// Selects the histories that a check or an audit of `directory` covers: those that declare one of the
@@ -194,15 +204,12 @@ pub fn covered_histories(
     mut series: Vec<Series>,
     roots: &[String],
 ) -> Result<Vec<Series>> {
-    for direct in series
-        .iter()
-        .filter(|series| series.directory == *directory)
-    {
-        direct.ensure_ordered()?;
-    }
+    let is_direct = |series: &Series| series.directory == *directory;
+    let mut direct = series.iter().filter(|series| is_direct(series));
+    direct.try_for_each(Series::ensure_ordered)?;
     series.retain(|series| {
         series.is_history()
-            && (series.directory == *directory || !is_exempt(context, series.latest(), directory))
+            && (is_direct(series) || !is_exempt(context, series.latest(), directory))
     });
 
     // If no history declares a root, all are kept, so that loading reports the missing root.

@@ -12,11 +12,13 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::entries::DirectoryFiles;
+use super::layout::VersionEntry;
 use super::version_changes::HistoryVersion;
 use crate::lang::{Language, SharedTypes, is_schema};
 use crate::model::{OldNew, Result};
 use crate::source::context::LoadContext;
-use crate::source::plan::git::moves::TypeFlow;
+use crate::source::plan::git::moves::{TypeFlow, movable_names};
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::TreePath;
 
@@ -44,25 +46,22 @@ pub(super) fn find(
 
     for version in added {
         let earlier = &version.history.entries[..version.index];
-        for file in scope.files_in(&version.path) {
+        for file in scope.files_in(&version.path).filter(|file| is_schema(file)) {
             let place = checked.join(&file);
             // A moved type belongs to the first version that has it.
-            let mut names = scan(context, &place, Language::scan_movable_names);
+            let mut names = movable_names(context, &place)?;
             names.retain(|name| gone.remove(name));
 
-            for name in scan(context, &place, Language::scan_type_names) {
-                let is_in_earlier_version = earlier
-                    .iter()
-                    .rev()
-                    .any(|entry| entry.types.has_full_name(&name));
-                if !is_in_earlier_version
+            for name in type_names(context, &place) {
+                let has_name = |entry: &VersionEntry| entry.types.has_full_name(&name);
+                if !earlier.iter().rev().any(has_name)
                     && (may_have_renames || flow.lost.contains(&name) || outside.contains(&name))
                 {
-                    names.push(name);
+                    names.insert(name);
                 }
             }
             if !names.is_empty() {
-                shared.0.insert(file, BTreeSet::from_iter(names));
+                shared.0.insert(file, names);
             }
         }
     }
@@ -75,38 +74,22 @@ fn names_outside(
     checked: &TreePath,
     added: &[&HistoryVersion<'_>],
 ) -> HashSet<String> {
-    let histories = added
-        .iter()
-        .map(|version| version.history)
-        .dedup_by(|one, other| std::ptr::eq(*one, *other));
-    let entries = histories.flat_map(|history| &history.entries);
-    let versions: HashSet<_> = entries.map(|entry| entry.place.location()).collect();
-
+    let histories = added.iter().map(|version| version.history);
+    let distinct = histories.dedup_by(|one, other| std::ptr::eq(*one, *other));
     // The checked path can be a single file.
-    let files = checked.tree.files_below(&checked.path).unwrap_or_default();
-    files
-        .iter()
-        .map(|file| checked.join(&file.name))
-        .filter(|file| {
-            !file
-                .location()
-                .ancestors()
-                .any(|path| versions.contains(path))
-        })
-        .flat_map(|file| scan(context, &file, Language::scan_type_names))
+    let files = DirectoryFiles::split(checked, distinct.flat_map(|history| &history.entries));
+    let others = files.into_iter().flat_map(|files| files.others);
+    others
+        .flat_map(|file| type_names(context, &checked.join(file.name)))
         .collect()
 }
 
-/// Lists the names in a source file. An unreadable file has none, and is reported when it is loaded.
-fn scan(
-    context: &LoadContext<'_>,
-    file: &TreePath,
-    list: impl Fn(Language, &Path, &[u8]) -> Vec<String> + Sync,
-) -> Vec<String> {
+/// Lists the top-level types of a source file. An unreadable file has none, and is reported when it is loaded.
+fn type_names(context: &LoadContext<'_>, file: &TreePath) -> Vec<String> {
     if let Some(language) = Language::of(&file.path)
         && let Ok(text) = file.read(context.inputs.max_size)
     {
-        return list(language, &file.path, &text);
+        return language.scan_type_names(&file.path, &text);
     }
     Vec::new()
 }

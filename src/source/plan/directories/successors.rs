@@ -5,12 +5,13 @@
 //! as `shop.v2`, are separate APIs.
 
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::PathBuf;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
-use super::layout::{Intent, Series, VersionEntry, is_named_like_version};
+use super::layout::{Intent, Series, VersionEntry, entries_of, is_named_like_version, is_within};
 use crate::history::Evidence;
 use crate::model::{OldNew, Result};
 use crate::source::arguments::is_input_name;
@@ -35,22 +36,13 @@ pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec
         if !directory.is_dir()? || !diff.roots.old.join(parent).exists()? {
             continue;
         }
-        let is_new = |entry: &VersionEntry| {
-            parent
-                .join(&entry.label)
-                .ancestors()
-                .any(|path| paths.contains(path))
-        };
+        let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &paths);
 
         // Only the second intent lists a directory like `order-7/`, which no job takes for a version.
         let mut all = Series::in_directory(context, &directory, Intent::Discovered, is_new)?;
         let is_new_ordinal = |entry: &VersionEntry| entry.is_chapter() && is_new(entry);
-        all.extend(Series::in_directory(
-            context,
-            &directory,
-            Intent::Versions,
-            is_new_ordinal,
-        )?);
+        let ordinals = Series::in_directory(context, &directory, Intent::Versions, is_new_ordinal)?;
+        all.extend(ordinals);
 
         for OldNew { old, new } in uncompared_pairs(&all) {
             if is_new(new)
@@ -76,8 +68,7 @@ fn uncompared_pairs(all: &[Series]) -> Vec<OldNew<&VersionEntry>> {
     }
 
     // `1.1-hotfix` can be in another series than `1.1`, or sort before it.
-    let entries = all.iter().flat_map(|series| &series.entries);
-    let sorted = entries
+    let sorted = entries_of(all)
         .sorted_by_cached_key(|entry| (&entry.name.prefix, entry.name.order(), &entry.name.suffix));
     for (old, new) in sorted.tuple_windows() {
         let is_same_version =
@@ -92,15 +83,15 @@ fn uncompared_pairs(all: &[Series]) -> Vec<OldNew<&VersionEntry>> {
         .collect()
 }
 
-fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<BTreeSet<&Path>> {
-    let mut paths = BTreeSet::new();
+fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<HashSet<PathBuf>> {
+    let mut paths = HashSet::default();
     for (file, change) in diff.files.below(checked) {
         if change != FileChange::Added || !is_input_name(file) || diff.files.is_mirrored(file) {
             continue;
         }
         for path in file.ancestors().filter(|path| is_named_like_version(path)) {
             if !paths.contains(path) && !diff.roots.old.join(path).exists()? {
-                paths.insert(path);
+                paths.insert(path.to_owned());
             }
         }
     }

@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::entries::is_exempt;
-use super::layout::{Intent, Series, TypeName, VersionEntry};
+use super::layout::{Intent, Series, TypeName, VersionEntry, is_within};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::arguments::is_input_name;
@@ -26,33 +26,21 @@ pub struct VersionChanges<'a> {
     histories: OldNew<Vec<(PathBuf, Series)>>,
 }
 
-/// One version in a history.
-#[derive(Clone)]
+/// A version in a history, and what happened to it.
 pub struct HistoryVersion<'h> {
     pub history: &'h Series,
     pub index: usize,
     /// Relative to the roots of the diff.
     pub path: PathBuf,
+    pub change: VersionChange,
 }
 
-pub enum VersionChange<'h> {
-    Added(HistoryVersion<'h>),
-    /// The contents differ from those at `old`, which is another path if the version also moved.
-    Edited {
-        old: PathBuf,
-        new: HistoryVersion<'h>,
-    },
-    Deleted(HistoryVersion<'h>),
-}
-
-impl<'h> VersionChange<'h> {
-    pub fn version(&self) -> &HistoryVersion<'h> {
-        match self {
-            Self::Added(version) | Self::Edited { new: version, .. } | Self::Deleted(version) => {
-                version
-            }
-        }
-    }
+#[derive(Clone, PartialEq, Eq)]
+pub enum VersionChange {
+    Added,
+    /// The contents differ from those at this old path, which is another one if the version also moved.
+    Edited(PathBuf),
+    Deleted,
 }
 
 impl<'h> HistoryVersion<'h> {
@@ -84,34 +72,49 @@ impl<'a> VersionChanges<'a> {
         intent: Intent,
     ) -> Result<Self> {
         let ChangeScope { diff, checked } = scope;
+        let intent_for = |directory: &Path| {
+            Some(if directory == checked {
+                intent
+            } else {
+                Intent::Discovered
+            })
+        };
+        let is_input = |file: &&Path| is_input_name(file) || context.inputs.input_type.is_some();
+        let histories_around = |root, files: Vec<&Path>| -> Result<Vec<_>> {
+            let found = Series::around(
+                context,
+                root,
+                files.into_iter().filter(is_input),
+                intent_for,
+            )
+            .into_iter();
+            found.filter_ok(|(_, series)| series.is_history()).collect()
+        };
 
-        let changed = diff.files.below(checked);
-        let new = histories_around(context, &diff.roots.new, changed, checked, intent)?;
+        let changed = diff.files.below(checked).map(|(file, _)| file);
+        let new = histories_around(&diff.roots.new, changed.collect())?;
 
         // A version can have moved here from anywhere.
-        let searched = if new.is_empty() {
-            checked
-        } else {
-            Path::new("")
-        };
+        let is_searched = |file: &Path| !new.is_empty() || file.starts_with(checked);
         let deleted = diff
             .files
-            .below(searched)
-            .filter(|(_, change)| *change == FileChange::Deleted);
-        let old = histories_around(context, &diff.roots.old, deleted, checked, intent)?;
+            .all()
+            .filter(|&(file, change)| change == FileChange::Deleted && is_searched(file));
+        let old = histories_around(&diff.roots.old, deleted.map(|(file, _)| file).collect())?;
 
+        let histories = OldNew { old, new };
         Ok(Self {
             context,
             scope,
-            histories: OldNew { old, new },
+            histories,
         })
     }
 
     /// Lists the changes. A version that only moved, or was renamed from `v2` to `002`, is unchanged.
-    pub fn list(&self) -> Result<Vec<VersionChange<'_>>> {
+    pub fn list(&self) -> Result<Vec<HistoryVersion<'_>>> {
         let ChangeScope { diff, checked } = self.scope;
         let mut gone = Vec::new();
-        for old in self.changed_versions(&self.histories.old) {
+        for old in self.changed_versions(&self.histories.old, &VersionChange::Deleted) {
             if !self.still_exists(&old.path)? {
                 gone.push(old);
             }
@@ -125,33 +128,24 @@ impl<'a> VersionChanges<'a> {
 
         let mut changes = Vec::new();
         let mut moved = HashSet::default();
-        for new in self.changed_versions(&self.histories.new) {
-            let mut old = diff
-                .roots
-                .old
-                .join(&new.path)
-                .exists()?
-                .then(|| new.path.clone());
-            if old.is_none() {
-                let candidates = new
+        for mut new in self.changed_versions(&self.histories.new, &VersionChange::Added) {
+            let mut old = Some(new.path.clone());
+            if !diff.roots.old.join(&new.path).exists()? {
+                let alike = new
                     .identities()
-                    .filter_map(|identity| gone_by_identity.get(&identity))
-                    .flatten();
-                old = self.old_path_of(
-                    &new,
-                    candidates.copied().filter(|old| !moved.contains(&old.path)),
-                )?;
+                    .filter_map(|key| gone_by_identity.get(&key));
+                let candidates = alike.flatten().filter(|old| !moved.contains(&old.path));
+                old = self.old_path_of(&new, candidates.copied())?;
                 moved.extend(old.clone());
             }
 
             match old {
-                _ if !self.is_checked(&new, &diff.roots.new) => {}
-                None => changes.push(VersionChange::Added(new)),
-                Some(old) if self.differ(&old, &new.path)? => {
-                    changes.push(VersionChange::Edited { old, new });
-                }
-                Some(_) => {}
+                _ if !self.is_checked(&new, &diff.roots.new) => continue,
+                Some(old) if !self.differ(&old, &new.path)? => continue,
+                Some(old) => new.change = VersionChange::Edited(old),
+                None => {}
             }
+            changes.push(new);
         }
 
         gone.retain(|old| {
@@ -159,36 +153,37 @@ impl<'a> VersionChanges<'a> {
                 && old.path.starts_with(checked)
                 && self.is_checked(old, &diff.roots.old)
         });
-        changes.extend(gone.into_iter().map(VersionChange::Deleted));
-
+        changes.extend(gone);
         Ok(outermost(changes))
     }
 
+    /// Lists the versions that have a changed file, and assumes that `change` for each.
     fn changed_versions<'h>(
-        &'h self,
+        &self,
         histories: &'h [(PathBuf, Series)],
-    ) -> impl Iterator<Item = HistoryVersion<'h>> {
-        let versions = histories.iter().flat_map(|(directory, history)| {
-            history
-                .entries
-                .iter()
-                .enumerate()
-                .map(|(index, entry)| HistoryVersion {
-                    history,
-                    index,
-                    path: directory.join(&entry.label),
-                })
-        });
-        versions.filter(|version| self.scope.diff.files.below(&version.path).next().is_some())
+        change: &VersionChange,
+    ) -> Vec<HistoryVersion<'h>> {
+        let mut versions = Vec::new();
+        for (directory, history) in histories {
+            for (index, path) in history.paths_from(directory).enumerate() {
+                if self.scope.diff.files.below(&path).next().is_some() {
+                    let change = change.clone();
+                    versions.push(HistoryVersion {
+                        history,
+                        index,
+                        path,
+                        change,
+                    });
+                }
+            }
+        }
+        versions
     }
 
     /// Whether a version still exists. Deleting its files can leave an empty directory.
     fn still_exists(&self, path: &Path) -> Result<bool> {
-        let place = self.scope.diff.roots.new.join(path);
-        Ok(
-            place.exists()?
-                && !(place.is_dir()? && place.tree.files_below(&place.path)?.is_empty()),
-        )
+        let TreePath { tree, path } = &self.scope.diff.roots.new.join(path);
+        Ok(tree.exists(path)? && !(tree.is_dir(path)? && tree.files_below(path)?.is_empty()))
     }
 
     /// Whether a version is in the checked path or contains it, and is not [exempt](is_exempt).
@@ -253,45 +248,13 @@ impl<'a> VersionChanges<'a> {
     }
 }
 
-/// Returns the histories that contain one of the changed `files`, each with its directory. Paths are
-/// relative to `root`, and `intent` applies to the `checked` one.
-fn histories_around<'f>(
-    context: &LoadContext<'_>,
-    root: &TreePath,
-    files: impl Iterator<Item = (&'f Path, FileChange)>,
-    checked: &Path,
-    intent: Intent,
-) -> Result<Vec<(PathBuf, Series)>> {
-    let inputs = files
-        .map(|(file, _)| file)
-        .filter(|file| is_input_name(file) || context.inputs.input_type.is_some());
-    let intent_for = |directory: &Path| {
-        Some(if directory == checked {
-            intent
-        } else {
-            Intent::Discovered
-        })
-    };
-
-    let found = Series::around(context, root, inputs, intent_for).into_iter();
-    found.filter_ok(|(_, series)| series.is_history()).collect()
-}
-
 /// Drops the changes inside an added or deleted version. If `v3/` is new, a history below `v3/` is just a
 /// part of that version.
-fn outermost(mut changes: Vec<VersionChange<'_>>) -> Vec<VersionChange<'_>> {
-    let whole: HashSet<_> = changes
-        .iter()
-        .filter(|change| !matches!(change, VersionChange::Edited { .. }))
-        .map(|change| change.version().path.clone())
-        .collect();
-    changes.retain(|change| {
-        !change
-            .version()
-            .path
-            .ancestors()
-            .skip(1)
-            .any(|outer| whole.contains(outer))
-    });
-    changes
+fn outermost(mut versions: Vec<HistoryVersion<'_>>) -> Vec<HistoryVersion<'_>> {
+    let is_whole =
+        |version: &&HistoryVersion<'_>| !matches!(version.change, VersionChange::Edited(_));
+    let whole = versions.iter().filter(is_whole);
+    let whole = whole.map(|version| version.path.clone()).collect();
+    versions.retain(|version| !is_within(&version.path.with_file_name(""), &whole));
+    versions
 }

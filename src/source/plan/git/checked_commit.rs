@@ -9,9 +9,7 @@ use std::sync::Arc;
 
 use crate::lang::{Language, is_schema};
 use crate::model::rules::not_compared;
-use crate::model::{
-    Cause, FileViolation, InputError, OldNew, Result, is_test_or_third_party, with_slashes,
-};
+use crate::model::{Cause, FileViolation, InputError, OldNew, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
@@ -32,21 +30,16 @@ impl BaselinePath<'_> {
     /// Resolves `revision`. In CI, a pattern of tags ends before the checked commit, even if the build is not
     /// that of a tag.
     pub fn commits(&self, revision: &Revision, path: CheckedPath<'_>) -> Result<NamedCommits> {
-        let find = |checked| NamedCommits::find(&self.tracked.repository, revision, path, checked);
-        let commits = find(
-            self.proposed
-                .map(|source| source.commit().unwrap_or("HEAD")),
-        )?;
+        let find = |checked: Option<&str>| {
+            NamedCommits::find(&self.tracked.repository, revision, path, checked)
+        };
+        let checked = self.proposed.map(|new| new.commit().unwrap_or("HEAD"));
+        let commits = find(checked)?;
         if let (Revision::Tags { .. }, Some(latest)) = (revision, commits.snapshots.last())
             && self.context.inputs.environment.is_ci()
             && self.is_proposed_in(latest)?
         {
-            return NamedCommits::find(
-                &self.tracked.repository,
-                revision,
-                path,
-                Some(&latest.name),
-            );
+            return find(Some(&latest.name));
         }
         Ok(commits)
     }
@@ -76,11 +69,9 @@ impl BaselinePath<'_> {
         }
 
         let is_checked = |file: &Path| {
-            let inside = with_slashes(file.strip_prefix(&checked.path).unwrap_or(file));
             // The checked path can be a tracked descriptor set that the job has rebuilt.
             (is_schema(file) || file == checked.path)
-                && !is_test_or_third_party(&inside, "")
-                && !self.context.exclusions().excludes_file(file, &checked.path)
+                && !self.context.is_exempt(file, &checked.path)
         };
         let diff = checked.diff_since(commit)?;
         let mut files = diff.differing_below(&checked.path);

@@ -10,7 +10,7 @@ use super::moves::{PathMove, classify_move};
 use super::renames::{former_home, old_paths};
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
-use crate::model::{Diagnostic, ErrorKind, OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Diagnostic, ErrorKind, OldNew, Result, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
@@ -112,13 +112,9 @@ impl CommitPlanner<'_> {
             && let Some(path) =
                 former_home(self.context, &diff, new, self.roots, &self.job.json_schemas)?
         {
-            paths = old_paths(
-                &TrackedPath {
-                    path,
-                    ..self.tracked.clone()
-                },
-                snapshots,
-            )?;
+            let mut former = self.tracked.clone();
+            former.path = path;
+            paths = old_paths(&former, snapshots)?;
         }
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
             if old == new || self.job.move_candidates.is_empty() {
@@ -145,14 +141,7 @@ impl CommitPlanner<'_> {
     /// Whether the schema may have lived elsewhere in early commits. An explicit path is that of the
     /// latest release, and git does not recognize every move before it.
     fn may_have_outdated_path(&self) -> bool {
-        matches!(
-            self.source,
-            Source::Git {
-                revision: Revision::Tags { .. },
-                path: Some(_),
-                ..
-            }
-        )
+        !self.follows_renames() && matches!(self.source.revision(), Some(Revision::Tags { .. }))
     }
 
     fn add_commit(&mut self, snapshot: &Snapshot, path: &Path, role: VersionRole) -> Result<()> {
@@ -210,13 +199,8 @@ impl CommitPlanner<'_> {
     /// Returns an argument for `--against` that names this version. Prefers the resolved commit, because a
     /// merge base is named after its branch, and `main` would mean the tip of that branch.
     fn argument_for(&self, snapshot: &Snapshot, path: &Path) -> String {
-        let base = self
-            .job
-            .provenance
-            .compared_with
-            .as_ref()
-            .and_then(|base| base.commit.as_ref());
-        match base {
+        let base = self.job.provenance.compared_with.as_ref();
+        match base.and_then(|base| base.commit.as_ref()) {
             Some(commit) => format!("git:{commit}:{}", with_slashes(path)),
             None => snapshot.origin(path).argument(),
         }
@@ -261,8 +245,7 @@ impl CommitPlanner<'_> {
             let mut own_jobs = self.job.former_paths.iter();
             let is_harmless = file.starts_with(old_path)
                 || own_jobs.any(|path| diff.roots.new.join(file).path.starts_with(path))
-                || self.context.exclusions().excludes_file(file, Path::new(""))
-                || is_test_or_third_party(&with_slashes(file), "")
+                || self.context.is_exempt(file, Path::new(""))
                 || moved.contains(file);
             if change == FileChange::Deleted && is_schema(file) && !is_harmless {
                 deleted.push(with_slashes(file));

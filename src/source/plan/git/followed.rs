@@ -90,12 +90,9 @@ impl FollowedPath {
         };
         let listing = self.new.all_files()?;
         let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
-        let has_sources = |top: &TreePath| -> Result<bool> {
-            Ok(top
-                .tree
-                .index(&top.path)?
-                .files
-                .has_any_below(&with_slashes(checked)))
+        let has_sources = |TreePath { tree, path }: &TreePath| -> Result<bool> {
+            let index = tree.index(path)?;
+            Ok(index.files.has_any_below(&with_slashes(checked)))
         };
         if self.new.place().is_dir()?
             && !(has_sources(&diff.roots.new)? && has_sources(&diff.roots.old)?)
@@ -134,12 +131,9 @@ impl FollowedPath {
             }
             let mut rivals = rival_imports(&diff, path);
             if !rivals.is_empty() {
-                let languages: BTreeSet<_> = self
-                    .new
-                    .all_files()?
-                    .below(path)
-                    .map(|file| Language::of(file.as_ref()))
-                    .collect();
+                let listing = self.new.all_files()?;
+                let checked = listing.below(path).map(Path::new);
+                let languages: BTreeSet<_> = checked.map(Language::of).collect();
                 rivals.retain(|file| languages.contains(&Language::of(file)));
             }
             files.extend(rivals);
@@ -262,10 +256,7 @@ impl FollowedPath {
             _ => false,
         };
         if is_deletable && extent == Extent::Files && proposed.missing_error(context).is_some() {
-            return Ok(PlannedVersion::new(
-                place.origin(),
-                VersionSource::Emptied(place),
-            ));
+            return Ok(PlannedVersion::emptied(place));
         }
         Ok(proposed)
     }

@@ -15,6 +15,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
+use crate::wording::simple_name;
 
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
 /// type while `checked` gained one, or the reverse. Also returns those that lost a copy of a type that
@@ -140,24 +141,17 @@ fn leaves_protobuf_behind(diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool>
 /// file name that at least two changed files now have, if one file with that name was added, and another
 /// was edited or deleted.
 pub fn rival_imports(diff: &TreeDiff, checked: &Path) -> Vec<PathBuf> {
-    let by_name = diff
-        .files
-        .all()
-        .filter(|(file, _)| is_schema(file))
-        .into_group_map_by(|(file, _)| file.file_name());
+    let schemas = diff.files.all().filter(|(file, _)| is_schema(file));
+    let by_name = schemas.into_group_map_by(|(file, _)| file.file_name());
     let mut rivals = Vec::new();
     for files in by_name.values() {
         let count = |wanted| files.iter().filter(|(_, change)| *change == wanted).count();
         let added = count(FileChange::Added);
         if 0 < added && added < files.len() && added + count(FileChange::Edited) > 1 {
-            rivals.extend(
-                files
-                    .iter()
-                    .map(|(file, _)| file.to_path_buf())
-                    .filter(|file| !file.starts_with(checked)),
-            );
+            rivals.extend(files.iter().map(|(file, _)| file.to_path_buf()));
         }
     }
+    rivals.retain(|file| !file.starts_with(checked));
     rivals
 }
 
@@ -209,6 +203,12 @@ impl TypeFlow {
             lost: &old - &new,
         })
     }
+}
+
+/// Whether one of the `roots`, which can be simple names, means the type with this full `name`.
+pub fn is_one_of(roots: &[String], name: &str) -> bool {
+    let mut roots = roots.iter();
+    roots.any(|root| root == name || root == simple_name(name))
 }
 
 /// Returns the [names](Language::scan_movable_names) in a schema. Fails as [`read_for_scan`] does.

@@ -4,13 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::moves::TypeFlow;
+use super::moves::{TypeFlow, is_one_of};
 use crate::lang::avro::JsonSchemas;
 use crate::lang::is_schema;
 use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
-use crate::wording::simple_name;
 
 /// Returns the location of `new` in each of `snapshots` (oldest first). Snapshots that predate
 /// it get the current path.
@@ -51,6 +50,7 @@ pub fn former_home(
     roots: &[String],
     json: &JsonSchemas,
 ) -> Result<Option<PathBuf>> {
+    let is_root = |name: &String| is_one_of(roots, name);
     let mut gained = BTreeSet::new();
     let mut lost = Vec::new();
     for (file, _) in diff.files.all() {
@@ -58,9 +58,14 @@ pub fn former_home(
             continue;
         }
         let flow = TypeFlow::scan(context, diff, file)?;
-        lost.extend(among_roots(flow.lost, roots).map(|name| (name, file)));
+        lost.extend(
+            flow.lost
+                .into_iter()
+                .filter(is_root)
+                .map(|name| (name, file)),
+        );
         if file.starts_with(checked) {
-            gained.extend(among_roots(flow.gained, roots));
+            gained.extend(flow.gained.into_iter().filter(is_root));
         }
     }
 
@@ -81,19 +86,6 @@ pub fn former_home(
         homes.push(checked);
     }
     Ok(common_ancestor(&homes).map(Path::to_owned))
-}
-
-/// Keeps the full `names` that one of the `roots` means. A root can be a simple name.
-fn among_roots(
-    names: impl IntoIterator<Item = String>,
-    roots: &[String],
-) -> impl Iterator<Item = String> {
-    let is_root = |name: &String| {
-        roots
-            .iter()
-            .any(|root| root == name || root == simple_name(name))
-    };
-    names.into_iter().filter(is_root)
 }
 
 fn common_ancestor<'p>(paths: &[&'p Path]) -> Option<&'p Path> {

@@ -20,14 +20,10 @@ pub fn in_version_order(sources: &[Source]) -> Option<Vec<Source>> {
         return None;
     }
 
-    let mut versions = sources.iter().zip(series_names(&paths)?).collect_vec();
-    versions.sort_by_cached_key(|(_, name)| name.order());
-    Some(
-        versions
-            .into_iter()
-            .map(|(source, _)| source.clone())
-            .collect(),
-    )
+    let names = series_names(&paths)?;
+    let versions = sources.iter().cloned().zip(names);
+    let sorted = versions.sorted_by_cached_key(|(_, name)| name.order());
+    Some(sorted.map(|(source, _)| source).collect())
 }
 
 /// Whether paths are sorted by bytes or, as in most locales, ignoring case and punctuation.
@@ -41,7 +37,7 @@ fn is_alphabetical(paths: &[&Path]) -> bool {
 
 /// Parses the first component in which the paths differ. Returns `None` unless those form one series
 /// with a clear order.
-pub fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
+fn series_names(paths: &[&Path]) -> Option<Vec<VersionName>> {
     let components = |depth| paths.iter().map(move |path| path.iter().nth(depth));
     let depth = (0..paths.first()?.iter().count()).find(|&depth| !components(depth).all_equal())?;
 

@@ -9,6 +9,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
 use crate::source::formats::{Reader, is_upload};
+use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording;
 
@@ -63,8 +64,9 @@ impl DeclaredTypes {
         for file in &files {
             types.has_sources |= is_schema(file.name.as_ref());
             if is_schema(file.name.as_ref()) || files.len() == 1 {
-                for name in scan_file(context, tree, &path.join(&file.name))? {
-                    types.insert(name, &directory);
+                for mut declared in scan_file(context, tree, &path.join(&file.name))? {
+                    declared.name = without_version(declared.name, &directory);
+                    types.has_copies |= !types.names.insert(declared);
                 }
             }
         }
@@ -78,16 +80,6 @@ impl DeclaredTypes {
         }
     }
 
-    fn insert(&mut self, mut declared: TypeName, directory: &str) {
-        // Strip the version from a package such as `shop.v7_1` in `7/1/`, so that its types match
-        // across versions. A numeric directory cannot be a package name.
-        if directory.parse::<u64>().is_ok() {
-            declared.name = without_version(&declared.name, directory);
-        }
-
-        self.has_copies |= !self.names.insert(declared);
-    }
-
     /// Whether both declare some full name.
     pub fn overlaps(&self, other: &Self) -> bool {
         !self.names.is_disjoint(&other.names)
@@ -95,14 +87,11 @@ impl DeclaredTypes {
 
     /// Whether both declare a type with the same simple name, in any package.
     pub fn shares_simple_name(&self, other: &Self) -> bool {
-        !self.simple_names().is_disjoint(&other.simple_names())
-    }
-
-    fn simple_names(&self) -> BTreeSet<&str> {
-        let names = self.names.iter();
-        names
-            .map(|declared| wording::simple_name(&declared.name))
-            .collect()
+        let [ours, theirs] = [self, other].map(|types| {
+            let names = types.names.iter().map(|declared| &*declared.name);
+            names.map(wording::simple_name).collect::<BTreeSet<_>>()
+        });
+        !ours.is_disjoint(&theirs)
     }
 
     pub fn count_shared(&self, other: &Self) -> usize {
@@ -116,10 +105,14 @@ impl DeclaredTypes {
         })
     }
 
-    /// Whether a type has this full or simple name.
-    pub fn contains(&self, wanted: &str) -> bool {
-        let mut names = self.names.iter().map(|declared| declared.name.as_str());
-        names.any(|name| name == wanted || wording::simple_name(name) == wanted)
+    /// Whether `roots` is empty, or one of them is the full or simple name of a type.
+    pub fn matches_roots(&self, roots: &[String]) -> bool {
+        let is_root = |declared: &TypeName| is_one_of(roots, &declared.name);
+        roots.is_empty() || self.names.iter().any(is_root)
+    }
+
+    pub fn packages(&self) -> Vec<String> {
+        self.namespaces().dedup().map(str::to_owned).collect()
     }
 
     /// Returns the package or namespace of each type.
@@ -130,9 +123,13 @@ impl DeclaredTypes {
     }
 }
 
-/// Turns `shop.v7_1.Order` into `shop.*.Order` if `minor` is `1`.
-fn without_version(name: &str, minor: &str) -> String {
-    let is_version = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{minor}"));
+/// Turns `shop.v7_1.Order` into `shop.*.Order` in the `directory` `7/1/`, so that its types match across
+/// versions. A numeric directory cannot be a package name.
+fn without_version(name: String, directory: &str) -> String {
+    if directory.parse::<u64>().is_err() {
+        return name;
+    }
+    let is_version = |part: &str| part.starts_with('v') && part.ends_with(&format!("_{directory}"));
     name.split('.')
         .map(|part| if is_version(part) { "*" } else { part })
         .join(".")
@@ -163,15 +160,13 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
         },
         None => load_names(context, tree, path),
     };
-    match scanned {
-        Ok(names) => Ok(names),
-        // A failure of git says nothing about the file. Ignoring it would make the file look unrelated to
-        // its history. Other errors are reported when the file is loaded.
-        Err(errors) => errors
-            .into_iter()
-            .find(|error| error.kind == ErrorKind::Git)
-            .map_or(Ok(Vec::new()), Err),
-    }
+    // A failure of git says nothing about the file. Ignoring it would make the file look unrelated to
+    // its history. Other errors are reported when the file is loaded.
+    scanned.or_else(|errors| {
+        let mut errors = errors.into_iter();
+        let failure = errors.find(|error| error.kind == ErrorKind::Git);
+        failure.map_or(Ok(Vec::new()), Err)
+    })
 }
 
 /// Returns the names that identify a descriptor set or registry response, which cannot be scanned.
@@ -181,11 +176,8 @@ fn load_names(
     path: &Path,
 ) -> Result<Vec<TypeName>, Vec<InputError>> {
     let version = Version::new(tree.origin(path), None).into();
-    let latest = Reader::new(context, tree.clone(), None, None)
-        .file(path, &version)?
-        .versions
-        .pop();
-    let Some(latest) = latest else {
+    let reader = Reader::new(context, tree.clone(), None, None);
+    let Some(latest) = reader.file(path, &version)?.versions.pop() else {
         return Ok(Vec::new());
     };
     Ok(match latest.protobuf_files() {

@@ -41,16 +41,13 @@ impl VersionEntry {
 
     /// Returns a numbered `child` that is a [packed](is_packed) file, or a directory.
     pub fn if_packed(directory: &TreePath, child: Child) -> Option<Self> {
-        let name = match child.is_dir {
-            _ if is_hidden_or_document(&child) => return None,
-            true => VersionName::of_path(&child.path)?,
-            false if is_packed(&child.path) && is_input_name(&child.path) => {
-                VersionName::of_path(&child.path)?
-            }
-            false if is_packed(&child.path) => {
-                VersionName::of_path(&child.path.with_extension(""))?
-            }
-            false => return None,
+        if is_hidden_or_document(&child) || !(child.is_dir || is_packed(&child.path)) {
+            return None;
+        }
+        let name = if child.is_dir || is_input_name(&child.path) {
+            VersionName::of_path(&child.path)?
+        } else {
+            VersionName::of_path(&child.path.with_extension(""))?
         };
         Some(Self::new(directory, child, name))
     }
@@ -99,14 +96,9 @@ impl VersionEntry {
                 Ok(minor) if child.is_dir => {
                     let mut name = self.name.clone();
                     name.version.push(minor);
-                    minors.push(Self {
-                        place: tree.at(child.path),
-                        label: format!("{}/{}", self.label, child.name),
-                        name,
-                        is_dir: true,
-                        other_forms: Vec::new(),
-                        types: DeclaredTypes::default(),
-                    });
+                    let label = format!("{}/{}", self.label, child.name);
+                    let entry = Self::new(&self.place, child, name);
+                    minors.push(Self { label, ..entry });
                 }
                 _ if is_hidden_or_document(&child) || tree.is_symlink(&child.path)? => {}
                 _ => return Ok(vec![self]),
@@ -128,17 +120,14 @@ impl VersionEntry {
         }
         let (start, rest) = self.label.split_at_checked(self.name.prefix.len())?;
         let label = start.to_owned() + rest.split_once('2')?.1;
-        Some(Self {
-            place: self.place.tree.at(self.place.path.with_file_name(&label)),
-            label,
-            name: VersionName {
-                version: vec![0],
-                ..self.name.clone()
-            },
+        let child = Child {
+            path: self.place.path.with_file_name(&label),
+            name: label,
             is_dir: self.is_dir,
-            other_forms: Vec::new(),
-            types: DeclaredTypes::default(),
-        })
+        };
+        let mut entry = Self::new(&self.place, child, self.name.clone());
+        entry.name.version = vec![0];
+        Some(entry)
     }
 
     pub fn forms(&self) -> impl Iterator<Item = &Self> {
@@ -163,23 +152,14 @@ impl VersionEntry {
     /// `shop.v1`. After an error, it counts as none, and is then scanned like any other entry.
     pub fn is_package_dir(&self, context: &LoadContext<'_>) -> bool {
         let is_in_package = |file: &DirectoryFile| {
-            let TreePath { tree, path } = self.place.join(&file.name);
-            let text = tree
-                .read(&path, context.inputs.max_size)
-                .unwrap_or_default();
-            let package = Language::of_schema(&path).scan_namespace(&path, &text);
+            let text = self.place.join(&file.name).read(context.inputs.max_size);
+            let language = Language::of_schema(&file.name);
+            let package = language.scan_namespace(file.name.as_ref(), &text.unwrap_or_default());
             package.split('.').any(|part| part == self.label)
         };
-        if !self.is_dir {
-            return false;
-        }
-        let mut files = self
-            .place
-            .tree
-            .files_below(&self.place.path)
-            .unwrap_or_default();
-        files.retain(|file| is_schema(file.name.as_ref()));
-        !files.is_empty() && files.iter().all(is_in_package)
+        self.is_dir
+            && schemas_below(&self.place)
+                .is_ok_and(|files| !files.is_empty() && files.iter().all(is_in_package))
     }
 
     /// Whether an exclusion matches the entry's path, relative to either its directory or the repository.
@@ -229,6 +209,13 @@ impl VersionEntry {
             !word.is_empty() && VersionName::parse(rest).is_some_and(has_same_major)
         })
     }
+}
+
+/// Lists the source files below a `directory`.
+pub fn schemas_below(directory: &TreePath) -> Result<Vec<DirectoryFile>> {
+    let mut files = directory.tree.files_below(&directory.path)?;
+    files.retain(|file| is_schema(file.name.as_ref()));
+    Ok(files)
 }
 
 /// Returns a package without its version: `shop` for `shop.v2beta1`, and `tfplugin` for `tfplugin5`.

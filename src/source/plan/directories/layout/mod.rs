@@ -17,9 +17,10 @@ use std::path::Path;
 
 pub use argument_order::{are_versions_of_one_schema, in_version_order};
 pub use declared_types::{DeclaredTypes, TypeName};
-pub use entry::{VersionEntry, is_hidden_or_document, is_packed};
+pub use entry::{VersionEntry, is_hidden_or_document, is_packed, schemas_below};
 pub use series::{
-    Intent, NAMING_HELP, Series, declare_same_name, holds_histories, is_within, naming_error,
+    Intent, NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories,
+    is_within, naming_error,
 };
 pub use version_name::VersionName;
 

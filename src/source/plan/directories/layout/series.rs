@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::declared_types::{DeclaredTypes, TypeName};
+use super::declared_types::DeclaredTypes;
 use super::entry::VersionEntry;
 use super::version_name::{self, VersionName};
 use crate::model::{ErrorKind, InputError, Result};
@@ -69,26 +69,19 @@ impl Series {
         intent: Intent,
         is_wanted: impl Fn(&VersionEntry) -> bool,
     ) -> Result<Vec<Self>> {
+        let mut listed = VersionEntry::list(context, directory)?;
+        listed.retain(|entry| intent == Intent::Versions || !entry.is_chapter());
         let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for entry in VersionEntry::list(context, directory)? {
-            if intent == Intent::Versions || !entry.is_chapter() {
-                by_prefix
-                    .entry(entry.name.prefix.clone())
-                    .or_default()
-                    .push(entry);
-            }
+        for entry in listed {
+            let prefix = entry.name.prefix.clone();
+            by_prefix.entry(prefix).or_default().push(entry);
         }
+        by_prefix.retain(|_, entries| entries.iter().any(&is_wanted));
 
         let mut found = Vec::new();
-        for entries in by_prefix
-            .into_values()
-            .filter(|entries| entries.iter().any(&is_wanted))
-        {
-            let entries = scan(context, entries, intent)?;
-            for entries in split_by_package(merge_forms(entries))
-                .into_iter()
-                .flat_map(split_by_suffix)
-            {
+        for entries in by_prefix.into_values() {
+            let by_package = split_by_package(merge_forms(scan(context, entries, intent)?));
+            for entries in by_package.into_iter().flat_map(split_by_suffix) {
                 found.push(Self {
                     kind: classify(&entries, directory, intent),
                     directory: directory.clone(),
@@ -112,7 +105,13 @@ impl Series {
             .collect();
 
         // Whatever is inside a version belongs to it.
-        let files = input_names(context, directory)?;
+        let TreePath { tree, path } = directory;
+        let files = if context.inputs.input_type.is_some() {
+            walk_files(tree, path, |_| true)?
+        } else {
+            let inputs = tree.files_below(path)?.into_iter();
+            inputs.map(|file| file.name).collect()
+        };
         let others = files
             .iter()
             .map(Path::new)
@@ -205,21 +204,17 @@ impl Series {
 
     /// Whether `roots` is empty, or some entry declares one of them.
     pub fn matches_roots(&self, roots: &[String]) -> bool {
-        roots.is_empty()
-            || roots
-                .iter()
-                .any(|root| self.entries.iter().any(|entry| entry.types.contains(root)))
+        let mut entries = self.entries.iter();
+        entries.any(|entry| entry.types.matches_roots(roots))
     }
 
     /// Returns a name for reports: `schemas/order-v*`.
     pub fn title(&self) -> String {
         let mut common = self.latest().label.clone();
-        while !self
-            .entries
-            .iter()
-            .all(|entry| entry.label.starts_with(&common))
-        {
-            common.pop();
+        for entry in &self.entries {
+            while !entry.label.starts_with(&common) {
+                common.pop();
+            }
         }
         self.directory.join(common + "*").origin().path().to_owned()
     }
@@ -235,26 +230,20 @@ impl Series {
 /// Whether `source` is a directory that directly contains a history.
 pub fn holds_histories(inputs: &Inputs, source: &Source) -> Result<bool> {
     let context = LoadContext::new(inputs)?;
-    match context.locate_version_directory(source)? {
-        Some(directory) => Ok(
-            Series::in_directory(&context, &directory, Intent::Named, |_| true)?
-                .iter()
-                .any(Series::is_history),
-        ),
-        None => Ok(false),
-    }
+    let Some(directory) = context.locate_version_directory(source)? else {
+        return Ok(false);
+    };
+    let series = Series::in_directory(&context, &directory, Intent::Named, |_| true)?;
+    Ok(series.iter().any(Series::is_history))
 }
 
-/// Lists the files below a directory that can be versions, relative to it.
-fn input_names(
-    context: &LoadContext<'_>,
-    TreePath { tree, path }: &TreePath,
-) -> Result<Vec<String>> {
-    if context.inputs.input_type.is_some() {
-        return walk_files(tree, path, |_| true);
-    }
-    let files = tree.files_below(path)?;
-    Ok(files.into_iter().map(|file| file.name).collect())
+pub fn entries_of(series: &[Series]) -> impl Iterator<Item = &VersionEntry> {
+    series.iter().flat_map(|series| &series.entries)
+}
+
+/// Like [`entries_of`], but includes the other forms of each version.
+pub fn forms_of(series: &[Series]) -> impl Iterator<Item = &VersionEntry> {
+    entries_of(series).flat_map(VersionEntry::forms)
 }
 
 /// Whether `path` is at or below one of the `directories`.
@@ -396,17 +385,9 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let mut seen_versioned_packages = HashSet::default();
     let mut group_by_package = HashMap::default();
     for entry in entries {
-        let packages = entry
-            .types
-            .namespaces()
-            .dedup()
-            .map(str::to_owned)
-            .collect_vec();
-        let own_versioned_packages = packages
-            .iter()
-            .filter(|package| entry.shares_version_with(package))
-            .cloned()
-            .collect_vec();
+        let packages = entry.types.packages();
+        let mut own_versioned_packages = packages.clone();
+        own_versioned_packages.retain(|package| entry.shares_version_with(package));
         let previous = groups.last().and_then(|group| group.last());
         let fallback = match previous {
             Some(previous) if !entry.replaces_package_of(previous, &own_versioned_packages) => {
@@ -423,10 +404,7 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
             .max();
         let index = continued.copied().unwrap_or(fallback);
         group_by_package.extend(packages.into_iter().map(|package| (package, index)));
-        match groups.get_mut(index) {
-            Some(group) => group.push(entry),
-            None => groups.push(vec![entry]),
-        }
+        add_to_group(&mut groups, index, entry);
     }
     groups
 }
@@ -449,56 +427,32 @@ fn split_by_suffix(mut entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
 
     // `order-1.1` continues the history, and `order-1.1-hotfix` starts its own.
     entries.sort_by_cached_key(|entry| (entry.name.order(), entry.name.is_guessed));
-    let mut groups = SuffixGroups::default();
+    let mut groups: Vec<Vec<VersionEntry>> = Vec::new();
+    let mut group_by_suffix = HashMap::default();
+    let mut group_by_type = HashMap::default();
     for entry in entries {
-        groups.add(entry);
-    }
-    groups.entries
-}
-
-/// Entries grouped by the text after their version, or else by their types.
-#[derive(Default)]
-struct SuffixGroups {
-    entries: Vec<Vec<VersionEntry>>,
-    /// The index of the latest group with each extension and suffix.
-    by_suffix: HashMap<(String, String), usize>,
-    /// The index of the latest group with each declared type.
-    by_type: HashMap<TypeName, usize>,
-}
-
-impl SuffixGroups {
-    /// Adds an entry, which must not be older than the previous one.
-    fn add(&mut self, entry: VersionEntry) {
-        let index = self.continued_by(&entry).unwrap_or(self.entries.len());
-        if index == self.entries.len() {
-            self.entries.push(Vec::new());
-        }
-
-        let extension = entry.extension();
-        self.by_suffix
-            .insert((extension.to_owned(), entry.name.suffix.clone()), index);
-        for name in &entry.types.names {
-            self.by_type.insert(name.clone(), index);
-        }
-        self.entries[index].push(entry);
-    }
-
-    /// Finds the group with the same suffix, or else one that shares a type and lacks this version.
-    /// The suffix can be a description, as in `1-initial` and `2-add-note`.
-    fn continued_by(&self, entry: &VersionEntry) -> Option<usize> {
-        let extension = entry.extension();
-        if let Some(&index) = self
-            .by_suffix
-            .get(&(extension.to_owned(), entry.name.suffix.clone()))
-        {
-            return Some(index);
-        }
-
+        // Without a group for its suffix, an entry joins one that shares a type and lacks its version.
+        let suffix = (entry.extension().to_owned(), entry.name.suffix.clone());
+        let names = &entry.types.names;
         let is_older = |last: &VersionEntry| last.name.order() < entry.name.order();
-        let names = entry.types.names.iter();
-        names
-            .filter_map(|name| self.by_type.get(name).copied())
-            .find(|&index| self.entries[index].last().is_some_and(is_older))
+        let mut related = names.iter().filter_map(|name| group_by_type.get(name));
+        let continued = group_by_suffix.get(&suffix).or_else(|| {
+            related.find(|&&index: &&usize| groups[index].last().is_some_and(is_older))
+        });
+        let index = continued.copied().unwrap_or(groups.len());
+
+        group_by_suffix.insert(suffix, index);
+        group_by_type.extend(names.iter().map(|name| (name.clone(), index)));
+        add_to_group(&mut groups, index, entry);
+    }
+    groups
+}
+
+/// Starts a new group if there is none at `index`.
+fn add_to_group(groups: &mut Vec<Vec<VersionEntry>>, index: usize, entry: VersionEntry) {
+    match groups.get_mut(index) {
+        Some(group) => group.push(entry),
+        None => groups.push(vec![entry]),
     }
 }
 
