@@ -11,6 +11,8 @@
 //! | `plan` | chooses the versions, and accounts for every changed file |
 //! | `contents` | lists the files in the versions of a plan |
 //! | `earlier_releases` | finds the releases before a saved baseline that is named alone |
+//! | `released` | recognizes the saved versions that `--fix` must not edit |
+//! | `skipped_versions` | points to the versions in a directory that a finished plan does not compare |
 //! | `load` | reads the versions of a plan |
 
 mod arguments;
@@ -20,6 +22,8 @@ mod project;
 mod plan;
 mod contents;
 mod earlier_releases;
+mod released;
+mod skipped_versions;
 mod load;
 
 pub use arguments::{
@@ -32,9 +36,10 @@ pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
-    in_version_order, is_named_like_version, is_released, is_saved_history,
+    in_version_order, is_named_like_version, is_saved_history,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,
     default_baseline_commits, head_commit, merged_commits, settings_place,
 };
+pub use released::is_released;

@@ -7,7 +7,8 @@
 //! # Readings
 //!
 //! Names do not say for certain whether `v1/` and `v2/` are releases, packages or unrelated. The likeliest reading
-//! becomes a job. Each other plausible one becomes a [`Rival`] of that job, which can add a failure, but nothing else:
+//! becomes a job. Each other plausible one becomes a [`Rival`] of that job, which can add a failure, but nothing else.
+//! A rival that cannot be loaded leaves the check undecided.
 //!
 //! | the job assumes that | the rival compares | its breaks |
 //! |---|---|---|
@@ -17,8 +18,9 @@
 //! | `--against DIR` is a history | the sources beside that history | are undecided |
 //! | `--against DIR` has the sources of a set | the version that the set continues | fail |
 //! | the saved baseline is in use as edited | that baseline as the branch found it | fail |
+//! | a copy in `sdk/` keeps a type alive | the same versions, with that type renamed | fail |
 //!
-//! There is no rival for packages that contain their version, such as `shop.v1` and `shop.v2`.
+//! There is no rival for packages that contain their version, such as `shop.v1` and `shop.v2`, or for `ch08/`.
 //!
 //! # Modules
 //!
@@ -41,9 +43,7 @@
 //! | `committed_sets` | recognizes the descriptor sets that have no sources |
 //! | `separate_files` | finds the changed uploads and descriptor sets in a directory |
 //! | `planner` | turns a subject's arguments into jobs |
-//! | `released` | recognizes the saved versions that `--fix` must not edit |
 //! | `status` | gives every changed schema file a status |
-//! | `skipped_versions` | points to the versions in a directory that no job compares |
 
 mod job;
 mod saved_versions;
@@ -62,18 +62,16 @@ mod uploads;
 mod committed_sets;
 mod separate_files;
 mod planner;
-mod released;
 mod status;
-mod skipped_versions;
 
-pub use directories::entries::is_saved_history;
+pub use directories::entries::{covered_histories, is_exempt, is_saved_history};
 pub use directories::layout::{
-    VersionName, are_versions_of_one_schema, holds_histories, in_version_order,
-    is_named_like_version,
+    Intent, Series, VersionEntry, VersionName, are_versions_of_one_schema, holds_histories,
+    in_version_order, is_named_like_version,
 };
 pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
+pub use named_versions::SchemaPaths;
 pub use planner::SubjectPlan;
-pub use released::is_released;
 pub use saved_copies::is_named_like_copy;
 pub use saved_versions::SavedVersion;
 pub use status::{BranchChanges, Plan};

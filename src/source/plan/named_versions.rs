@@ -98,16 +98,16 @@ pub(super) fn exclusions_within(
 
 /// The schema files at or below a path, spelled as loading matches them: relative to the repository, or
 /// to the directory that takes its place outside git.
-pub(super) struct SchemaPaths {
+pub struct SchemaPaths {
     /// The path itself, or the parent of a file.
-    pub(super) directory: PathBuf,
-    pub(super) files: Vec<PathBuf>,
+    pub directory: PathBuf,
+    pub files: Vec<PathBuf>,
 }
 
 impl SchemaPaths {
     /// Returns `None` if there are no such files. A descriptor set is none, because patterns match the
     /// names inside it.
-    pub(super) fn list(context: &LoadContext<'_>, place: &TreePath) -> Option<Self> {
+    pub fn list(context: &LoadContext<'_>, place: &TreePath) -> Option<Self> {
         let TreePath { tree, path } = place;
         let from_top = |directory: &Path| {
             let top = highest_importable_directory(tree, directory, &context.loader.options);

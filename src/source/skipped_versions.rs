@@ -15,12 +15,9 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::directories::entries::{covered_histories, is_exempt};
-use super::directories::layout::{Intent, Series, VersionEntry};
-use super::job::Job;
-use super::named_versions::SchemaPaths;
-use super::planner::SubjectPlan;
-use super::status::Plan;
+use super::plan::{
+    Intent, Job, Plan, SchemaPaths, Series, SubjectPlan, VersionEntry, covered_histories, is_exempt,
+};
 use crate::lang::{Language, is_schema};
 use crate::model::OldNew;
 use crate::source::arguments::{Inputs, Source, place_of};

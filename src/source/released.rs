@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::{Intent, Series};
+use super::plan::{Intent, Series};
 use crate::model::Result;
 use crate::source::arguments::Inputs;
 use crate::source::context::LoadContext;
