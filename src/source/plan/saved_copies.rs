@@ -224,7 +224,7 @@ impl CopySearch<'_> {
                 };
                 if is_saved || self.is_export(original, &file)? {
                     let is_certain =
-                        is_within(path, self.releases) || original.is_in_named_history(evidence);
+                        is_within(path, self.releases) || original.is_released_as(&file, evidence);
                     if !is_changed && (is_certain || is_isolated(original, path, &text)) {
                         return Ok(Some((file, Some(SavedCopy::Excluded))));
                     }
@@ -243,6 +243,9 @@ impl CopySearch<'_> {
     fn isolation_test(&self) -> Result<impl Fn(&Original<'_>, &Path, &[u8]) -> bool> {
         let ChangeScope { diff, checked } = self.scope;
         let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
+        // Moving a type breaks nobody, although a release without its imports then stops compiling.
+        let flow = flow_in(self.context, self.scope)?;
+        let only_moves_types = !flow.lost.is_empty() && flow.gone().is_empty();
         let mut changed_imports = HashSet::default();
         // A file outside the checked path is only compared through its importers, however indirect.
         let mut has_unchecked_change = false;
@@ -260,7 +263,7 @@ impl CopySearch<'_> {
                 let mut saved = roots.map(|root| root.join(import));
                 match saved.find(|file| index.contains(&with_slashes(file))) {
                     Some(file) => diff.files.contains(&file) && diff.differs(&file),
-                    None if changed_imports.contains(import) => true,
+                    None if changed_imports.contains(import) && !only_moves_types => true,
                     None => has_unchecked_change && index.matches(import).next().is_some(),
                 }
             };
@@ -526,9 +529,12 @@ impl Original<'_> {
         copy.outweighs(self.evidence) && (self.is_lost || self.may_be_source_of(file, copy))
     }
 
-    /// Whether both a history and the name of a directory mark the `copy`, as in `releases/v2/`.
-    fn is_in_named_history(&self, copy: ReleaseEvidence) -> bool {
-        copy.depth_in_version.is_some() && copy.counts != self.evidence.counts
+    /// Whether all signs agree that `file` is a release: a history, the name of a directory, and its own name, as
+    /// with `releases/v2/oven.proto` for `oven.proto`.
+    fn is_released_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
+        let is_in_named_history =
+            copy.depth_in_version.is_some() && copy.counts != self.evidence.counts;
+        is_in_named_history && self.may_be_source_of(file, copy)
     }
 
     fn may_be_source_of(&self, file: &str, copy: ReleaseEvidence) -> bool {
