@@ -64,17 +64,17 @@ pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> 
     if (job.provenance.base.is_some() || is_part)
         && let Some(scope) = ChangeScope::between(&directories)?
     {
-        let mut stale = Vec::new();
+        let mut ordinary = Vec::new();
         for (file, state) in find(context, &scope, &job.move_candidates)? {
             match state {
                 // In `check . --against git:main:released`, excluding those files would empty the baseline.
                 _ if is_part && Path::new(&file).starts_with(&directories.old.path) => {}
                 Some(state) => _ = job.saved_copies.insert(file, state),
-                None => stale.push(file),
+                None => ordinary.push(file),
             }
         }
-        if !stale.is_empty() && may_rename_type(context, &scope)? {
-            job.rivals.push(with_stale_copies(job, stale));
+        if !ordinary.is_empty() && may_rename_type(context, &scope)? {
+            job.rivals.push(with_stale_copies(job, ordinary));
         }
     }
     Ok(())
