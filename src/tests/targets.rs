@@ -30,9 +30,10 @@ use crate::{
 /// A target and its name.
 pub(crate) type Target = (&'static str, fn(&[u8]));
 
-pub(crate) const TARGETS: [Target; 14] = [
+pub(crate) const TARGETS: [Target; 15] = [
     ("native", native),
     ("descriptor_set", descriptor_set),
+    ("image", descriptor_set),
     ("proto", source),
     ("registry", registry),
     ("key_value", key_value),

@@ -12,7 +12,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
 use crate::registry::pulsar::envelope::is_json_schema;
 use crate::source::arguments::{InputType, Inputs};
-use crate::vfs::TreePath;
+use crate::vfs::{TreePath, is_file_of_type};
 
 /// JSON keys that identify a registry response.
 const RESPONSE_KEYS: [&str; 6] = [
@@ -98,7 +98,8 @@ impl InputType {
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
-            None if starts_like_proto(bytes) => Ok(Self::Proto),
+            // A blank text is a valid source, but a blank `release.yaml` is what a failed build of an image leaves.
+            None if starts_like_proto(bytes) && !is_file_of_type(path, ".yaml") => Ok(Self::Proto),
             None => Err(unrecognized(input)),
         }
     }

@@ -124,6 +124,11 @@ fn descriptor_sets() {
 }
 
 #[test]
+fn images() {
+    fuzz("image", Shape::Text, 200);
+}
+
+#[test]
 fn sources() {
     fuzz("proto", Shape::Text, 1000);
 }

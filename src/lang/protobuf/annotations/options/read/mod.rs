@@ -82,14 +82,35 @@ pub(super) fn read_option(
         Some(record) => definitions.by_number(record.number),
         None => known,
     };
-    let Some(values) = read_as_written(parts, definition) else {
+    let Some(mut values) = read_as_written(parts, definition) else {
         let bytes = contents(parts).concat();
         return vec![OptionValue::malformed(OptionValue::Text(bytes))];
     };
+    for value in &mut values {
+        sort_maps(value, definition);
+    }
 
     match (&values[..], known) {
         ([value], Some(definition)) if definition.is_default(value) => Vec::new(),
         _ => values,
+    }
+}
+
+/// Sorts the entries of each map in `value` by key. Their order means nothing, and an image in JSON does not keep it.
+fn sort_maps(value: &mut OptionValue, definition: Option<FieldDefinition<'_>>) {
+    let (OptionValue::Message(fields), Some(message)) =
+        (value, definition.and_then(FieldDefinition::message))
+    else {
+        return;
+    };
+    for items in fields.chunk_by_mut(|one, other| one.0 == other.0) {
+        let field = message.by_name(&items[0].0);
+        if field.is_some_and(|definition| definition.field.is_map) {
+            items.sort_by_cached_key(|(_, entry)| entry.get("key").to_string());
+        }
+        for (_, item) in items {
+            sort_maps(item, field);
+        }
     }
 }
 

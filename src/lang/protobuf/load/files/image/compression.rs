@@ -1,6 +1,6 @@
 //! Decompresses an image.
 
-use std::io::{self, Read};
+use std::io::{self, Read, Write};
 
 use flate2::bufread::MultiGzDecoder;
 use ruzstd::decoding::StreamingDecoder;
@@ -26,24 +26,19 @@ impl Compression {
         }
     }
 
-    /// Returns at most `limit` bytes of the contents. The error is `OutOfMemory` if the data asks for too large a
-    /// window.
-    pub fn decompress(self, bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
+    /// Writes at most `limit` bytes of the contents, and returns how many. The error is `OutOfMemory` if the data asks
+    /// for too large a window.
+    pub fn decompress(self, bytes: &[u8], limit: u64, contents: &mut dyn Write) -> io::Result<u64> {
         match self {
-            Self::Gzip => {
-                let mut contents = Vec::new();
-                let mut decoder = MultiGzDecoder::new(bytes).take(limit);
-                decoder.read_to_end(&mut contents)?;
-                Ok(contents)
-            }
-            Self::Zstd => decompress_zstd(bytes, limit),
+            Self::Gzip => io::copy(&mut MultiGzDecoder::new(bytes).take(limit), contents),
+            Self::Zstd => decompress_zstd(bytes, limit, contents),
         }
     }
 }
 
 /// ruzstd reads one frame at a time, and leaves it to its caller to skip frames and to compare the checksums.
-fn decompress_zstd(mut bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
-    let mut contents = Vec::new();
+fn decompress_zstd(mut bytes: &[u8], limit: u64, contents: &mut dyn Write) -> io::Result<u64> {
+    let mut size = 0;
     while !bytes.is_empty() {
         let mut frame =
             match StreamingDecoder::new_with_max_window_size(&mut bytes, MAX_ZSTD_WINDOW) {
@@ -64,9 +59,8 @@ fn decompress_zstd(mut bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
                 }
                 Err(error) => return Err(io::Error::other(error)),
             };
-        let room = limit - contents.len() as u64;
-        frame.by_ref().take(room).read_to_end(&mut contents)?;
-        if contents.len() as u64 == limit {
+        size += io::copy(&mut frame.by_ref().take(limit - size), contents)?;
+        if size == limit {
             break;
         }
 
@@ -75,5 +69,5 @@ fn decompress_zstd(mut bytes: &[u8], limit: u64) -> io::Result<Vec<u8>> {
             return Err(io::Error::other("the checksum does not match"));
         }
     }
-    Ok(contents)
+    Ok(size)
 }

@@ -13,6 +13,8 @@ use prost_reflect::prost_types::{
     DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorProto,
 };
 
+use crate::wording::simple_name;
+
 /// The extended message and the number of each extension so far.
 pub type ExtensionNumbers = HashSet<(String, i32)>;
 
@@ -49,6 +51,10 @@ pub fn reduce(
     for field in fields {
         if let Some(options) = &mut field.options {
             options.uninterpreted_option.clear();
+        }
+        // With `use_proto_names`, buf spells the group `Range` like that. prost-reflect would only take `range`.
+        if field.r#type() == Type::Group && field.json_name() == field.name() {
+            field.json_name = Some(simple_name(field.type_name()).to_owned());
         }
         let types = [field.type_name(), field.extendee()].into_iter();
         imports.extend(types.filter_map(|name| declaring_file(pool, name)));

@@ -6,11 +6,15 @@
 use std::borrow::Cow;
 
 use encoding_rs::UTF_8;
+use prost_reflect::DeserializeOptions;
 use prost_reflect::prost::Message;
-use prost_reflect::{DeserializeOptions, DynamicMessage, MessageDescriptor, Value};
+use prost_reflect::prost::encoding::bytes;
+use serde::Deserializer;
 
+use super::files::{ImageFile, ImageReader};
 use super::schema::ImageSchema;
 use super::text_format::{self, MAX_DEPTH};
+use crate::compiler::descriptor::numbers::set;
 
 /// A decoded message takes several hundred bytes, even if its text is `{}`. An image of 5,000 messages with ten
 /// fields each, and with their source locations, has about 300,000.
@@ -65,14 +69,42 @@ impl Encoding {
         let mut schema = ImageSchema::new()?;
         if let Some(declarations) = self.without_options(&text)? {
             let lenient = DeserializeOptions::new().deny_unknown_fields(false);
-            let image = self.decode(&declarations, schema.image()?, &lenient)?;
-            schema.add_options_of(&image)?;
+            let files = self.decode(&declarations, &schema, &lenient)?;
+            schema.add_options_of(files)?;
         }
-        let image = self.decode(&text, schema.image()?, &DeserializeOptions::new())?;
-        if is_cut_off(&image) {
-            return Err("its last file is incomplete".to_owned());
+        let files = self.decode(&text, &schema, &DeserializeOptions::new())?;
+        if self.may_be_cut_off(&files) {
+            return Err("its last file looks incomplete".to_owned());
         }
-        Ok(image.encode_to_vec())
+
+        let mut set = Vec::new();
+        for ImageFile {
+            descriptor,
+            locations,
+        } in files
+        {
+            // Two encoded messages in a row are read as one.
+            bytes::encode(
+                set::FILE,
+                &[descriptor.encode_to_vec(), locations].concat(),
+                &mut set,
+            );
+        }
+        Ok(set)
+    }
+
+    /// Whether the last file lacks the field with which it should end. YAML stays valid if it is cut at any line, and
+    /// the types after the cut would pass as new.
+    ///
+    /// In an image, that field is buf's own. With `--as-file-descriptor-set`, it is `syntax`, which a proto2 file does
+    /// not have. Nothing then tells a complete set in YAML from a cut one, so both are refused.
+    fn may_be_cut_off(self, files: &[ImageFile]) -> bool {
+        let has = |file: &ImageFile, name| file.descriptor.has_field_by_name(name);
+        let (Some(first), Some(last)) = (files.first(), files.last()) else {
+            return false;
+        };
+        !has(last, "buf_extension")
+            && (has(first, "buf_extension") || (self == Self::Yaml && !has(last, "syntax")))
     }
 
     /// Counts what can start a message, even inside strings. In YAML, that includes list items that are no plain
@@ -112,22 +144,23 @@ impl Encoding {
     fn decode(
         self,
         text: &str,
-        image: MessageDescriptor,
+        schema: &ImageSchema,
         options: &DeserializeOptions,
-    ) -> Result<DynamicMessage, String> {
+    ) -> Result<Vec<ImageFile>, String> {
+        let file = &schema.message("FileDescriptorProto")?;
+        let reader = ImageReader { file, options };
         match self {
             Self::Json => {
                 let mut json = serde_json::Deserializer::from_str(text);
-                DynamicMessage::deserialize_with_options(image, &mut json, options)
-                    .and_then(|image| json.end().map(|()| image))
-                    .map_err(|error| error.to_string())
+                let files = json
+                    .deserialize_map(reader)
+                    .and_then(|files| json.end().map(|()| files));
+                files.map_err(|error| error.to_string())
             }
-            Self::Text => {
-                DynamicMessage::parse_text_format(image, text).map_err(|error| error.to_string())
-            }
+            Self::Text => text_format::parse(text, schema.message("FileDescriptorSet")?),
             Self::Yaml => {
                 serde_saphyr::with_deserializer_from_str_with_options(text, yaml_limits(), |yaml| {
-                    DynamicMessage::deserialize_with_options(image, yaml, options)
+                    yaml.deserialize_map(reader)
                 })
                 .map_err(|error| error.to_string())
             }
@@ -138,20 +171,6 @@ impl Encoding {
 fn count_bytes(text: &str, wanted: &[u8]) -> usize {
     let count = |byte: &u8| memchr::memchr_iter(*byte, text.as_bytes()).count();
     wanted.iter().map(count).sum()
-}
-
-/// Whether only the last file lacks the field with which buf ends each file. YAML stays valid if it is cut at any line.
-///
-/// A cut inside the first file goes unnoticed. What remains is what `buf build --as-file-descriptor-set` writes for a
-/// shorter proto2 file, which has neither that field nor a `syntax`.
-fn is_cut_off(image: &DynamicMessage) -> bool {
-    let is_marked = |file: &Value| {
-        file.as_message()
-            .is_some_and(|file| file.has_field_by_name("buf_extension"))
-    };
-    let files = image.get_field_by_name("file");
-    let files = files.as_deref().and_then(Value::as_list);
-    matches!(files, Some([first, .., last]) if is_marked(first) && !is_marked(last))
 }
 
 /// buf writes no aliases. Without them, the size of the text bounds everything but the depth.

@@ -7,6 +7,7 @@
 
 mod compression;
 mod declarations;
+mod files;
 mod schema;
 mod text_format;
 mod encoding;
@@ -24,6 +25,10 @@ use crate::wording;
 
 /// How much [`holds_image`] decompresses.
 const PREVIEW_SIZE: u64 = 64 << 10;
+
+/// Larger contents are first decompressed only to measure them, so that a compression bomb takes no more memory than
+/// this. A binary image of 5,000 messages has a quarter of it.
+const MAX_UNMEASURED_SIZE: u64 = 32 << 20;
 
 /// The images that a run has converted, by a hash of their contents. Planning and each subject read the same
 /// image, and decoding text takes longer than the rest of a check.
@@ -57,11 +62,14 @@ pub fn is_image(bytes: &[u8]) -> bool {
 /// a damaged version is reported instead of being left out.
 pub fn holds_image(bytes: &[u8]) -> bool {
     let starts_like_image = |start: &[u8]| is_image(start) || starts_like_descriptor_set(start);
-    match Compression::of(bytes).map(|compression| compression.decompress(bytes, PREVIEW_SIZE)) {
-        None => starts_like_image(bytes),
-        Some(Ok(start)) => starts_like_image(&start),
-        Some(Err(_)) => true,
-    }
+    let Some(compression) = Compression::of(bytes) else {
+        return starts_like_image(bytes);
+    };
+    let mut start = Vec::new();
+    compression
+        .decompress(bytes, PREVIEW_SIZE, &mut start)
+        .is_err()
+        || starts_like_image(&start)
 }
 
 fn needs_conversion(bytes: &[u8]) -> bool {
@@ -75,10 +83,7 @@ fn text_encoding(bytes: &[u8]) -> Option<Encoding> {
 
 fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<u8>> {
     if let Some(compression) = Compression::of(&bytes) {
-        bytes = compression
-            .decompress(&bytes, max_size.bytes() + 1)
-            .map_err(|error| decompression_error(input, compression, &error))?;
-        max_size.check(bytes.len() as u64, input)?;
+        bytes = decompress(compression, &bytes, input, max_size)?;
     }
     let Some(encoding) = text_encoding(&bytes) else {
         return Ok(bytes);
@@ -89,6 +94,28 @@ fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<
         InputError::new(ErrorKind::InvalidInput, input, message)
             .help("build it again with its imports, or in binary: `buf build -o FILE.binpb`")
     })
+}
+
+fn decompress(
+    compression: Compression,
+    bytes: &[u8],
+    input: &Origin,
+    max_size: MaxSize,
+) -> Result<Vec<u8>> {
+    let write = |limit: u64, contents: &mut dyn io::Write| {
+        let size = compression
+            .decompress(bytes, limit.min(max_size.bytes() + 1), contents)
+            .map_err(|error| decompression_error(input, compression, &error))?;
+        max_size.check(size, input).map(|()| size)
+    };
+
+    let mut contents = Vec::new();
+    if write(MAX_UNMEASURED_SIZE, &mut contents)? == MAX_UNMEASURED_SIZE {
+        contents = Vec::new();
+        write(u64::MAX, &mut io::sink())?;
+        write(u64::MAX, &mut contents)?;
+    }
+    Ok(contents)
 }
 
 fn decompression_error(input: &Origin, compression: Compression, error: &io::Error) -> InputError {

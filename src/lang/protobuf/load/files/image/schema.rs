@@ -1,10 +1,9 @@
 //! The schema of an image: `descriptor.proto`, buf's addition to it, and the image's own custom options.
 
-use prost_reflect::prost::Message;
-use prost_reflect::prost_types::FileDescriptorSet;
-use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+use prost_reflect::{DescriptorPool, MessageDescriptor};
 
 use super::declarations::{self, ExtensionNumbers};
+use super::files::ImageFile;
 
 /// The compiled form of our `descriptor.proto`, which a test generates. The one in prost-reflect predates Editions.
 const COMPILED: &[u8] = include_bytes!("schema.binpb");
@@ -17,18 +16,22 @@ impl ImageSchema {
         Ok(Self(pool))
     }
 
-    pub fn image(&self) -> Result<MessageDescriptor, String> {
-        let name = "google.protobuf.FileDescriptorSet";
-        let message = self.0.get_message_by_name(name);
+    /// Returns a message of `descriptor.proto`.
+    pub fn message(&self, name: &str) -> Result<MessageDescriptor, String> {
+        let message = self
+            .0
+            .get_message_by_name(&format!("google.protobuf.{name}"));
         message.ok_or_else(|| format!("`{name}` is not declared"))
     }
 
-    /// Adds the declarations of an `image`, in which each file follows its imports. Any of its messages can be
+    /// Adds the declarations of an image, in which each of the `files` follows its imports. Any of its messages can be
     /// the value of an option, inside an `Any`.
-    pub fn add_options_of(&mut self, image: &DynamicMessage) -> Result<(), String> {
-        let set = FileDescriptorSet::decode(&*image.encode_to_vec());
+    pub fn add_options_of(&mut self, files: Vec<ImageFile>) -> Result<(), String> {
         let mut taken = ExtensionNumbers::default();
-        for mut file in set.map_err(|error| error.to_string())?.file {
+        for ImageFile { descriptor, .. } in files {
+            let mut file = descriptor
+                .transcode_to()
+                .map_err(|error| error.to_string())?;
             let earlier_extensions = taken.len();
             declarations::reduce(&mut file, &self.0, &mut taken)?;
 

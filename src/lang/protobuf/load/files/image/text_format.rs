@@ -3,8 +3,29 @@
 //!
 //! [text format]: https://protobuf.dev/reference/protobuf/textformat-spec/
 
+use prost_reflect::{DynamicMessage, MessageDescriptor, Value};
+
+use super::files::ImageFile;
+
 /// The deepest nesting of messages and lists that is read. It is the limit of `serde_json`.
 pub const MAX_DEPTH: usize = 128;
+
+/// Parses a `set` whose depth [`without_extensions`] has checked.
+pub fn parse(text: &str, set: MessageDescriptor) -> Result<Vec<ImageFile>, String> {
+    let mut image =
+        DynamicMessage::parse_text_format(set, text).map_err(|error| error.to_string())?;
+    let Some(Value::List(values)) = image.take_field_by_name("file") else {
+        return Ok(Vec::new());
+    };
+    let files = values.into_iter().filter_map(|value| match value {
+        Value::Message(descriptor) => Some(ImageFile {
+            descriptor,
+            locations: Vec::new(),
+        }),
+        _ => None,
+    });
+    Ok(files.collect())
+}
 
 /// Removes the extension fields, such as `[acme.label]: { text: "a" }`. Fails if `text` is nested too deeply.
 pub fn without_extensions(text: &str) -> Result<String, String> {
