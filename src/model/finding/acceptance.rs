@@ -244,6 +244,16 @@ pub enum ChangeClass {
     EnumValueAdded,
     /// A file was deleted, and its declarations were removed or moved to other files.
     FileDeleted,
+    /// A package was renamed, and with it its services.
+    PackageRenamed,
+    /// A method takes another message.
+    RequestReplaced,
+    /// A method returns another message.
+    ResponseReplaced,
+    /// The request of a method became a stream or stopped being one, and its response did not.
+    RequestStreamingChanged,
+    /// The response of a method became a stream or stopped being one, and its request did not.
+    ResponseStreamingChanged,
 }
 
 impl Choice for ChangeClass {}

@@ -35,6 +35,22 @@ static BEYOND_BUF: [&Rule; 6] = [
     &validation_tightened::RULE,
 ];
 
+/// The buf rules whose change several of our rules report, or only a part of one. An exemption allows the whole class.
+const CLASSES: [(&str, ChangeClass); 6] = [
+    ("FILE_NO_DELETE", ChangeClass::FileDeleted),
+    ("FILE_SAME_PACKAGE", ChangeClass::PackageRenamed),
+    ("RPC_SAME_REQUEST_TYPE", ChangeClass::RequestReplaced),
+    ("RPC_SAME_RESPONSE_TYPE", ChangeClass::ResponseReplaced),
+    (
+        "RPC_SAME_CLIENT_STREAMING",
+        ChangeClass::RequestStreamingChanged,
+    ),
+    (
+        "RPC_SAME_SERVER_STREAMING",
+        ChangeClass::ResponseStreamingChanged,
+    ),
+];
+
 /// The translated rule configuration of a module.
 #[derive(PartialEq, Eq)]
 pub struct Policy {
@@ -137,9 +153,7 @@ impl Policy {
                 policy.add_waiver(waiver);
             }
         }
-        policy
-            .waivers
-            .extend(policy.waiver_for_deleted_files(&rules));
+        policy.add_waivers_for_classes(&rules);
         policy.note_new_checks(&by_counterpart, notes);
         policy
     }
@@ -197,18 +211,25 @@ impl Policy {
         })
     }
 
-    /// Extends an exemption from `FILE_NO_DELETE` to the declarations in the deleted files. Only
-    /// buf's `PACKAGE_*` rules would still report them.
-    fn waiver_for_deleted_files(&self, rules: &[ConfiguredRule<'_>]) -> Option<Waiver> {
-        let used = rules
-            .iter()
-            .filter(|other| other.state != RuleState::Unused);
-        let mut buf_rules = vec![
-            used.clone()
-                .find(|other| other.rule.id == "FILE_NO_DELETE")?,
-        ];
-        buf_rules.extend(used.filter(|other| other.rule.id.starts_with("PACKAGE_")));
-        self.waiver_where_off(WaiverTarget::Change(ChangeClass::FileDeleted), &buf_rules)
+    /// Allows each of the [`CLASSES`] wherever buf was told to.
+    fn add_waivers_for_classes(&mut self, rules: &[ConfiguredRule<'_>]) {
+        let used = || {
+            rules
+                .iter()
+                .filter(|other| other.state != RuleState::Unused)
+        };
+        for (id, class) in CLASSES {
+            let Some(main) = used().find(|other| other.rule.id == id) else {
+                continue;
+            };
+            let mut buf_rules = vec![main];
+            // buf's `PACKAGE_*` rules still report the declarations that leave their package with such a file.
+            if id.starts_with("FILE_") {
+                buf_rules.extend(used().filter(|other| other.rule.id.starts_with("PACKAGE_")));
+            }
+            self.waivers
+                .extend(self.waiver_where_off(WaiverTarget::Change(class), &buf_rules));
+        }
     }
 
     /// Returns a waiver for the paths where none of `buf_rules` applies, if any.

@@ -122,7 +122,7 @@ pub struct Allow {
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub property: Vec<String>,
 
-    /// A class of Protobuf changes: `enum-value-added` or `file-deleted`.
+    /// A class of Protobuf changes: `enum-value-added`, `file-deleted`, `package-renamed`, `request-replaced`, `response-replaced`, `request-streaming-changed` or `response-streaming-changed`.
     #[serde(default, deserialize_with = "enum_values")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub change: Vec<ChangeClass>,

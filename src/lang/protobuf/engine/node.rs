@@ -21,6 +21,7 @@ use crate::model::{
 };
 use crate::parallel::lock;
 use crate::vfs::memoized;
+use crate::wording::simple_name;
 
 /// A declaration in two versions of a history.
 pub(super) struct EngineNode {
@@ -110,6 +111,30 @@ impl EngineNode {
         let names_are_comparable =
             old.is_tree && new.is_tree && old.has_sources() == new.has_sources();
         names_are_comparable.then(|| old.is_own(file) && !new.has_own_file(&old.pool()[file].name))
+    }
+
+    /// Returns the class of a change to a service or a method that both versions have.
+    fn class_of_call_change(&self, violation: &AnyViolation) -> Option<ChangeClass> {
+        let pools = self.engine.pools(self.indices)?;
+        let ids = self.node.location.declarations.both()?;
+        match (&violation.changes.first()?.property, ids.old) {
+            (Property::Request, _) => Some(ChangeClass::RequestReplaced),
+            (Property::Response, _) => Some(ChangeClass::ResponseReplaced),
+            (Property::Streaming, _) => {
+                let OldNew { old, new } = pools.as_ref().map(Arc::as_ref).methods(ids)?;
+                if old.server_streaming == new.server_streaming {
+                    return Some(ChangeClass::RequestStreamingChanged);
+                }
+                (old.client_streaming == new.client_streaming)
+                    .then_some(ChangeClass::ResponseStreamingChanged)
+            }
+            (Property::Name, ElementId::Service(_)) => {
+                let names = pools.zip(ids).map(|(pool, id)| pool.full_name(id));
+                (simple_name(&names.old) == simple_name(&names.new))
+                    .then_some(ChangeClass::PackageRenamed)
+            }
+            _ => None,
+        }
     }
 
     fn old_name(&self) -> Option<String> {
@@ -333,7 +358,7 @@ impl Node for EngineNode {
         } else if self.is_removal_or_move(violation) && self.is_old_file_deleted() {
             Some(ChangeClass::FileDeleted)
         } else {
-            None
+            self.class_of_call_change(violation)
         }
     }
 
