@@ -71,6 +71,15 @@ pub fn parse_in(
     Ok(top)
 }
 
+/// Whether the text of a settings file has the key `extends`, even if its other keys are invalid.
+pub fn has_extends(bytes: &[u8]) -> bool {
+    let mut lines = bytes
+        .strip_prefix(BYTE_ORDER_MARK)
+        .unwrap_or(bytes)
+        .split(|byte| *byte == b'\n');
+    lines.any(|line| line.trim_ascii_start().starts_with(b"extends"))
+}
+
 /// The contents and location of a settings file.
 struct SettingsText<'a> {
     origin: Origin,

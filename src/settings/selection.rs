@@ -14,18 +14,20 @@ use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
 use crate::lang::is_schema;
-use crate::source::{Source, is_saved_history, place_of};
+use crate::source::{SettingsFile, Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
 
 /// The command line and the settings file of a run.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Selection {
     /// The arguments that mirror settings keys. `proposed` holds the positional arguments, which
     /// can include subject names.
     pub command_line: Settings,
     /// The top level of the settings file, which contains the `[[subject]]` tables.
     pub top_level: Settings,
+    /// The file that `top_level` was parsed from.
+    pub file: Option<SettingsFile>,
     /// The template for all subjects, built from the arguments that have no settings key.
     pub template: Subject,
 }

@@ -73,9 +73,9 @@ fn audit_in_project(args: &AuditArgs, command_line: Settings) -> anyhow::Result<
     }
 
     let path = project.settings.as_deref();
-    with_settings(path, command_line, template, |selection, file| {
+    with_settings(path, command_line, template, |selection| {
         if selection.command_line.denies_changed_settings()
-            && let Err(error) = ensure_unchanged_settings(selection, file)
+            && let Err(error) = ensure_unchanged_settings(selection)
         {
             return Ok(AuditReport::failed(error));
         }

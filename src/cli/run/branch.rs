@@ -12,18 +12,18 @@ use crate::cli::args::{ComparisonArgs, Denial};
 use crate::model::{ErrorKind, FileViolation, InputError, Strategy};
 use crate::settings::{Extended, FILE_NAME, Selection};
 use crate::source::{
-    Branch, BranchChanges, BranchSearch, Inputs, SettingsFile, SettingsScope, Source,
-    holds_histories, in_version_order,
+    Branch, BranchChanges, BranchSearch, Inputs, SettingsScope, Source, holds_histories,
+    in_version_order,
 };
 use crate::vfs::FileChange;
 
 /// Compares the branch with its base, if that can matter to the check of `subjects`.
 pub(super) fn branch_changes(
     selection: &Selection,
-    settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
     args: &ComparisonArgs,
 ) -> Result<BranchChanges, InputError> {
+    let settings_file = selection.file.as_ref();
     let inputs = named_inputs(&selection.command_line, &selection.template);
     let mut changes = BranchChanges::default();
     let denies_settings = selection.command_line.denies_changed_settings();
@@ -58,7 +58,7 @@ pub(super) fn branch_changes(
     match Branch::find(&inputs, settings_file)? {
         BranchSearch::Found(branch) => {
             let scope = settings_scope(selection, subjects);
-            let settings = changed_settings(&branch, selection, settings_file, scope)?;
+            let settings = changed_settings(&branch, selection, scope)?;
             changes.violations.extend(settings);
             if denies_accepted {
                 changes.violations.extend(branch.changed_accept_files()?);
@@ -92,10 +92,7 @@ pub(super) fn branch_changes(
 
 /// Fails if the branch changes a settings file, or the clone cannot tell. This is `--deny SETTINGS_CHANGED` for an
 /// audit, which has no findings about the branch.
-pub(super) fn ensure_unchanged_settings(
-    selection: &Selection,
-    settings_file: Option<&SettingsFile>,
-) -> Result<(), InputError> {
+pub(super) fn ensure_unchanged_settings(selection: &Selection) -> Result<(), InputError> {
     let inputs = Inputs {
         proposed: selection.command_line.against.clone(),
         ..selection.template.inputs.clone()
@@ -104,10 +101,9 @@ pub(super) fn ensure_unchanged_settings(
         let message = format!("SETTINGS_CHANGED is denied, but {reason}");
         InputError::new(kind, &Path::new(FILE_NAME).into(), message)
     };
-    match Branch::find(&inputs, settings_file)? {
+    match Branch::find(&inputs, selection.file.as_ref())? {
         BranchSearch::Found(branch) => {
-            let changed =
-                changed_settings(&branch, selection, settings_file, SettingsScope::Repository)?;
+            let changed = changed_settings(&branch, selection, SettingsScope::Repository)?;
             changed.first().map_or(Ok(()), |file| {
                 Err(denied(
                     ErrorKind::Config,
@@ -125,9 +121,9 @@ pub(super) fn ensure_unchanged_settings(
 fn changed_settings(
     branch: &Branch,
     selection: &Selection,
-    active: Option<&SettingsFile>,
     scope: SettingsScope,
 ) -> Result<Vec<FileViolation>, InputError> {
+    let active = selection.file.as_ref();
     let extended = match active {
         Some(file) if !selection.top_level.extends.is_empty() => {
             Extended::new(&selection.top_level, &file.path, &selection.template.inputs)?

@@ -16,7 +16,7 @@ use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
-use crate::model::{CheckReport, Summary, with_slashes};
+use crate::model::{CheckReport, Summary, Verdict, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{FILE_NAME, Selection, Settings};
 use crate::source::{
@@ -57,7 +57,9 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
 
 fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> anyhow::Result<Run> {
     let template = template(args, purpose);
-    let mut run = match projects::split(&args.proposed, &args.comparison, &template.inputs) {
+    let projects = projects::split(&args.proposed, &args.comparison, &template.inputs)
+        .and_then(|projects| projects::add_workspaces(projects, args, &template.inputs));
+    let mut run = match projects {
         Ok(projects) => {
             let checker = ProjectChecker {
                 args,
@@ -120,7 +122,13 @@ impl ProjectChecker<'_> {
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
         for project in projects {
-            reports.push(self.check_project(&project)?);
+            let report = self.check_project(&project)?;
+            // If all changes are in the workspaces, what surrounds them has nothing to say, and nothing to accept.
+            if !project.workspaces.is_empty() && report.findings.is_empty() && is_unchanged(&report)
+            {
+                continue;
+            }
+            reports.push(report);
             accept_directories.push(project.accept_directory);
         }
         Ok(Run {
@@ -130,10 +138,13 @@ impl ProjectChecker<'_> {
     }
 
     fn check_project(&mut self, project: &Project) -> anyhow::Result<CheckReport> {
-        let command_line = Settings {
+        let mut command_line = Settings {
             proposed: project.arguments.clone(),
             ..self.args.settings()
         };
+        for pattern in project.exclusions() {
+            command_line.exclude.get_or_insert_default().push(pattern);
+        }
 
         let inputs = named_inputs(&command_line, &self.template);
         let mut template = self.template.clone();
@@ -146,8 +157,8 @@ impl ProjectChecker<'_> {
         }
 
         let path = project.settings.as_deref();
-        with_settings(path, command_line, template, |selection, file| {
-            self.check_selection(selection, file)
+        with_settings(path, command_line, template, |selection| {
+            self.check_selection(selection, project)
         })
     }
 
@@ -165,7 +176,7 @@ impl ProjectChecker<'_> {
     fn check_selection(
         &mut self,
         selection: &Selection,
-        settings_file: Option<&SettingsFile>,
+        project: &Project,
     ) -> anyhow::Result<CheckReport> {
         let subjects = selection.to_check().map_err(Error::msg)?;
         self.args.comparison.reading.ensure_registry_is_used(
@@ -188,7 +199,7 @@ impl ProjectChecker<'_> {
         }
 
         let mut branch = BranchChanges::default();
-        match branch_changes(selection, settings_file, &subjects, &self.args.comparison) {
+        match branch_changes(selection, &subjects, &self.args.comparison) {
             Ok(changes) => branch = changes,
             // The subjects can still be checked.
             Err(error) => branch.diagnostics.push(error),
@@ -207,9 +218,9 @@ impl ProjectChecker<'_> {
         let verbosity = self.args.output.verbosity();
         let mut report = check_all(selection, &subjects, branch, verbosity, self.progress)?;
 
-        if settings_file.is_none()
+        if selection.file.is_none()
             && !self.args.comparison.no_config
-            && let Some(file) = untranslated_buf_file(&report, &self.template.inputs)
+            && let Some(file) = untranslated_buf_file(&report, project, &self.template.inputs)
         {
             // Settings only apply to a check of their directory, and `init` would write a second file.
             let mut directories = Path::new(&file).ancestors().skip(1);
@@ -268,10 +279,19 @@ fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Finds a `buf.yaml` with breaking rules above the checked files, if any schema changed.
-fn untranslated_buf_file(report: &CheckReport, inputs: &Inputs) -> Option<String> {
+fn is_unchanged(report: &CheckReport) -> bool {
     let mut summaries = report.subjects.iter().map(|result| &result.subject.summary);
-    if summaries.all(|summary| *summary == Some(Summary::Unchanged)) {
+    report.verdict() == Verdict::Compatible
+        && summaries.all(|summary| *summary == Some(Summary::Unchanged))
+}
+
+/// Finds a `buf.yaml` with breaking rules above the checked files, if any schema changed.
+fn untranslated_buf_file(
+    report: &CheckReport,
+    project: &Project,
+    inputs: &Inputs,
+) -> Option<String> {
+    if report.subjects.is_empty() || is_unchanged(report) {
         return None;
     }
 
@@ -284,6 +304,7 @@ fn untranslated_buf_file(report: &CheckReport, inputs: &Inputs) -> Option<String
 
     directories
         .into_iter()
+        .filter(|directory| !project.leaves_to_others(directory))
         .flat_map(|directory| MODULE_FILES.map(|name| directory.join(name)))
         .find(|file| file.is_file() && has_breaking_rules(file, inputs))
         .map(|file| with_slashes(&file))

@@ -43,7 +43,7 @@ pub fn diff(args: &DiffArgs) -> anyhow::Result<CheckReport> {
         project.settings.as_deref(),
         command_line,
         template,
-        |selection, _| {
+        |selection| {
             let subjects = selection.to_check().map_err(Error::msg)?;
             args.comparison.reading.ensure_registry_is_used(
                 subjects.iter().flat_map(|subject| subject.inputs.sources()),

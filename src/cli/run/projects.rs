@@ -4,15 +4,19 @@
 //! the working directory or the other arguments.
 
 use std::cell::OnceCell;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
-use crate::cli::args::{ComparisonArgs, Denial};
-use crate::model::{AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result};
-use crate::settings::{self, FILE_NAME, Settings, are_same_sources};
+use crate::cli::args::{CheckArgs, ComparisonArgs, Denial};
+use crate::model::{
+    AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result, is_test_or_third_party,
+    with_slashes,
+};
+use crate::settings::{self, FILE_NAME, Settings, are_same_sources, has_extends};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, settings_place};
-use crate::vfs::{relative_to_here, repository_top};
+use crate::vfs::{absolute_path, path_below, relative_to_here, repository_top};
 
 /// A group of arguments that share a settings file.
 pub struct Project {
@@ -21,6 +25,8 @@ pub struct Project {
     pub accept_directory: PathBuf,
     /// Schemas and subject names. An empty list selects all subjects.
     pub arguments: Vec<Source>,
+    /// The directories below the arguments that are projects of their own, relative to the repository.
+    pub workspaces: Vec<PathBuf>,
 }
 
 impl Project {
@@ -51,6 +57,7 @@ impl Project {
             accept_directory: accept_directory(nearest.as_deref(), &place),
             settings: args.config.clone().or(nearest),
             arguments: arguments.to_vec(),
+            workspaces: Vec::new(),
         })
     }
 
@@ -71,7 +78,72 @@ impl Project {
             return Ok(here);
         }
         let last = &history[history.len().saturating_sub(1)..];
-        Ok(split(last, args, inputs)?.pop().unwrap_or(here))
+        let project = split(last, args, inputs)?.pop().unwrap_or(here);
+        if !Source::are_bare_revisions(history) {
+            return Ok(project);
+        }
+        // An audit of revisions covers the whole repository. The files of no module get the top-level settings.
+        let only = project
+            .workspaces_below(args, inputs)?
+            .into_iter()
+            .exactly_one();
+        Ok(only.map_or(project, |(_, workspace)| workspace))
+    }
+
+    /// Returns the patterns that keep this project out of its `workspaces`.
+    pub fn exclusions(&self) -> impl Iterator<Item = String> {
+        let directories = self.workspaces.iter();
+        directories.map(|directory| format!("./{}", globset::escape(&with_slashes(directory))))
+    }
+
+    /// Whether `path`, which is relative to the working directory, is in one of the `workspaces`.
+    pub fn leaves_to_others(&self, path: &Path) -> bool {
+        let inside = repository_top(Path::new("."))
+            .and_then(|top| path_below(&top, &Path::new(".").join(path)));
+        inside.is_some_and(|path| self.workspaces.iter().any(|outer| path.starts_with(outer)))
+    }
+
+    /// If this project has no settings, returns a project for each outermost settings file below its arguments that
+    /// extends buf's files, together with its directory in the repository.
+    fn workspaces_below(
+        &self,
+        args: &ComparisonArgs,
+        inputs: &Inputs,
+    ) -> Result<Vec<(PathBuf, Self)>> {
+        let is_revision = |argument: &Source| argument.bare_revision().is_some();
+        let (revisions, paths): (Vec<_>, Vec<_>) =
+            self.arguments.iter().cloned().partition(is_revision);
+        let directories = paths
+            .iter()
+            .filter_map(Source::path)
+            .filter(|path| path.is_dir());
+        let directories = directories.filter_map(absolute_path).collect_vec();
+        let names_only_files = directories.is_empty() && !paths.is_empty();
+        if self.settings.is_some() || args.no_config || names_only_files {
+            return Ok(Vec::new());
+        }
+
+        let mut found: Vec<(PathBuf, Self)> = Vec::new();
+        for (directory, path) in settings_in_repository(inputs) {
+            let is_around = |outer: &PathBuf| path_below(outer, &path).is_some();
+            let is_checked = paths.is_empty() || directories.iter().any(is_around);
+            let is_nested = found.iter().any(|(outer, _)| directory.starts_with(outer));
+            // With `--staged`, a file that is not in the index does not count.
+            if is_checked
+                && !is_nested
+                && SettingsFile::read(&path, inputs).is_ok_and(|file| has_extends(&file.bytes))
+                && SettingsFile::nearest(FILE_NAME, &path, inputs)?.is_some()
+            {
+                let project = Self {
+                    accept_directory: accept_directory(Some(&path), &path),
+                    settings: Some(path),
+                    arguments: revisions.clone(),
+                    workspaces: Vec::new(),
+                };
+                found.push((directory, project));
+            }
+        }
+        Ok(found)
     }
 
     /// Returns the source of the applicable accepted breaks, if any. `inputs` must come from the
@@ -132,10 +204,58 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
                 accept_directory: accept_directory(settings.as_deref(), &place.unwrap_or_default()),
                 settings,
                 arguments: vec![argument.clone()],
+                workspaces: Vec::new(),
             }),
         }
     }
     Ok(projects)
+}
+
+/// Adds the buf workspaces below those of the `projects` that have no settings.
+///
+/// Hooks and CI jobs run at the top of a repository. If a team keeps `buf.yaml` and `protoward.toml` in `api/`, they would
+/// otherwise pass what its rules forbid. A baseline on disk mirrors the argument, so it says nothing about a workspace.
+pub fn add_workspaces(
+    projects: Vec<Project>,
+    args: &CheckArgs,
+    inputs: &Inputs,
+) -> Result<Vec<Project>> {
+    if !Source::are_bare_revisions(&args.against) {
+        return Ok(projects);
+    }
+    let mut all = Vec::new();
+    for mut project in projects {
+        for (directory, workspace) in project.workspaces_below(&args.comparison, inputs)? {
+            project.workspaces.push(directory);
+            all.push(workspace);
+        }
+        all.push(project);
+    }
+    Ok(all)
+}
+
+/// Maps the directories of the repository to their settings files on disk, except in tests and libraries. If git cannot
+/// list them, there are none, and the check itself reports why.
+fn settings_in_repository(inputs: &Inputs) -> BTreeMap<PathBuf, PathBuf> {
+    let Ok(Some(here)) = inputs.workspace().try_track(Path::new(".")) else {
+        return BTreeMap::new();
+    };
+    let Ok(listing) = here.all_files() else {
+        return BTreeMap::new();
+    };
+    listing
+        .paths()
+        .filter(|file| {
+            file.rsplit('/').next() == Some(FILE_NAME) && !is_test_or_third_party(file, "")
+        })
+        .map(Path::new)
+        .filter_map(|file| {
+            Some((
+                file.parent()?.to_owned(),
+                here.repository.path_on_disk(file)?,
+            ))
+        })
+        .collect()
 }
 
 /// Returns the accept directory for `place`. It is next to the settings file, falling back to the

@@ -51,7 +51,7 @@ pub(super) fn with_settings<R: RunReport>(
     path: Option<&Path>,
     command_line: Settings,
     mut template: Subject,
-    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<R>,
+    command: impl FnOnce(&Selection) -> anyhow::Result<R>,
 ) -> anyhow::Result<R> {
     // Paths in the file are relative to its directory.
     if let Some(directory) = path.and_then(Path::parent) {
@@ -66,10 +66,11 @@ pub(super) fn with_settings<R: RunReport>(
     let mut selection = Selection {
         command_line,
         top_level: Settings::default(),
+        file: None,
         template,
     };
     let Some(path) = path else {
-        return command(&selection, None);
+        return command(&selection);
     };
     let file = match SettingsFile::read(path, &inputs) {
         Ok(file) => file,
@@ -79,13 +80,14 @@ pub(super) fn with_settings<R: RunReport>(
     let mut report = match parse_confined(&file, &selection.command_line, &inputs) {
         Ok(top_level) => {
             selection.top_level = top_level;
-            command(&selection, Some(&file))?
+            selection.file = Some(file);
+            command(&selection)?
         }
         Err(error) => R::failed(error),
     };
 
     // Record the settings file as an input so that no report overwrites it.
-    report.inputs_mut().files.push(file.path);
+    report.inputs_mut().files.push(path.to_owned());
 
     Ok(report)
 }

@@ -8,10 +8,10 @@ use itertools::Itertools;
 use super::coverage::paths_outside;
 use super::notes::TranslationNotes;
 use crate::lang::Language;
-use crate::model::{ErrorKind, Result, is_test_or_third_party, with_slashes};
+use crate::model::{ErrorKind, InputError, Result, is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile};
 use crate::vfs::buf::{BUF_FILES, BufConfig, BufModule, MODULE_FILES};
-use crate::vfs::{MaxSize, Snapshot, TreePath};
+use crate::vfs::{MaxSize, Snapshot, TreePath, disk, repository_top};
 
 /// Maximum directory depth when searching for these files.
 const MAX_DEPTH: u32 = 5;
@@ -122,7 +122,10 @@ impl<'a> BufWorkspace<'a> {
         }
         let bytes = match self.locate(path, commit) {
             Some(place) if commit.is_some() => place.read(MaxSize::default()),
-            Some(_) => SettingsFile::read(path, self.inputs).map(|file| file.bytes),
+            Some(_) => {
+                let file = SettingsFile::read(path, self.inputs);
+                file.and_then(|file| ensure_inside_repository(path).map(|()| file.bytes))
+            }
             None => return Ok(None),
         };
         match bytes {
@@ -246,4 +249,19 @@ impl<'a> BufWorkspace<'a> {
                 .workspace()
                 .ignores_schemas_in(directory, &self.root)?)
     }
+}
+
+/// Fails if a buf file is a symlink that leaves its repository, even an untracked one. Errors would quote the target,
+/// and no commit would show what the settings were.
+fn ensure_inside_repository(file: &Path) -> Result<()> {
+    if file.is_symlink()
+        && let Some(directory) = disk::real(&Path::new(".").join(file).with_file_name(""))?
+        && let Some(top) = repository_top(&directory)
+        && disk::real(file)?.is_some_and(|target| !target.starts_with(top))
+    {
+        let message = "this symlink points outside the repository";
+        let error = InputError::new(ErrorKind::Config, &file.into(), message);
+        return Err(error.help("replace the symlink with a copy of the file"));
+    }
+    Ok(())
 }

@@ -4,8 +4,10 @@
 //! input on its own, and sees only its [`Share`], just as it sees only its directory in a plain `check`. So a type
 //! also gets the settings of each subject that uses it, and the strictest result is that of the run.
 
+mod former;
 mod sources;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -37,6 +39,13 @@ struct Input<'a> {
     places: Option<Vec<&'a Path>>,
 }
 
+#[derive(Default)]
+struct Division {
+    subjects: Vec<Subject>,
+    /// The sources of the files that no subject owns.
+    orphans: BTreeSet<PathBuf>,
+}
+
 /// Divides the inputs of one run.
 struct Divider<'a> {
     selection: &'a Selection,
@@ -57,10 +66,28 @@ impl Selection {
     ///
     /// Fails if the project's files cannot be listed, or the settings of an owner conflict.
     pub fn divide(&self, selected: &[Subject], mode: Mode) -> Result<Vec<Subject>> {
+        let Division { subjects, orphans } = self.divide_among_tables(selected, mode)?;
+        let former = self.former_modules(&orphans)?;
+        if former.is_empty() {
+            return Ok(subjects);
+        }
+
+        let mut selection = self.clone();
+        selection.top_level.subject.extend(former);
+        let mut selected = selected.to_vec();
+        if mode == Mode::Check && Source::are_bare_revisions(&self.command_line.proposed) {
+            selected = selection.to_check().map_err(usage_error)?;
+        }
+        Ok(selection.divide_among_tables(&selected, mode)?.subjects)
+    }
+
+    fn divide_among_tables(&self, selected: &[Subject], mode: Mode) -> Result<Division> {
+        let mut division = Division::default();
         let Some(project) =
             absolute_path(&Path::new(".").join(&self.template.inputs.project_directory))
         else {
-            return Ok(selected.to_vec());
+            division.subjects = selected.to_vec();
+            return Ok(division);
         };
         let top = repository_top(&project).unwrap_or_else(|| project.clone());
         let tables = self.top_level.subjects();
@@ -80,12 +107,16 @@ impl Selection {
             top: &top,
         };
 
-        let mut subjects = Vec::new();
         for subject in selected {
-            subjects.extend(divider.divide(subject, mode)?);
+            let subjects = divider.divide(subject, mode, &mut division.orphans)?;
+            division.subjects.extend(subjects);
         }
-        Ok(subjects)
+        Ok(division)
     }
+}
+
+fn usage_error(message: String) -> InputError {
+    InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
 }
 
 impl<'a> Owner<'a> {
@@ -134,8 +165,14 @@ impl Input<'_> {
 }
 
 impl Divider<'_> {
-    /// Returns the subjects that check the inputs of `whole`. The files of no other subject stay with `whole`.
-    fn divide(&self, whole: &Subject, mode: Mode) -> Result<Vec<Subject>> {
+    /// Returns the subjects that check the inputs of `whole`. The files of no other subject stay with `whole`, and
+    /// their sources are added to `orphans`.
+    fn divide(
+        &self,
+        whole: &Subject,
+        mode: Mode,
+        orphans: &mut BTreeSet<PathBuf>,
+    ) -> Result<Vec<Subject>> {
         let holder = self.owners.iter().find(|owner| owner.is(whole));
         if !self.needs_sources(whole, holder, mode) {
             return Ok(vec![whole.clone()]);
@@ -148,6 +185,10 @@ impl Divider<'_> {
             Err(_) if self.owners.is_empty() => return Ok(vec![whole.clone()]),
             sources => sources?,
         };
+        let unowned = sources
+            .values()
+            .filter(|paths| self.owners_of(paths).is_empty());
+        orphans.extend(unowned.flatten().cloned());
         let input = Input {
             whole,
             holder,
@@ -215,6 +256,12 @@ impl Divider<'_> {
             // A file that the branch moves to another subject must not look deleted.
             if shares_baseline && self.lives_only_elsewhere(input, paths) {
                 return Ok(false);
+            }
+            // The sources that are compared with a release cannot show that a file of no subject is gone, so each
+            // subject looks for it.
+            let is_gone = |path: &PathBuf| !is_owned(path) && !path.exists();
+            if input.whole.inputs.invocation.covers_branch && paths.iter().all(is_gone) {
+                return Ok(true);
             }
             for path in paths {
                 let is_foreign = if input.is_checked(path) {
@@ -366,8 +413,7 @@ impl Divider<'_> {
         let built = self
             .selection
             .build_subject(owner.settings, None, &whole.inputs.against);
-        let mut subject = built
-            .map_err(|error| InputError::new(ErrorKind::Usage, &Path::new(".").into(), error))?;
+        let mut subject = built.map_err(usage_error)?;
         let inputs = &mut subject.inputs;
         inputs.proposed.clone_from(&whole.inputs.proposed);
         inputs.against.clone_from(&whole.inputs.against);

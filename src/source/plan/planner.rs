@@ -34,9 +34,11 @@ use super::{
     unedited_baseline, uploads, version_roots,
 };
 use crate::history::{HistoryKind, Premise};
-use crate::lang::SearchScope;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
-use crate::model::{Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Origin, Result};
+use crate::lang::{SearchScope, is_schema};
+use crate::model::{
+    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Origin, Result, with_slashes,
+};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
@@ -435,10 +437,7 @@ impl Planner<'_> {
 
         let proposed = match followed {
             Some(followed) => followed.proposed(context, source, &job, extent)?,
-            None => match self.deleted_subject(source)? {
-                Some(place) => PlannedVersion::emptied(place),
-                None => PlannedVersion::of_source(context, source),
-            },
+            None => self.proposed_without_git(source)?,
         };
         let mut proposed = proposed.with_role(VersionRole::Proposed);
         proposed.changes = followed.and_then(|followed| followed.changes.clone());
@@ -463,19 +462,26 @@ impl Planner<'_> {
         Ok(job)
     }
 
-    /// Returns the place of `source`, if that is the directory of a subject, and the branch has deleted it. Its types
-    /// are then missing from a saved baseline's successor, whereas any other missing path is a typo.
-    fn deleted_subject(&self, source: &Source) -> Result<Option<TreePath>> {
+    /// Plans `source` as the successor of a saved baseline. The directory of a subject that has lost all of its schemas
+    /// is an empty version, so that its types count as removed. A path that git never had stays an error: it is a typo.
+    fn proposed_without_git(&self, source: &Source) -> Result<PlannedVersion> {
+        let planned = PlannedVersion::of_source(self.context, source);
         let workspace = self.context.workspace();
         if self.context.inputs.invocation.is_proposed_by_settings
-            && let Some(path) = source.path().filter(|path| !path.exists())
+            && let Some(path) = source.path()
+            && planned.missing_error(self.context).is_some()
             && let Some(tracked) = workspace.try_track(path)?
-            && let Some(start) = tracked.branch_start_if_known()?
-            && tracked.in_snapshot(&start).place().is_dir()?
+            && tracked.commit_id()?.is_some()
         {
-            return Ok(Some(workspace.disk().at(path)));
+            let directory = format!("./{}", with_slashes(&tracked.path));
+            let log = tracked.repository.log_of_files("HEAD", &[&directory])?;
+            let mut files = log.iter().flat_map(|commit| &commit.files);
+            let is_source_below = |file: &Path| file != tracked.path && is_schema(file);
+            if files.any(|file| is_source_below(file.path.as_ref())) {
+                return Ok(PlannedVersion::emptied(workspace.disk().at(path)));
+            }
         }
-        Ok(None)
+        Ok(planned)
     }
 
     /// Completes the job of `source` and adds it to the plan, unless a hook finds no schemas to check.

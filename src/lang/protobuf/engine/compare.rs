@@ -46,7 +46,9 @@ impl ProtobufEngine {
             return identical;
         };
 
-        let mut result = if files.old.pool() == files.new.pool() {
+        let is_same =
+            files.old.pool() == files.new.pool() && !files.old.has_moved_import(files.new);
+        let mut result = if is_same {
             identical
         } else {
             let matching = self.match_files(request.indices, files);
@@ -286,6 +288,7 @@ impl ProtobufEngine {
         // common types.
         let files = self.files_of_both(indices);
         if old.origin.is_in_git()
+            || files.is_some_and(|files| files.old.shares_foreign_file(files.new))
             || (self.options.levels.profile.mirrors_broker()
                 && files.is_some_and(|files| !files.old.roots().is_empty()))
             || files

@@ -100,6 +100,10 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         None => resolver.named_files(directory.path, directory.files.iter().copied())?,
     };
     resolver.prepare_to_read(&files)?;
+    let names_in_modules = files
+        .iter()
+        .filter_map(|file| Some((file.name.clone(), resolver.name_in_module(&file.place)?)))
+        .collect();
 
     let selection = chosen.map(|chosen| chosen.selection);
     let mut files = loader::load(
@@ -119,8 +123,8 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     )?;
     if let Some(chosen) = chosen {
         files.resolutions.clone_from(&chosen.resolutions);
-        files.moved_imports.clone_from(&chosen.moved_imports);
     }
+    files.names_in_modules = names_in_modules;
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);
     }

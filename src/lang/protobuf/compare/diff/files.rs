@@ -44,7 +44,7 @@ pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<
     if !matching.is_same_place(ids) {
         changes.compare(Property::Name, name, &new.name);
     } else if let Some(paths) = matching.moved_import(ids.new) {
-        changes.compare(Property::Name, &paths.old, &paths.new);
+        changes.compare(Property::Name, paths.old, paths.new);
     }
     changes.compare(Property::Package, package, &new.package);
     changes.compare(Property::Syntax, dialect, &new.dialect);

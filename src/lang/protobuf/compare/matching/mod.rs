@@ -176,7 +176,7 @@ impl<'p> Matching<'p> {
     }
 
     /// Returns the old and new import path of a file, if they differ although its name does not.
-    pub fn moved_import(&self, new: FileId) -> Option<&OldNew<String>> {
+    pub fn moved_import(&self, new: FileId) -> Option<OldNew<&String>> {
         self.places.moved_import(new)
     }
 

@@ -154,9 +154,10 @@ impl<'p> Places<'p> {
             })
     }
 
-    /// See [`FileSet::moved_imports`].
-    pub(super) fn moved_import(&self, new: FileId) -> Option<&'p OldNew<String>> {
-        self.sets?.new.moved_imports.get(&*self.pools.new[new].name)
+    /// See [`FileSet::moved_import`].
+    pub(super) fn moved_import(&self, new: FileId) -> Option<OldNew<&'p String>> {
+        let sets = self.sets?;
+        sets.old.moved_import(sets.new, &self.pools.new[new].name)
     }
 
     /// Whether two files are versions of the same file, possibly under different names.

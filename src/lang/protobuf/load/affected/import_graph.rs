@@ -43,8 +43,6 @@ pub(super) struct GraphFile {
     pub(super) places: OldNew<Option<TreePlace>>,
     /// Whether the file was modified, added or deleted.
     pub(super) is_changed: bool,
-    /// Set if the file stays where it is, but gets another import path, because the root of its buf module moves.
-    pub(super) import_paths: Option<OldNew<String>>,
     /// Whether any import now resolves to a different file.
     pub(super) imports_other_files: bool,
     /// Whether the file is unchanged but unreadable.
@@ -326,6 +324,7 @@ impl GraphBuilder<'_> {
         )
     }
 
+    /// Marks the files that stay where they are, but get another import path because the root of their module moves.
     fn find_moved_roots(&mut self) {
         for file in &mut self.files {
             if let Some(places) = file.places.as_ref().map(Option::as_ref).both()
@@ -333,8 +332,7 @@ impl GraphBuilder<'_> {
             {
                 let sides = self.resolvers.as_ref().zip(places);
                 let names = sides.map(|(resolver, place)| resolver.name_in_module(place));
-                file.import_paths = names.both().filter(|names| names.old != names.new);
-                file.is_changed |= file.import_paths.is_some();
+                file.is_changed |= names.both().is_some_and(|names| names.old != names.new);
             }
         }
     }

@@ -10,7 +10,6 @@ mod reach;
 
 use std::path::PathBuf;
 
-use foldhash::HashMap;
 use import_graph::{Age, ImportGraph};
 
 use super::resolver::NamedFile;
@@ -37,8 +36,6 @@ pub struct ChosenFiles {
     pub selection: FileSelection,
     /// The imports of all files, chosen or not.
     pub resolutions: Vec<Resolution>,
-    /// See [`FileSet::moved_imports`](super::files::FileSet::moved_imports).
-    pub moved_imports: HashMap<String, OldNew<String>>,
 }
 
 /// Selects the files to parse in two directories. Returns `None` if all must be parsed.
@@ -96,7 +93,6 @@ fn chosen_files(
         size: 0,
         selection: FileSelection::default(),
         resolutions: age.of(&import_graph.resolutions).clone(),
-        moved_imports: HashMap::default(),
     };
 
     for (file, &is_chosen) in import_graph.files.iter().zip(is_chosen) {
@@ -106,10 +102,6 @@ fn chosen_files(
         let is_excluded = import_graph.is_excluded(file, exclusions);
         if file.is_changed && !is_excluded {
             chosen.selection.changed += 1;
-        }
-
-        if let Some(paths) = &file.import_paths {
-            chosen.moved_imports.insert(name.clone(), paths.clone());
         }
 
         let Some(place) = age.of(&file.places) else {

@@ -71,8 +71,8 @@ pub struct FileSet {
     pub selection: Option<FileSelection>,
     /// How the imports were resolved, even those of files that were not selected.
     pub resolutions: Vec<Resolution>,
-    /// The old and new import paths of the files whose buf module gets another root, by their unchanged names.
-    pub moved_imports: HashMap<String, OldNew<String>>,
+    /// The path by which buf imports each file that is in a module, by the file's name.
+    pub names_in_modules: HashMap<String, String>,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,
@@ -140,9 +140,36 @@ impl FileSet {
         self.pool == other.pool
             && self.own_files == other.own_files
             && self.is_tree == other.is_tree
-            && self.moved_imports.is_empty()
+            && !self.has_moved_import(other)
             && self.has_sources() == other.has_sources()
             && self.broken.iter().chain(&other.broken).all(is_same_text)
+    }
+
+    /// Returns the old and new import paths of the file `name`, if it stays where it is, but its buf module has another
+    /// root in `new`.
+    pub fn moved_import<'s>(&'s self, new: &'s Self, name: &str) -> Option<OldNew<&'s String>> {
+        let paths = OldNew { old: self, new }.map(|files| files.names_in_modules.get(name));
+        paths
+            .both()
+            .filter(|paths| self.prefix == new.prefix && paths.old != paths.new)
+    }
+
+    pub fn has_moved_import(&self, new: &Self) -> bool {
+        let mut names = self.names_in_modules.keys();
+        names.any(|name| self.moved_import(new, name).is_some())
+    }
+
+    /// Whether both versions have a file of another subject. They are then versions of one set, even if this subject's
+    /// shares have nothing in common, as when its module is deleted.
+    pub fn shares_foreign_file(&self, other: &Self) -> bool {
+        let names: HashSet<_> = other
+            .foreign
+            .iter()
+            .map(|&id| &other.pool[id].name)
+            .collect();
+        self.foreign
+            .iter()
+            .any(|&id| names.contains(&self.pool[id].name))
     }
 
     /// Whether a file belongs to the input, rather than being imported from elsewhere.
