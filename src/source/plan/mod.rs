@@ -33,10 +33,10 @@
 //! | `directories` | recognizes history directories, and compares their entries |
 //! | `defaults` | fills in the proposed sources and the baseline |
 //! | `existing` | expands a baseline to versions |
+//! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `audits` | turns the arguments of an audit into one job per history |
 //! | `inner_versions` | keeps one version from reading another as its own |
 //! | `version_roots` | gives versions at different paths their own imports |
-//! | `saved_copies` | keeps saved releases out of a comparison with git |
 //! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
 //! | `hidden_directories` | reports the changes that a comparison of two directories skips |
 //! | `uploads` | recognizes the schemas of Pulsar topics |
@@ -52,11 +52,11 @@ mod git;
 mod directories;
 mod defaults;
 mod existing;
+mod saved_copies;
 mod audits;
 mod hidden_directories;
 mod inner_versions;
 mod version_roots;
-mod saved_copies;
 mod unedited_baseline;
 mod uploads;
 mod committed_sets;
