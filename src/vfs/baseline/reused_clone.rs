@@ -142,18 +142,22 @@ pub(super) fn outdated_tags(repository: &Repository) -> Result<Option<Incomplete
     Ok(Some(IncompleteCause::ReusedClone(command)))
 }
 
-/// Whether `tag` may be left over from an earlier build in a shallow clone.
+/// Whether `tag` may be left over from an earlier build.
 ///
 /// For example, a runner that once built `v1.2` now fetches only `v1.5`. It would take `v1.2` for the
-/// previous release, and miss `v1.4`. A tag is trusted if the last fetch included it, or if the clone
-/// has enough history to show that `checked` contains it.
+/// previous release, and miss `v1.4`. A tag is trusted if the last fetch included it, or a branch, which brings its tags. A
+/// shallow clone must instead have enough history to show that `checked` contains it.
 pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str) -> Result<bool> {
-    if !repository.is_shallow()? {
+    let Some(fetch) = repository.last_fetch()? else {
+        return Ok(false);
+    };
+    if fetch.tags.iter().any(|fetched| fetched == tag) {
         return Ok(false);
     }
-    let last_fetch = repository.last_fetch()?;
-    if last_fetch.is_none_or(|fetch| fetch.tags.iter().any(|fetched| fetched == tag)) {
-        return Ok(false);
+    if !repository.is_shallow()? {
+        return Ok(fetch.commits.is_empty()
+            && may_keep_old_refs(repository)?
+            && !repository.was_just_cloned()?);
     }
 
     let release = repository.require_commit(&format!("refs/tags/{tag}"), FetchDepth::OneCommit)?;
@@ -163,9 +167,9 @@ pub(super) fn may_be_left_over(repository: &Repository, tag: &str, checked: &str
 
 /// Whether `tip` is recent enough to find the right fork point.
 ///
-/// It is if the last fetch included it, or the one that brought `HEAD`. It also is if it contains the merge base that CI reports, or
-/// `HEAD` if CI reports none, because newer commits on the target branch then cannot move the fork
-/// point.
+/// It is if the last fetch included it, or an earlier one of this build that brought `HEAD` or came after its commit. It also is if it
+/// contains the merge base that CI reports, or `HEAD` if CI reports none, because newer commits on the target branch then
+/// cannot move the fork point.
 fn is_new_enough(
     repository: &Repository,
     build: &CiBuild,
@@ -180,7 +184,9 @@ fn is_new_enough(
     let Some(head) = repository.commit_id("HEAD")? else {
         return Ok(false);
     };
-    if repository.arrived_with(&head, RemoteRefs::Branch(branch))? {
+    if repository.arrived_with(&head, RemoteRefs::Branch(branch))?
+        || repository.was_fetched_after(&tip.name, &head)?
+    {
         return Ok(true);
     }
     match repository.commit_id(&build.named_base(repository, &head)?.unwrap_or(head))? {

@@ -3,10 +3,14 @@
 //! `FETCH_HEAD` only describes the last fetch. But the reflog of a remote-tracking branch has the arguments of the
 //! command that moved it, as in `fetch --tags origin +refs/heads/*:refs/remotes/origin/*: fast-forward`.
 
-use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
 use super::repository::Repository;
 use crate::model::Result;
+use crate::vfs::disk;
+
+/// The longest time, in seconds, from a build's first fetch to its last. An older command was part of an earlier build.
+const MAX_BUILD_SECONDS: u64 = 60 * 60;
 
 /// Refs of a remote that a fetch can ask for.
 #[derive(Clone, Copy)]
@@ -16,18 +20,18 @@ pub enum RemoteRefs<'a> {
 }
 
 impl Repository {
-    /// Whether the command that made `commit` the tip of a remote-tracking branch also updated `wanted`. False if no
-    /// reflog shows it.
+    /// Whether a command of this build made `commit` the tip of a remote-tracking branch, and also updated `wanted`. False if
+    /// no reflog shows it.
     pub fn arrived_with(&self, commit: &str, wanted: RemoteRefs<'_>) -> Result<bool> {
         let refs = self.refs()?;
         let tips = refs.below("refs/remotes/");
         // The reflog of `origin/HEAD` does not follow the branch that it points to.
         for tip in tips.filter(|tip| tip.id == commit && !tip.name.ends_with("/HEAD")) {
             let entries = self.reflog(&format!("refs/remotes/{}", tip.name))?;
-            let includes_wanted = match entries.lines().next() {
-                Some(entry) => self.has_fetched(entry, wanted)?,
+            let includes_wanted = match entries.first() {
+                Some(entry) => self.has_fetched(entry, wanted)? && self.is_of_this_build(entry)?,
                 // `git clone` only logs `HEAD`, and nothing in a clone is older than that command.
-                None => self.reflog("HEAD")?.lines().any(is_clone),
+                None => self.was_just_cloned()?,
             };
             if includes_wanted {
                 return Ok(true);
@@ -36,18 +40,67 @@ impl Repository {
         Ok(false)
     }
 
-    /// Returns one entry per line, newest first.
-    fn reflog(&self, name: &str) -> Result<Arc<str>> {
-        let args = ["reflog", "show", "--no-show-signature", "--format=%gs"];
-        self.output(&[&args[..], &[name, "--"]].concat())
+    /// Whether a clone or a fetch of this build set the remote-tracking `branch`, such as `origin/main`, after `commit` was made. The
+    /// branch then has everything that the commit was based on. False if no reflog shows it.
+    pub fn was_fetched_after(&self, branch: &str, commit: &str) -> Result<bool> {
+        let mut entries = self.reflog(&format!("refs/remotes/{branch}"))?;
+        if entries.is_empty() {
+            entries = self.reflog("HEAD")?;
+            entries.retain(ReflogEntry::is_clone);
+        }
+        let latest = entries.first();
+        let Some(fetch) = latest.filter(|entry| entry.is_clone() || entry.is_fetch()) else {
+            return Ok(false);
+        };
+        let args = [
+            "log",
+            "-1",
+            "--no-show-signature",
+            "--format=%ct",
+            commit,
+            "--",
+        ];
+        let made = self.output(&args)?.trim().parse::<u64>();
+        Ok(made.is_ok_and(|made| made < fetch.time) && self.is_of_this_build(fetch)?)
     }
 
-    fn has_fetched(&self, entry: &str, wanted: RemoteRefs<'_>) -> Result<bool> {
-        let (command, _outcome) = entry.rsplit_once(": ").unwrap_or_default();
-        let mut words = command.split(' ');
-        if !matches!(words.next(), Some("fetch" | "pull")) {
+    /// Whether this build created the clone.
+    pub fn was_just_cloned(&self) -> Result<bool> {
+        let entries = self.reflog("HEAD")?;
+        let clone = entries.iter().find(|entry| entry.is_clone());
+        clone.map_or(Ok(false), |clone| self.is_of_this_build(clone))
+    }
+
+    /// Every build fetches, so the last fetch dates this one. If a commit is built again a week later, its first build's
+    /// `origin/main` lacks the numbers that were taken since.
+    fn is_of_this_build(&self, entry: &ReflogEntry) -> Result<bool> {
+        let metadata = disk::symlink_metadata(&self.git_dir.join("FETCH_HEAD"))?;
+        let fetched =
+            metadata.and_then(|metadata| metadata.modified().ok()?.duration_since(UNIX_EPOCH).ok());
+        Ok(fetched.is_none_or(|fetched| {
+            fetched.as_secs().saturating_sub(entry.time) <= MAX_BUILD_SECONDS
+        }))
+    }
+
+    /// Returns the newest entry first.
+    fn reflog(&self, name: &str) -> Result<Vec<ReflogEntry>> {
+        let args = [
+            "reflog",
+            "show",
+            "--no-show-signature",
+            "--date=unix",
+            "--format=%gd %gs",
+        ];
+        let lines = self.output(&[&args[..], &[name, "--"]].concat())?;
+        Ok(lines.lines().filter_map(ReflogEntry::parse).collect())
+    }
+
+    fn has_fetched(&self, entry: &ReflogEntry, wanted: RemoteRefs<'_>) -> Result<bool> {
+        if !entry.is_fetch() {
             return Ok(false);
         }
+        let (command, _outcome) = entry.message.rsplit_once(": ").unwrap_or_default();
+        let words = command.split(' ').skip(1);
         let (options, operands): (Vec<_>, Vec<_>) = words.partition(|word| word.starts_with('-'));
         let has_option = |names: [&str; 2]| options.iter().any(|option| names.contains(option));
 
@@ -77,6 +130,31 @@ impl Repository {
     }
 }
 
-fn is_clone(entry: &str) -> bool {
-    entry.starts_with("clone: ")
+struct ReflogEntry {
+    /// In seconds since 1970.
+    time: u64,
+    message: String,
+}
+
+impl ReflogEntry {
+    /// Parses `origin/main@{1700000000} fetch origin: fast-forward`.
+    fn parse(line: &str) -> Option<Self> {
+        let (_name, rest) = line.split_once("@{")?;
+        let (time, message) = rest.split_once("} ")?;
+        Some(Self {
+            time: time.parse().ok()?,
+            message: message.to_owned(),
+        })
+    }
+
+    fn is_clone(&self) -> bool {
+        self.message.starts_with("clone: ")
+    }
+
+    fn is_fetch(&self) -> bool {
+        matches!(
+            self.message.split([' ', ':']).next(),
+            Some("fetch" | "pull")
+        )
+    }
 }
