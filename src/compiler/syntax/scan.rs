@@ -5,12 +5,12 @@
 //! syntax errors yields the declarations that can still be recognized.
 
 use std::hash::{BuildHasher, Hash, Hasher};
-use std::mem;
 use std::sync::{Arc, LazyLock};
+use std::{iter, mem};
 
-use ecow::EcoString;
-use foldhash::HashSet;
+use ecow::{EcoString, eco_format};
 use foldhash::quality::RandomState;
+use foldhash::{HashMap, HashSet};
 
 use super::header::FileHeader;
 use super::lexer::{Lexer, TokenKind, integer_value};
@@ -26,6 +26,9 @@ const MAX_WORDS_PER_STATEMENT: usize = 10_000;
 
 /// The maximum number of open blocks, which is far more than the parser accepts.
 const MAX_NESTING: usize = 10_000;
+
+/// The maximum number of enclosing messages in which a name is looked up, which is also more than the parser accepts.
+const MAX_ENCLOSING: usize = 100;
 
 /// Lists the top-level declarations of a file, and the types that their fields and methods use.
 pub fn scan_file(text: &[u8]) -> ScannedFile {
@@ -56,14 +59,15 @@ pub fn scan_file(text: &[u8]) -> ScannedFile {
         has_errors: has_errors || !lexer.errors.is_empty(),
         ..ScannedFile::default()
     };
-    for statement in statements {
+    for mut statement in statements {
+        let uses = statement.take_uses();
         let scanned = Arc::new(ScannedType {
             name: FullName {
                 namespace: Arc::clone(&package),
                 simple: statement.name,
             },
             digest: DIGEST_KEY.hash_one((settings, statement.digest)),
-            uses: statement.uses,
+            uses,
             aliases: Vec::new(),
         });
         for extended in statement.extended {
@@ -86,7 +90,10 @@ struct TopLevelStatement {
     name: EcoString,
     /// A hash of the tokens, so comments and formatting do not affect it.
     digest: u64,
-    uses: Vec<TypeUse>,
+    /// Each with the scope of its field.
+    uses: Vec<(u64, TypeUse)>,
+    /// Maps the scope of each nested type to the one around it.
+    nested: HashMap<u64, u64>,
     /// The messages named by `extend` blocks, at any depth.
     extended: Vec<EcoString>,
     /// Whether the statement affects every type in the file, as `syntax` and `option features` do. It then
@@ -143,7 +150,11 @@ impl TopLevelStatement {
             ([.., b"message" | b"enum" | b"service", b"="], None) => {}
             // Before the keyword, there can be `export` or `local`, or a statement that lacks its `;`.
             ([.., b"message" | b"enum" | b"service", name], None) => self.name = join(&[name]),
-            ([.., b"message", name], Some(scope)) => return nested_scope(scope, name),
+            ([.., b"message" | b"enum", name], Some(scope)) => {
+                let inner = nested_scope(scope, name);
+                self.nested.insert(inner, scope);
+                return inner;
+            }
             (
                 [b"syntax" | b"edition", ..]
                 | [b"option", b"features" | b"java_string_check_utf8", ..],
@@ -164,10 +175,11 @@ impl TopLevelStatement {
         let parts = signature.split(|word| matches!(*word, b"(" | b")"));
         for (position, part) in parts.step_by(2).take(2).enumerate() {
             let ([b"stream", type_name @ ..] | type_name) = part;
-            self.uses.push(TypeUse {
+            let used = TypeUse {
                 member: DIGEST_KEY.hash_one((name, position)),
                 name: join(type_name),
-            });
+            };
+            self.uses.push((0, used));
         }
     }
 
@@ -186,11 +198,30 @@ impl TopLevelStatement {
             | type_name => type_name,
         };
         if !matches!(type_name, [keyword] if kind_of_keyword(keyword).is_some()) {
-            self.uses.push(TypeUse {
+            let used = TypeUse {
                 member: field_in_scope(scope, integer_value(number)),
                 name: join(type_name),
-            });
+            };
+            self.uses.push((scope, used));
         }
+    }
+
+    /// Returns the uses, with the statement's name before each name that means a type nested in it. If `Order` gains a nested
+    /// `Money`, its unchanged `Money total = 1` thus switches to `Order.Money`.
+    fn take_uses(&mut self) -> Vec<TypeUse> {
+        let mut uses = Vec::new();
+        for (scope, mut used) in mem::take(&mut self.uses) {
+            let first = used.name.split('.').next().unwrap_or_default().as_bytes();
+            let enclosing = iter::successors(Some(scope), |scope| self.nested.get(scope).copied());
+            let mut candidates = enclosing
+                .take(MAX_ENCLOSING)
+                .map(|scope| nested_scope(scope, first));
+            if candidates.any(|inner| self.nested.contains_key(&inner)) {
+                used.name = eco_format!("{}.{}", self.name, used.name);
+            }
+            uses.push(used);
+        }
+        uses
     }
 }
 

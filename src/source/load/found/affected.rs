@@ -19,11 +19,13 @@ pub struct BranchEdits {
     /// The names that have fewer copies than before. A field of such a type may now resolve to another
     /// copy.
     removed: Vec<FullName>,
+    /// The types in the files that lost an import. A field of theirs may now resolve to another copy, too.
+    reimporting: Vec<Declaration>,
 }
 
 /// The types that the edits of a branch affect.
 pub struct AffectedTypes {
-    /// The added and changed types, the remaining copies of a type that lost a copy, and the messages that a
+    /// The added and changed types, the copies among which a field may have switched, and the messages that a
     /// changed extension extends.
     pub changed: Vec<Declaration>,
     /// The unchanged types that use a changed one, directly or not.
@@ -55,12 +57,21 @@ impl BranchEdits {
         let mut edits = Self {
             changed: Vec::new(),
             extensions: Vec::new(),
+            reimporting: Vec::new(),
             removed: removed.map(|(name, _)| name.clone()).sorted().collect(),
         };
         for (path, file) in present(files.new) {
             // If the file is invalid in the baseline, new breaks cannot be told from old ones.
-            if matches!(files.old.get(path), Some(Some(old)) if old.has_errors) {
+            let old = files.old.get(path).and_then(Option::as_ref);
+            if old.is_some_and(|old| old.has_errors) {
                 continue;
+            }
+            if old.is_some_and(|old| {
+                old.imports
+                    .iter()
+                    .any(|import| !file.imports.contains(import))
+            }) {
+                edits.reimporting.extend(Declaration::all_in(path, file));
             }
             for new in Declaration::all_in(path, file) {
                 let copies = old_types.get(new.name());
@@ -78,7 +89,10 @@ impl BranchEdits {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.changed.is_empty() && self.extensions.is_empty() && self.removed.is_empty()
+        self.changed.is_empty()
+            && self.extensions.is_empty()
+            && self.removed.is_empty()
+            && self.reimporting.is_empty()
     }
 
     /// Finds the affected types among the `checked` ones and those that they use. `types` is the branch.
@@ -87,6 +101,14 @@ impl BranchEdits {
         let mut changed = self.changed;
         for name in &self.removed {
             changed.extend(types.named(name).cloned());
+        }
+        for user in &self.reimporting {
+            for used in &user.scanned.uses {
+                let candidates = types.resolve(&used.name, &user.file, &user.name().namespace);
+                if candidates.len() > 1 {
+                    changed.extend(candidates.into_iter().cloned());
+                }
+            }
         }
         let mut extended = HashSet::default();
         for (file, extension) in &self.extensions {
