@@ -19,8 +19,8 @@ use crate::model::OldNew;
 /// The maximum number of added fields to try per removed field and kind of evidence.
 const MAX_CANDIDATES: usize = 32;
 
-/// The minimum length of a field name that is matched against part of another name. Shorter names,
-/// such as `id`, occur in too many unrelated names.
+/// The minimum length of a field name that is matched against part of a word. Shorter names, such as `age`, occur in too
+/// many unrelated words.
 const MIN_CONTAINED_NAME: usize = 4;
 
 /// The minimum length of a word in which a doubled letter or two swapped ones count as a typo.
@@ -126,13 +126,17 @@ impl RenameCandidate<'_> {
     /// Whether one name starts or ends with all words of the other, like `amountCents` and `amount`, or only adds
     /// a letter, like `email` and `mail`.
     fn shares_words_with(&self, other: &Self) -> bool {
-        let (ours, theirs) = (&self.words, &other.words);
-        let extends =
-            |long: &[String], short: &[String]| long.starts_with(short) || long.ends_with(short);
-        (self.is_named_after(other) || other.is_named_after(self))
-            && (extends(ours, theirs)
-                || extends(theirs, ours)
-                || self.name.len().abs_diff(other.name.len()) == 1)
+        self.adds_words_to(other)
+            || other.adds_words_to(self)
+            || ((self.is_named_after(other) || other.is_named_after(self))
+                && self.name.len().abs_diff(other.name.len()) == 1)
+    }
+
+    /// A single letter or `id` is part of too many unrelated names.
+    fn adds_words_to(&self, other: &Self) -> bool {
+        (self.words.starts_with(&other.words) || self.words.ends_with(&other.words))
+            && other.name.len() > 1
+            && other.name != "id"
     }
 
     /// Whether the names only differ by a typo in one word.
@@ -145,8 +149,9 @@ impl RenameCandidate<'_> {
 
     /// Whether this field's name starts or ends with the name of `other`.
     fn is_named_after(&self, other: &Self) -> bool {
-        other.name.len() >= MIN_CONTAINED_NAME
-            && (self.name.starts_with(&other.name) || self.name.ends_with(&other.name))
+        self.adds_words_to(other)
+            || (other.name.len() >= MIN_CONTAINED_NAME
+                && (self.name.starts_with(&other.name) || self.name.ends_with(&other.name)))
     }
 }
 

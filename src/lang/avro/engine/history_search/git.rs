@@ -11,7 +11,7 @@ use crate::lang::avro::compare::changed_types::keeps_most_fields;
 use crate::lang::avro::compiler::{
     AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
 };
-use crate::lang::avro::load::is_avro;
+use crate::lang::avro::load::{is_avro, may_hold_avro};
 use crate::model::{Incomplete, OldNew, Result, shared_parts};
 use crate::vfs::{
     Archive, ArchivedText, ChangedFile, CommitRange, Followed, Presence, ReadPurpose, Trace,
@@ -122,7 +122,8 @@ struct RemovedType {
 fn removed_types(archive: &mut Archive, commits: OldNew<&str>) -> Result<Vec<RemovedType>> {
     let mut removed = Vec::new();
     for ChangedFile { path, ids } in archive.changed_files(commits)?.unwrap_or_default() {
-        if !is_avro(&path) {
+        // A `.json` file may have been renamed to `.avsc`. Reading all edited ones would soon exhaust the search.
+        if !(is_avro(&path) || (ids.new.is_none() && may_hold_avro(path.as_ref()))) {
             continue;
         }
         let Some(blob) = ids.old else {
