@@ -91,7 +91,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
         is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
         find_reuse: &|_, _| None,
-        directory: &|| None,
+        surroundings: &|| None,
         routed_types: &OnceLock::new(),
     };
 

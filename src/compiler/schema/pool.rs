@@ -254,18 +254,21 @@ impl Pool {
             .collect()
     }
 
-    /// Returns the types that are reachable from a request, also from one of the `directory` that this pool is a part of.
-    /// Only follows the fields that `fields_of` returns for a message.
-    pub fn types_in_requests(
+    /// Returns the types that are reachable from a request of the `methods`, or of any in the `surroundings`, which include
+    /// this pool. The search only enters the `fields_of` each message.
+    pub fn types_in_requests<'m>(
         &self,
-        directory: Option<&Self>,
+        methods: impl Iterator<Item = &'m Method>,
+        surroundings: Option<&Self>,
         fields_of: &impl Fn(&Self, MessageId) -> Vec<&Field>,
     ) -> HashSet<Target> {
-        let mut starts: Vec<_> = self.methods().map(|method| method.request).collect();
-        if let Some(directory) = directory {
-            let types = directory.types_in_requests(None, fields_of).into_iter();
+        let mut starts: Vec<_> = methods.map(|method| method.request).collect();
+        if let Some(surroundings) = surroundings {
+            let types = surroundings
+                .types_in_requests(surroundings.methods(), None, fields_of)
+                .into_iter();
             let names: HashSet<_> = types
-                .filter_map(|used| directory.target_name(used))
+                .filter_map(|used| surroundings.target_name(used))
                 .collect();
             starts.extend(
                 self.message_ids()

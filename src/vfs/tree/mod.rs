@@ -10,6 +10,7 @@ mod index;
 mod diff;
 mod overlay;
 
+use std::any::{Any, TypeId};
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -34,6 +35,7 @@ use super::paths::{
     without_dots,
 };
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::vfs::memoized;
 
 /// Everything that one run knows about the disk and its repositories. Cheap to clone.
 ///
@@ -52,7 +54,11 @@ struct WorkspaceState {
     indexes: Cache<(Storage, PathBuf), Arc<FileIndex>>,
     /// Keyed by the old and the new state of a repository.
     changes: Cache<(Snapshot, Storage), Arc<ChangedFiles>>,
+    /// See [`TreePath::fact`].
+    facts: Cache<(Storage, PathBuf, TypeId), AnyFact>,
 }
+
+type AnyFact = Arc<dyn Any + Send + Sync>;
 
 impl Workspace {
     pub fn new(environment: &Environment, file_types: FileTypes) -> Self {
@@ -61,6 +67,7 @@ impl Workspace {
             bases: Cache::default(),
             indexes: Cache::default(),
             changes: Cache::default(),
+            facts: Cache::default(),
         }))
     }
 
@@ -493,6 +500,17 @@ impl TreePath {
         }
         locations.dedup();
         locations
+    }
+
+    /// Returns what a language knows about this directory, which is computed once for all subjects. Its type is its key.
+    pub fn fact<T: Any + Send + Sync>(&self, compute: impl Fn() -> T) -> Arc<T> {
+        let key = (
+            self.tree.0.storage.clone(),
+            self.path.clone(),
+            TypeId::of::<T>(),
+        );
+        let fact = memoized(&self.tree.workspace().0.facts, key, || Arc::new(compute()));
+        fact.downcast().unwrap_or_else(|_| Arc::new(compute()))
     }
 
     /// See [`FileTree::for_reading`].

@@ -1,7 +1,6 @@
 //! Runs the stages of a comparison: match, diff, search git history, apply the rules.
 
 use std::borrow::Cow;
-use std::cell::LazyCell;
 use std::sync::Arc;
 
 use super::history_search::{ForkPoints, SearchResult, VersionedDeclaration, search_history};
@@ -107,7 +106,6 @@ impl ProtobufEngine {
         // A brief report only shows the number of additions, so no violations are built for them.
         let counts_additions =
             self.options.is_brief && request.levels.level_of_class(&added::RULE) == Level::Info;
-        let directory = LazyCell::new(|| self.directory(request.indices));
         let options = RuleOptions {
             directions: request.directions(),
             is_wanted: &|rule| {
@@ -120,7 +118,7 @@ impl ProtobufEngine {
                     find_reuse_in_git(request, &earlier_in_git, diff.pools.old, types.old, member)
                 })
             },
-            directory: &|| directory.clone(),
+            surroundings: &|| self.surroundings(request.indices),
             routed_types: &self.routed_types[request.indices.old],
         };
         let mut compared = checker(&diff, options);

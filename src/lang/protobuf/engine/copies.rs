@@ -71,7 +71,7 @@ impl<'a> CopyComparer for Comparer<'a> {
             is_enforced: &|rule| self.request.levels.enforces(rule),
             earlier: &|_| Vec::new(),
             find_reuse: &|_, _| None,
-            directory: &|| None,
+            surroundings: &|| None,
             routed_types: &self.engine.routed_types[copies.old.version],
         };
         let results = (self.checker)(&Diff::new(&matching), options);

@@ -21,7 +21,7 @@
 mod rollout;
 pub mod rule_results;
 mod history_search;
-mod directory;
+mod surroundings;
 mod lineage;
 mod reuse;
 mod replacements;
@@ -108,6 +108,10 @@ pub struct ProtobufEngine {
     routed_types: Vec<OnceLock<RoutedTypes>>,
     /// For each pair of versions, the old methods whose HTTP routes now belong to other methods.
     taken_routes: Cache<OldNew<usize>, Arc<HashSet<ElementId>>>,
+    /// The files outside the checked path that [`Self::surroundings()`] reads, if any of them has a service.
+    outside: OnceLock<Option<surroundings::Outside>>,
+    /// Caches [`Self::surroundings()`] for each version.
+    surroundings: Cache<usize, Option<Arc<Pool>>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }
@@ -133,6 +137,8 @@ impl ProtobufEngine {
             redirected: Mutex::default(),
             enums_by_value: Mutex::default(),
             taken_routes: Mutex::default(),
+            outside: OnceLock::new(),
+            surroundings: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),
         })

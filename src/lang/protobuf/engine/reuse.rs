@@ -233,7 +233,24 @@ pub(super) fn find_reuse_in_git(
     if request.levels.profile.mirrors_broker() {
         return None;
     }
-    was_freed(in_git, pool, old, member).then_some(Reuse::Break)
+    (was_freed(in_git, pool, old, member) || was_taken_twice(in_git, pool, old, member))
+        .then_some(Reuse::Break)
+}
+
+/// Whether the branch gave `member` a number that was free where it forked, and never had the member that the `old` type has
+/// at that number.
+fn was_taken_twice(in_git: &[Earlier], pool: &Pool, old: Target, member: Member<'_>) -> bool {
+    let Some(former) = Members::of(pool, old).and_then(|members| members.numbered(member.number))
+    else {
+        return false;
+    };
+    let on_branch = in_git
+        .iter()
+        .filter(|version| matches!(version.occasion, Occasion::Own));
+    let names: Vec<_> = names_in(on_branch, pool, old, member.number).collect();
+    names.contains(&Some(member.name))
+        && names.contains(&None)
+        && !names.contains(&Some(former.name))
 }
 
 /// Whether the commits between the two versions show that the number of `member` was free, after the `old` type had
@@ -272,10 +289,20 @@ fn landed_names<'e>(
     old: Target,
     number: i32,
 ) -> impl Iterator<Item = Option<&'e str>> {
-    let address = TypeAddress::of(pool, old);
-    let versions = in_git
+    let landed = in_git
         .iter()
         .filter(|version| matches!(version.occasion, Occasion::Landed));
+    names_in(landed, pool, old, number)
+}
+
+/// Returns `None` for a version in which the number was free.
+fn names_in<'e>(
+    versions: impl Iterator<Item = &'e Earlier>,
+    pool: &Pool,
+    old: Target,
+    number: i32,
+) -> impl Iterator<Item = Option<&'e str>> {
+    let address = TypeAddress::of(pool, old);
     versions.filter_map(move |version| {
         let (_, target) = version
             .types

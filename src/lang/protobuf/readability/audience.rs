@@ -12,7 +12,7 @@ use crate::compiler::schema::{ElementId, Field, MessageId, Target};
 use crate::lang::protobuf::annotations::http::{self, RoutedTypes};
 use crate::lang::protobuf::compare::matching::Matching;
 use crate::lang::protobuf::rules::violation::{
-    FindDirectory, ProtobufViolation, Reading, RuleOptions,
+    FindSurroundings, ProtobufViolation, Reading, RuleOptions,
 };
 use crate::lang::protobuf::rules::{json_enum_value_renamed, json_form_changed, json_name_changed};
 use crate::model::{Impact, OldNew, Property, RuleClass};
@@ -25,7 +25,7 @@ pub struct Audience<'a> {
     /// The types reachable from the responses of methods that exist in both versions.
     in_responses: OnceCell<OldNew<HashSet<Target>>>,
     routed: &'a OnceLock<RoutedTypes>,
-    directory: FindDirectory<'a>,
+    surroundings: FindSurroundings<'a>,
 }
 
 impl<'a> Audience<'a> {
@@ -40,7 +40,7 @@ impl<'a> Audience<'a> {
             protects_json: json_rules.into_iter().any(options.is_wanted),
             in_responses: OnceCell::new(),
             routed: options.routed_types,
-            directory: options.directory,
+            surroundings: options.surroundings,
         }
     }
 
@@ -66,8 +66,8 @@ impl<'a> Audience<'a> {
 
     fn routed(&self) -> &RoutedTypes {
         let pool = self.matching.pools.old;
-        self.routed.get_or_init(|| match (self.directory)() {
-            Some(directory) => RoutedTypes::with_directory(pool, &directory.old),
+        self.routed.get_or_init(|| match (self.surroundings)() {
+            Some(surroundings) => RoutedTypes::with_surroundings(pool, &surroundings.old),
             None => RoutedTypes::new(pool),
         })
     }

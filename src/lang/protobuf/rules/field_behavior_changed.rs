@@ -45,7 +45,7 @@ struct BrokenExpectation {
 /// request.
 pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let options = violations.options();
-    let in_requests = LazyCell::new(|| options.types_in_requests(diff.pools.old));
+    let in_requests = LazyCell::new(|| options.types_in_requests(diff));
     let only_in_responses = LazyCell::new(|| types_only_in_responses(diff.pools.old));
 
     for types in diff.all_type_diffs() {

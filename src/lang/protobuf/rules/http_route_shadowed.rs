@@ -5,7 +5,7 @@
 use std::cell::LazyCell;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::option_changed;
 use super::prelude::*;
@@ -30,10 +30,16 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         with_new_routes.extend(edit.node.declarations.new);
     }
 
-    let find_directory = violations.options().directory;
+    let live = diff.matching.live_methods();
+    let is_live = HashSet::from_iter(live.new);
+    with_new_routes.retain(|&id| {
+        is_live.contains(&id) && diff.pools.new.method(id).is_some_and(http::has_route)
+    });
+
+    let find_surroundings = violations.options().surroundings;
     let predecessors = LazyCell::new(|| predecessors(diff.matching));
     let predecessor = |method| predecessors.get(&method).copied();
-    let found = http::shadowed_routes(diff.pools, &with_new_routes, predecessor);
+    let found = http::shadowed_routes(diff.pools, &live.old, &with_new_routes, predecessor);
 
     let mut report = |method, shadowing, pool: &Pool| {
         let node = node_of(predecessor(method), method);
@@ -43,11 +49,11 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
         report(shadowing.method, shadowing, diff.pools.new);
     }
     if !with_new_routes.is_empty()
-        && let Some(directory) = find_directory()
+        && let Some(surroundings) = find_surroundings()
     {
-        let directory = directory.as_ref().map(Arc::as_ref);
-        for (method, shadowing) in shadowings_in(directory, diff.pools.new, &with_new_routes) {
-            report(method, shadowing, directory.new);
+        let surroundings = surroundings.as_ref().map(Arc::as_ref);
+        for (method, shadowing) in shadowings_in(surroundings, diff.pools.new, &with_new_routes) {
+            report(method, shadowing, surroundings.new);
         }
     }
     for reordering in http::reordered_routes(diff.pools, &diff.matching.methods) {
@@ -59,14 +65,14 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     }
 }
 
-/// Finds the routes in the `directory` of a single checked file that the `methods` of its `pool` shadow. Returns each
+/// Finds the routes in the `surroundings` of the checked `pool` that its `methods` shadow. Returns each
 /// with its method in that pool.
 fn shadowings_in(
-    directory: OldNew<&Pool>,
+    surroundings: OldNew<&Pool>,
     pool: &Pool,
     methods: &[ElementId],
 ) -> Vec<(ElementId, Shadowing)> {
-    let by_name = directory.map(|pool| -> HashMap<_, _> {
+    let by_name = surroundings.map(|pool| -> HashMap<_, _> {
         let methods = pool.method_ids();
         methods.map(|id| (pool.full_name(id), id)).collect()
     });
@@ -75,11 +81,12 @@ fn shadowings_in(
         .filter_map(|&id| Some((*by_name.new.get(&pool.full_name(id))?, id)))
         .collect();
 
-    // The other files can have new routes too. They come first, so that the checked file is the one to repeat them.
-    let mut methods: Vec<_> = directory.new.method_ids().collect();
+    // The other files can have new routes too. They come first, so that a checked file is the one to repeat them.
+    let mut methods: Vec<_> = surroundings.new.method_ids().collect();
     methods.sort_by_key(|id| originals.contains_key(id));
-    let predecessor = |id| by_name.old.get(&directory.new.full_name(id)).copied();
-    let found = http::shadowed_routes(directory, &methods, predecessor).shadowings;
+    let predecessor = |id| by_name.old.get(&surroundings.new.full_name(id)).copied();
+    let old_methods: Vec<_> = surroundings.old.method_ids().collect();
+    let found = http::shadowed_routes(surroundings, &old_methods, &methods, predecessor).shadowings;
     let with_method = |shadowing: Shadowing| Some((*originals.get(&shadowing.method)?, shadowing));
     found.into_iter().filter_map(with_method).collect()
 }

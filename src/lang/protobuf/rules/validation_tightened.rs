@@ -206,23 +206,25 @@ impl ValidationCheck<'_, '_, '_> {
     /// Whether the library of `option` reaches the `new` message from a request. `IGNORE_ALWAYS` on a field stops it.
     fn is_validated(&mut self, new: MessageId, option: &'static str) -> bool {
         let validated = self.validated.entry(option).or_insert_with(|| {
-            let directory = (self.violations.options().directory)().map(|directory| directory.new);
-            self.diff
-                .pools
-                .new
-                .types_in_requests(directory.as_deref(), &|pool, message| {
-                    validation::validated_fields(pool, message, option)
-                })
+            let surroundings =
+                (self.violations.options().surroundings)().map(|surroundings| surroundings.new);
+            let ids = self.diff.matching.live_methods().new;
+            let methods = ids
+                .into_iter()
+                .filter_map(|id| self.diff.pools.new.method(id));
+            self.diff.pools.new.types_in_requests(
+                methods,
+                surroundings.as_deref(),
+                &|pool, message| validation::validated_fields(pool, message, option),
+            )
         });
         validated.contains(&Target::Message(new))
     }
 
     fn is_in_request(&self, old: Target) -> bool {
-        let in_requests = self.in_requests.get_or_init(|| {
-            self.violations
-                .options()
-                .types_in_requests(self.diff.pools.old)
-        });
+        let in_requests = self
+            .in_requests
+            .get_or_init(|| self.violations.options().types_in_requests(self.diff));
         in_requests.contains(&old)
     }
 

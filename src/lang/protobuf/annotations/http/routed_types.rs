@@ -50,15 +50,15 @@ impl RoutedTypes {
         Self { whole, requests }
     }
 
-    /// Like [`Self::new`], for a `pool` whose methods can also be in the other files of its `directory`.
-    pub fn with_directory(pool: &Pool, directory: &Pool) -> Self {
-        let (mut routed, beside) = (Self::new(pool), Self::new(directory));
-        let whole = pool.reachable_from_namesakes(directory, &beside.whole);
+    /// Like [`Self::new`], for a `pool` whose methods can also be in its `surroundings`.
+    pub fn with_surroundings(pool: &Pool, surroundings: &Pool) -> Self {
+        let (mut routed, beside) = (Self::new(pool), Self::new(surroundings));
+        let whole = pool.reachable_from_namesakes(surroundings, &beside.whole);
         routed.whole.extend(whole);
 
         let by_name: HashMap<_, _> = pool.message_ids().map(|id| (&pool[id].name, id)).collect();
         for (request, nameless) in beside.requests {
-            let namesake = by_name.get(&directory[request].name);
+            let namesake = by_name.get(&surroundings[request].name);
             routed.requests.extend(namesake.map(|&id| (id, nameless)));
         }
         routed

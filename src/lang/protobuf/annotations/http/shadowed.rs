@@ -63,13 +63,14 @@ impl Shadowing {
 }
 
 /// Finds new or widened routes that start to shadow an existing route of another method of the same
-/// gateway. An existing route is one from the old version that its method still serves. Of two identical new routes,
+/// gateway. An existing route is one that one of the `old_methods` had, and still serves. Of two identical new routes,
 /// the one that comes later in `methods` shadows the other.
 ///
 /// `methods` lists the methods that were added or whose options changed. `old_version_of` must
 /// accept any method in the new version.
 pub fn shadowed_routes(
     pools: OldNew<&Pool>,
+    old_methods: &[ElementId],
     methods: &[ElementId],
     old_version_of: impl Fn(ElementId) -> Option<ElementId>,
 ) -> ShadowedRoutes {
@@ -79,7 +80,7 @@ pub fn shadowed_routes(
         return ShadowedRoutes::default();
     }
 
-    let mut search = ShadowSearch::new(pools, &routed, &old_version_of);
+    let mut search = ShadowSearch::new(pools, old_methods, &routed, &old_version_of);
     let mut result = ShadowedRoutes::default();
     for method in routed {
         match search.shadowings_by(method, old_version_of(method)) {
@@ -209,6 +210,7 @@ impl<'p> ShadowSearch<'p> {
     /// Collects the old routes of the gateways that serve `methods`.
     fn new(
         pools: OldNew<&'p Pool>,
+        old_methods: &[ElementId],
         methods: &[ElementId],
         old_version_of: impl Fn(ElementId) -> Option<ElementId>,
     ) -> Self {
@@ -223,7 +225,7 @@ impl<'p> ShadowSearch<'p> {
             .filter_map(|new_method| Some((old_version_of(new_method)?, new_method)))
             .collect();
 
-        for old_method in pools.old.method_ids() {
+        for &old_method in old_methods {
             let new_method = new_by_old.get(&old_method).copied();
             // The routes of a moved method belong to its new package.
             let gateways = match new_method {

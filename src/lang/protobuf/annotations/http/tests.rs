@@ -285,7 +285,12 @@ fn a_new_route_shadows_those_whose_requests_it_takes() {
                 .find(|old| pools.old.simple_name(*old) == name)
         };
 
-        let found = shadowed_routes(pools.as_ref(), &methods, existing);
+        let found = shadowed_routes(
+            pools.as_ref(),
+            &pools.old.method_ids().collect::<Vec<_>>(),
+            &methods,
+            existing,
+        );
         let mut texts = found.shadowings.iter().map(|shadowing| {
             let method = pools.new.simple_name(shadowing.method);
             let shadowed = pools.new.simple_name(shadowing.shadowed_method);
@@ -308,6 +313,11 @@ fn methods_beyond_the_limit_are_listed_as_unchecked() {
     };
 
     let added: Vec<_> = pools.new.method_ids().collect();
-    let found = shadowed_routes(pools.as_ref(), &added, |_| None);
+    let found = shadowed_routes(
+        pools.as_ref(),
+        &pools.old.method_ids().collect::<Vec<_>>(),
+        &added,
+        |_| None,
+    );
     assert!((1..added.len()).contains(&found.unchecked.len()));
 }

@@ -46,6 +46,8 @@ pub enum Occasion {
     Related(usize),
     /// Like [`Self::BeforeNew`], but before the start of the branch.
     Landed,
+    /// On the first-parent line of the branch, back to where it forked, which is before the old version if it has merged that.
+    Own,
 }
 
 impl Occasion {
@@ -323,6 +325,7 @@ impl MemberHistory {
                 self.before_tips.add(added, new_pool, precedent, &when);
             }
             Occasion::BeforeNew => recent.this_branch.extend(held_by),
+            Occasion::Own => {}
             // If the member has another number there, it gave way to the one at this number, and was not renamed.
             Occasion::Related(index) => {
                 if precedent

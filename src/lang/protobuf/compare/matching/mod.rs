@@ -175,6 +175,11 @@ impl<'p> Matching<'p> {
         self.places.is_same(files)
     }
 
+    /// Returns the methods of each version that have clients. See [`FileSet::liveness`].
+    pub fn live_methods(&self) -> OldNew<Vec<ElementId>> {
+        self.places.live_methods()
+    }
+
     /// Returns the old and new import path of a file, if they differ although its name does not.
     pub fn moved_import(&self, new: FileId) -> Option<OldNew<&String>> {
         self.places.moved_import(new)

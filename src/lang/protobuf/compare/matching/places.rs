@@ -154,6 +154,17 @@ impl<'p> Places<'p> {
             })
     }
 
+    pub(super) fn live_methods(&self) -> OldNew<Vec<ElementId>> {
+        let mut methods = self.pools.map(|pool| pool.method_ids().collect::<Vec<_>>());
+        if let Some(sets) = self.sets {
+            for (methods, set) in [(&mut methods.old, sets.old), (&mut methods.new, sets.new)] {
+                let is_live = set.liveness();
+                methods.retain(|&id| is_live(set.pool().file(id)));
+            }
+        }
+        methods
+    }
+
     /// See [`FileSet::moved_import`].
     pub(super) fn moved_import(&self, new: FileId) -> Option<OldNew<&'p String>> {
         let sets = self.sets?;

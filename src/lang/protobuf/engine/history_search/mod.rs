@@ -82,6 +82,7 @@ pub fn search_history(
     }
     if needs_landed_commits(diff) {
         search.add_landed_commits(&mut result)?;
+        result.earlier.extend(search.before_merge()?);
     }
     Ok(result)
 }
@@ -281,6 +282,34 @@ impl Search<'_, '_> {
             result.missing_landed = archive.into_incomplete();
         }
         Ok(())
+    }
+
+    /// Finds the new types in the branch's own commits, if it has merged the baseline. They can show that what looks like a
+    /// rename is a conflict: both sides took a free number, and the merge kept the branch's field.
+    fn before_merge(&self) -> Result<Vec<Earlier>> {
+        let archive = self.options.archive_of_sources(self.indices)?;
+        let Some(mut archive) = archive.filter(|_| self.options.mode == Mode::Check) else {
+            return Ok(Vec::new());
+        };
+        let start = self.options.branch_start(self.indices, &archive)?;
+        let Some(start) = start.or_else(|| archive.baseline_commit()) else {
+            return Ok(Vec::new());
+        };
+        let mut last = archive.checked_commit()?;
+        // CI builds a pull request as a merge into its target, whose second parent is the branch.
+        if archive.first_parent(&last)?.as_deref() == Some(&*start)
+            && let Some(branch) = archive.repository().commit_id(&format!("{last}^2"))?
+        {
+            last = branch.into();
+        }
+        if last == start {
+            return Ok(Vec::new());
+        }
+        self.new_types_in(
+            &mut archive,
+            CommitRange::between(&start, &last),
+            &Occasion::Own,
+        )
     }
 
     /// Follows the types with added members back through `commits`, from where the new version has them. For a descriptor

@@ -6,8 +6,10 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::node::ProtobufViolation;
+use crate::compiler::descriptor::options::Behavior;
 use crate::compiler::schema::{ElementId, Pool, Target};
 use crate::lang::InheritedReuse;
+use crate::lang::protobuf::Diff;
 use crate::lang::protobuf::annotations::http::RoutedTypes;
 use crate::lang::protobuf::compare::diff::{Earlier, LocatedChange, NodePair};
 use crate::lang::protobuf::compare::matching::Member;
@@ -29,8 +31,8 @@ pub struct RuleOptions<'r> {
     /// Returns `Some` if a member of the new type took its number after a version between the two had left
     /// it free. To the diff, that looks like a rename.
     pub find_reuse: FindReuse<'r>,
-    /// Returns both versions of the directory of a single checked file, if its other files have services.
-    pub directory: FindDirectory<'r>,
+    /// Returns both versions of the checked files with the services outside the checked path, if any bear on them.
+    pub surroundings: FindSurroundings<'r>,
     /// The old version's routed types, once they are needed. All comparisons with that version share them.
     pub routed_types: &'r OnceLock<RoutedTypes>,
 }
@@ -41,8 +43,8 @@ pub type IsJson<'a> = &'a dyn Fn(Target) -> bool;
 /// See [`RuleOptions::earlier`].
 type FindEarlierVersions<'r> = &'r dyn Fn(OldNew<&[Target]>) -> Vec<Earlier>;
 
-/// See [`RuleOptions::directory`].
-pub type FindDirectory<'r> = &'r dyn Fn() -> Option<OldNew<Arc<Pool>>>;
+/// See [`RuleOptions::surroundings`].
+pub type FindSurroundings<'r> = &'r dyn Fn() -> Option<OldNew<Arc<Pool>>>;
 
 /// See [`RuleOptions::find_reuse`].
 type FindReuse<'r> = &'r dyn Fn(OldNew<Target>, Member<'_>) -> Option<Reuse>;
@@ -64,12 +66,19 @@ impl RuleOptions<'_> {
         all.copied().unique()
     }
 
-    /// Returns the types of the `old` version that are part of a request.
-    pub fn types_in_requests(&self, old: &Pool) -> HashSet<Target> {
-        let directory = (self.directory)().map(|directory| directory.old);
-        old.types_in_requests(directory.as_deref(), &|pool, id| {
-            Vec::from_iter(&pool[id].fields)
-        })
+    /// Returns the types of the old version that clients send. They send nothing in an `OUTPUT_ONLY` field.
+    pub fn types_in_requests(&self, diff: &Diff<'_>) -> HashSet<Target> {
+        let surroundings = (self.surroundings)().map(|surroundings| surroundings.old);
+        let ids = diff.matching.live_methods().old;
+        let methods = ids.into_iter().filter_map(|id| diff.pools.old.method(id));
+        diff.pools
+            .old
+            .types_in_requests(methods, surroundings.as_deref(), &|pool, id| {
+                let fields = pool[id].fields.iter();
+                fields
+                    .filter(|field| !field.behaviors.has(Behavior::OutputOnly))
+                    .collect()
+            })
     }
 }
 
@@ -143,7 +152,7 @@ impl<'r> Collector<'r> {
 
     /// Adds a violation and also marks the `explained` changes as handled, so that later rules do
     /// not report them. For example, a package rename explains why files moved to a different
-    /// directory.
+    /// surroundings.
     pub fn add_explaining<'c>(
         &mut self,
         violation: ProtobufViolation,

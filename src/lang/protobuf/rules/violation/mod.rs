@@ -15,7 +15,7 @@ mod reading;
 mod collector;
 pub mod java_names;
 
-pub use collector::{Collector, FindDirectory, IsJson, Reuse, RuleOptions};
+pub use collector::{Collector, FindSurroundings, IsJson, Reuse, RuleOptions};
 pub use context::Context;
 pub use features::Feature;
 pub use node::{ProtobufNode, ProtobufViolation};
