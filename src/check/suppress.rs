@@ -21,7 +21,7 @@ use crate::model::{
     ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, SourcePath, Status,
     SuppressionKey, file_name, with_slashes,
 };
-use crate::source::{Source, is_in_release_directory, is_named_like_version};
+use crate::source::{Source, is_named_like_copy, is_named_like_version};
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
@@ -325,9 +325,7 @@ impl<'a> Suppressor<'a> {
         } = *leveled.result;
         // A plain check sees the same break again in a baseline that the branch has refreshed, such as `released/a.proto`.
         let is_refreshed_copy = |path: &String| {
-            file_name(path) == file_name(file)
-                && is_in_release_directory(path)
-                && !is_in_release_directory(file)
+            file_name(path) == file_name(file) && is_named_like_copy(path.as_ref(), file.as_ref())
         };
         if paths.iter().any(is_refreshed_copy)
             || self.is_saved_copy(proposed, directory, &paths, file)

@@ -72,7 +72,6 @@ pub use directories::layout::{
 pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 pub use named_versions::SchemaPaths;
 pub use planner::SubjectPlan;
-pub use saved_copies::is_in_release_directory;
 pub use saved_copies::is_named_like_copy;
 pub use saved_versions::SavedVersion;
 pub use status::{BranchChanges, Plan};

@@ -48,12 +48,6 @@ const RELEASE_DIRECTORIES: [&str; 15] = [
     "versions",
 ];
 
-/// Whether `file` is below a directory that has a conventional name for saved releases or exports.
-pub fn is_in_release_directory(file: &str) -> bool {
-    file.split('/')
-        .any(|name| RELEASE_DIRECTORIES.contains(&name))
-}
-
 /// The number of changed files above which it is cheaper to find all histories than to scan those files.
 const MANY_CHANGES: usize = 100;
 
