@@ -510,6 +510,12 @@ impl Planner<'_> {
                 Some(ErrorKind::NoSchema) if diff.is_some_and(TreeDiff::changes_unknown_link) => {
                     only.source = VersionSource::Emptied(followed.new.place());
                 }
+                // A repository can have nothing but descriptor sets, which only get a job if they change.
+                Some(ErrorKind::NoSchema)
+                    if inputs.proposed.is_empty() && followed.has_sets()? =>
+                {
+                    only.source = VersionSource::Emptied(followed.new.place());
+                }
                 // A hook must not block commits in a repository without schemas.
                 Some(ErrorKind::NoSchema)
                     if inputs.proposed.is_empty() && inputs.is_for_commit() =>

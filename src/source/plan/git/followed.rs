@@ -13,6 +13,7 @@ use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::shell::CommandLine;
+use crate::source::arguments::is_set_name;
 use crate::source::arguments::{Extent, InputType, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
@@ -154,6 +155,13 @@ impl FollowedPath {
 
 /// Paths that are new, gone or moved.
 impl FollowedPath {
+    /// Whether a file below the path is named like a descriptor set.
+    pub fn has_sets(&self) -> Result<bool> {
+        let listing = self.new.all_files()?;
+        let mut files = listing.paths().map(Path::new);
+        Ok(files.any(|file| file.starts_with(&self.new.path) && is_set_name(file)))
+    }
+
     /// Fails if git spells this path in a different case. A case-insensitive file system finds such
     /// a path but git does not, so it would pass as new.
     pub fn ensure_exact_case(&self) -> Result<()> {
