@@ -15,6 +15,7 @@ import pathlib
 import shlex
 import statistics
 import sys
+from functools import partial
 from typing import Callable, NamedTuple
 
 import inputs
@@ -44,6 +45,10 @@ CASES = {
         "5,000 messages × 10 fields, from sources", inputs.wide, (1,), ("buf breaking", "protoc, both sides"), CHANGED
     ),
     "images": Case("the same from descriptor sets", inputs.images, (1,), ("buf breaking",), CHANGED),
+    "images-gzip": Case("the same from gzipped images", partial(inputs.images, "binpb.gz"), (1,), ("buf breaking",), CHANGED),
+    "images-json": Case("the same from images in JSON", partial(inputs.images, "json"), (1,), ("buf breaking",), CHANGED),
+    "images-text": Case("the same from images in text format", partial(inputs.images, "txtpb"), (1,), ("buf breaking",), CHANGED),
+    "images-yaml": Case("the same from images in YAML", partial(inputs.images, "yaml"), (1,), ("buf breaking",), CHANGED),
     "tree": Case(
         "a public tree of thousands of files against itself",
         inputs.tree,
@@ -113,7 +118,7 @@ def rows(case, options):
     program["protoc, one side"] = program["protoc, both sides"]
     if case.big and not tree.is_dir():
         return absent(case, f"left out: {tree.name} is not installed")
-    if case.pair is inputs.images and not program["buf breaking"]:
+    if getattr(case.pair, "func", case.pair) is inputs.images and not program["buf breaking"]:
         return absent(case, "left out: buf, which builds the images, is not installed")
     needed = inputs.NEEDED_FILES.get(case.pair)
     if needed and not (tree / needed).is_file():
