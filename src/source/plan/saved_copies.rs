@@ -13,6 +13,7 @@
 
 use std::iter::zip;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -26,7 +27,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{OldNew, Result, SavedCopy, file_name, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
 use crate::vfs::buf::BufWorkspaces;
-use crate::vfs::{FileChange, TreeDiff, TreePath, path_below, trailing_paths};
+use crate::vfs::{FileChange, FileIndex, TreeDiff, TreePath, path_below, trailing_paths};
 use crate::{parallel, wording};
 
 /// Conventional names for directories of saved releases and exports.
@@ -206,7 +207,7 @@ impl CopySearch<'_> {
             return Ok(Vec::new());
         }
 
-        let is_isolated = self.isolation_test()?;
+        let imports = ChangedImports::find(self.context, self.scope)?;
         let top = diff.roots.new.for_reading(candidates.len())?;
         let copies = parallel::map(candidates, FILES_PER_TASK, |(file, evidence)| {
             let path = Path::new(&file);
@@ -225,7 +226,7 @@ impl CopySearch<'_> {
                 if is_saved || self.is_export(original, &file)? {
                     let is_certain =
                         is_within(path, self.releases) || original.is_released_as(&file, evidence);
-                    if !is_changed && (is_certain || is_isolated(original, path, &text)) {
+                    if !is_changed && (is_certain || !imports.may_affect(path, &text, original)) {
                         return Ok(Some((file, Some(SavedCopy::Excluded))));
                     }
                     return Ok(Some((file, Some(SavedCopy::Checked))));
@@ -235,41 +236,6 @@ impl CopySearch<'_> {
             Ok(may_be_stale.then_some((file, None)))
         });
         copies.into_iter().flatten_ok().collect()
-    }
-
-    /// Returns a test for whether the branch cannot affect a Protobuf copy, given its path and text. If `archive/`
-    /// is a live service, excluding it would hide that the branch deletes a message that it imports. A complete
-    /// release must be excluded, because `-I` would give it today's imports in place of its own.
-    fn isolation_test(&self) -> Result<impl Fn(&Original<'_>, &Path, &[u8]) -> bool> {
-        let ChangeScope { diff, checked } = self.scope;
-        let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
-        // Moving a type breaks nobody, although a release without its imports then stops compiling.
-        let flow = flow_in(self.context, self.scope)?;
-        let only_moves_types = !flow.lost.is_empty() && flow.gone().is_empty();
-        let mut changed_imports = HashSet::default();
-        // A file outside the checked path is only compared through its importers, however indirect.
-        let mut has_unchecked_change = false;
-        for (file, _) in diff.files.all() {
-            if Language::Protobuf.owns(file) {
-                changed_imports.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
-                has_unchecked_change |= !file.starts_with(checked);
-            }
-        }
-
-        Ok(move |original: &Original<'_>, copy: &Path, text: &[u8]| {
-            let is_in_release = |outer: &&Path| !Path::new(original.file).starts_with(outer);
-            let is_affected = |import: &str| {
-                let roots = copy.ancestors().take_while(is_in_release);
-                let mut saved = roots.map(|root| root.join(import));
-                match saved.find(|file| index.contains(&with_slashes(file))) {
-                    Some(file) => diff.files.contains(&file) && diff.differs(&file),
-                    None if changed_imports.contains(import) && !only_moves_types => true,
-                    None => has_unchecked_change && index.matches(import).next().is_some(),
-                }
-            };
-            let imports = || FileHeader::scan(text).imports.into_iter();
-            Language::Protobuf.owns(copy) && !imports().any(|import| is_affected(&import.path))
-        })
     }
 
     /// Returns the files in histories and release directories, and those that may be exports. A symlink such as
@@ -466,6 +432,59 @@ impl CopySearch<'_> {
             versions.extend(history.paths_from(&directory));
         }
         Ok(versions)
+    }
+}
+
+/// The changes that can reach an unchanged file through its imports.
+struct ChangedImports<'a> {
+    diff: &'a TreeDiff,
+    index: Arc<FileIndex>,
+    /// The paths under which the changed files can be imported.
+    paths: HashSet<String>,
+    /// A file outside the checked path is only compared through its importers, however indirect.
+    has_unchecked_file: bool,
+}
+
+impl<'a> ChangedImports<'a> {
+    fn find(context: &LoadContext<'_>, scope: &'a ChangeScope) -> Result<Self> {
+        let ChangeScope { diff, checked } = scope;
+        let changed = || {
+            diff.files
+                .all()
+                .filter(|(file, _)| Language::Protobuf.owns(file))
+        };
+        let mut paths = HashSet::default();
+        // Moving a type breaks nobody, although a release without its imports then stops compiling.
+        let flow = flow_in(context, scope)?;
+        if flow.lost.is_empty() || !flow.gone().is_empty() {
+            for (file, _) in changed() {
+                paths.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
+            }
+        }
+        Ok(Self {
+            diff,
+            index: diff.roots.new.tree.index(&diff.roots.new.path)?.files,
+            paths,
+            has_unchecked_file: changed().any(|(file, _)| !file.starts_with(checked)),
+        })
+    }
+
+    /// Whether a `copy` must stay checked. If `archive/` is a live service, excluding it would hide that the branch
+    /// deletes a message that it imports. A complete Protobuf release must be excluded, because `-I` would give it
+    /// today's imports in place of its own.
+    fn may_affect(&self, copy: &Path, text: &[u8], original: &Original<'_>) -> bool {
+        let is_in_release = |outer: &&Path| !Path::new(original.file).starts_with(outer);
+        let is_affected = |import: &str| {
+            let roots = copy.ancestors().take_while(is_in_release);
+            let mut saved = roots.map(|root| root.join(import));
+            match saved.find(|file| self.index.contains(&with_slashes(file))) {
+                Some(file) => self.diff.files.contains(&file) && self.diff.differs(&file),
+                None if self.paths.contains(import) => true,
+                None => self.has_unchecked_file && self.index.matches(import).next().is_some(),
+            }
+        };
+        let imports = || FileHeader::scan(text).imports.into_iter();
+        !Language::Protobuf.owns(copy) || imports().any(|import| is_affected(&import.path))
     }
 }
 

@@ -220,8 +220,16 @@ impl BaselineDirectory<'_> {
             let types = DeclaredTypes::of_protobuf(others.map(|(_, name)| name).collect());
             series.iter().find(|series| series.overlaps(&types))
         };
-        let messages = set.pool().messages.iter().map(|it| (it.file, &*it.name));
-        let services = set.pool().services.iter().map(|it| (it.file, &*it.name));
+        let messages = set
+            .pool()
+            .messages
+            .iter()
+            .map(|each| (each.file, &*each.name));
+        let services = set
+            .pool()
+            .services
+            .iter()
+            .map(|each| (each.file, &*each.name));
 
         // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
         // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
