@@ -21,7 +21,7 @@ use crate::model::{
     ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, SourcePath, Status,
     SuppressionKey, file_name, with_slashes,
 };
-use crate::source::{Source, is_named_like_copy, is_named_like_version};
+use crate::source::{Source, is_named_like_version};
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{absolute_path, path_below, path_from_directory, repository_top};
 use crate::wording;
@@ -324,8 +324,12 @@ impl<'a> Suppressor<'a> {
             existing, proposed, ..
         } = *leveled.result;
         // A plain check sees the same break again in a baseline that the branch has refreshed, such as `released/a.proto`.
+        // Other names of copies, such as `export`, can be those of live services.
         let is_refreshed_copy = |path: &String| {
-            file_name(path) == file_name(file) && is_named_like_copy(path.as_ref(), file.as_ref())
+            let is_baseline = |name| matches!(name, "released" | "baseline");
+            file_name(path) == file_name(file)
+                && path.split('/').any(is_baseline)
+                && !file.split('/').any(is_baseline)
         };
         if paths.iter().any(is_refreshed_copy)
             || self.is_saved_copy(proposed, directory, &paths, file)

@@ -3,8 +3,6 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use itertools::Itertools;
-
 /// Conventional names for test directories.
 const TEST_DIRECTORIES: [&str; 4] = ["__tests__", "test", "tests", "testdata"];
 
@@ -28,20 +26,6 @@ pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
     directories
         .filter(|name| TEST_DIRECTORIES.contains(name) || THIRD_PARTY_DIRECTORIES.contains(name))
         .any(|directory| !package.split('.').any(|part| part == directory))
-}
-
-/// Whether a path is in a numbered release, such as `history/v1/` or `releases/1.4/`. The package `acme.history.v1` is no
-/// release, although it lives in such a directory.
-pub fn is_in_numbered_release(path: &str, package: &str) -> bool {
-    let is_release = |(parent, child): (&str, &str)| {
-        matches!(parent, "history" | "releases" | "snapshots" | "versions")
-            && child
-                .trim_start_matches('v')
-                .starts_with(|first: char| first.is_ascii_digit())
-            && !package.contains(parent)
-    };
-    let directories = path.rsplit_once('/').unwrap_or_default().0.split('/');
-    directories.tuple_windows().any(is_release)
 }
 
 /// Whether a path is inside a test directory. Test files are often copies of real files, and must

@@ -39,10 +39,7 @@ pub use finding::help::Help;
 pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
 pub use incomplete::{Incomplete, IncompleteCause, MissingData};
-pub use layout::{
-    SourceFile, file_name, is_for_tests, is_in_numbered_release, is_test_or_third_party,
-    shared_parts,
-};
+pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};
 pub use ledger::{Ledger, Obligation};
 pub use level_policy::LevelPolicy;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32, with_lf};

@@ -36,7 +36,7 @@ pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
-    in_version_order, is_named_like_copy, is_named_like_version, is_saved_history,
+    in_version_order, is_named_like_version, is_saved_history,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,

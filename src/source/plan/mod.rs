@@ -8,7 +8,7 @@
 //!
 //! Names do not say for certain whether `v1/` and `v2/` are releases, packages or unrelated. The likeliest reading
 //! becomes a job. Each other plausible one becomes a [`Rival`] of that job, which can add a failure, but nothing else.
-//! A rival that cannot be loaded leaves the check undecided.
+//! A rival about versions that cannot be loaded leaves the check undecided.
 //!
 //! | the job assumes that | the rival compares | its breaks |
 //! |---|---|---|

@@ -109,7 +109,7 @@ pub struct ProtobufEngine {
     /// For each pair of versions, the old methods whose HTTP routes now belong to other methods.
     taken_routes: Cache<OldNew<usize>, Arc<HashSet<ElementId>>>,
     /// The files outside the checked path that [`Self::surroundings()`] reads, if any of them has a service.
-    outside: OnceLock<Option<surroundings::Outside>>,
+    outside: Cache<(), Option<Arc<surroundings::Outside>>>,
     /// Caches [`Self::surroundings()`] for each version.
     surroundings: Cache<usize, Option<Arc<Pool>>>,
     suggestions: Mutex<Suggestions>,
@@ -137,7 +137,7 @@ impl ProtobufEngine {
             redirected: Mutex::default(),
             enums_by_value: Mutex::default(),
             taken_routes: Mutex::default(),
-            outside: OnceLock::new(),
+            outside: Mutex::default(),
             surroundings: Mutex::default(),
             suggestions: Mutex::default(),
             fixer: Mutex::default(),

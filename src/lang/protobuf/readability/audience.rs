@@ -65,8 +65,14 @@ impl<'a> Audience<'a> {
     }
 
     fn routed(&self) -> &RoutedTypes {
+        if let Some(routed) = self.routed.get() {
+            return routed;
+        }
+        // The surroundings are parsed in parallel. A worker that waits for that takes up another comparison, which would
+        // deadlock if the lock were held.
+        let surroundings = (self.surroundings)();
         let pool = self.matching.pools.old;
-        self.routed.get_or_init(|| match (self.surroundings)() {
+        self.routed.get_or_init(|| match surroundings {
             Some(surroundings) => RoutedTypes::with_surroundings(pool, &surroundings.old),
             None => RoutedTypes::new(pool),
         })

@@ -6,11 +6,13 @@ use std::cell::LazyCell;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::option_changed;
 use super::prelude::*;
 use crate::lang::protobuf::annotations::http::{self, Reordering, Shadowing};
 use crate::wording;
+use crate::wording::simple_name;
 
 pub static RULE: Rule = rule!(
     HTTP_ROUTE_SHADOWED,
@@ -39,7 +41,12 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
     let find_surroundings = violations.options().surroundings;
     let predecessors = LazyCell::new(|| predecessors(diff.matching));
     let predecessor = |method| predecessors.get(&method).copied();
-    let found = http::shadowed_routes(diff.pools, &live.old, &with_new_routes, predecessor);
+    let found = http::shadowed_routes(
+        diff.pools,
+        &without_releases(diff.pools.old, live.old),
+        &with_new_routes,
+        predecessor,
+    );
 
     let mut report = |method, shadowing, pool: &Pool| {
         let node = node_of(predecessor(method), method);
@@ -85,10 +92,29 @@ fn shadowings_in(
     let mut methods: Vec<_> = surroundings.new.method_ids().collect();
     methods.sort_by_key(|id| originals.contains_key(id));
     let predecessor = |id| by_name.old.get(&surroundings.new.full_name(id)).copied();
-    let old_methods: Vec<_> = surroundings.old.method_ids().collect();
+    let old_methods = without_releases(surroundings.old, surroundings.old.method_ids().collect());
     let found = http::shadowed_routes(surroundings, &old_methods, &methods, predecessor).shadowings;
     let with_method = |shadowing: Shadowing| Some((*originals.get(&shadowing.method)?, shadowing));
     found.into_iter().filter_map(with_method).collect()
+}
+
+/// Drops the `methods` of numbered releases, such as `history/v1/` or `releases/1.4/`, whose routes may be long gone. That
+/// directory is a live package if it is the end of one, as in `acme.release.v1`, or if the package has its name.
+fn without_releases(pool: &Pool, mut methods: Vec<ElementId>) -> Vec<ElementId> {
+    methods.retain(|&id| {
+        let file = &pool[pool.file(id)];
+        let is_release = |(parent, version, next): (&str, &str, &str)| {
+            let is_package = file.name.ends_with(next) && simple_name(&file.package) == version;
+            matches!(parent, "history" | "releases" | "snapshots" | "versions")
+                && version
+                    .trim_start_matches('v')
+                    .starts_with(|first: char| first.is_ascii_digit())
+                && !is_package
+                && !file.package.contains(parent)
+        };
+        !file.name.split('/').tuple_windows().any(is_release)
+    });
+    methods
 }
 
 /// Maps each matched method to its old version.

@@ -3,17 +3,14 @@
 use std::collections::BTreeSet;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 use memchr::memmem;
 
 use crate::compiler::{FileHeader, scan_file};
 use crate::lang::protobuf::annotations::http::Gateway;
 use crate::lang::protobuf::load::is_proto;
 use crate::model::FullName;
-use crate::parallel;
 use crate::vfs::{FileIndex, MaxSize, TreeIndex, TreePath};
-
-/// The minimum number of files worth scanning in parallel.
-const MANY_FILES: usize = 64;
 
 /// What a scan shows of all `.proto` files in a repository. Paths are relative to its root.
 #[derive(Default)]
@@ -39,13 +36,12 @@ impl RepositoryGraph {
         paths.retain(|path| is_proto(path));
         let top = index.top.for_reading(paths.len());
         let top = top.as_ref().unwrap_or(&index.top);
-        let scanned = parallel::map(paths, MANY_FILES, |path| {
-            let file = ScannedSource::scan(&top.join(&path), max_size)?;
-            Some((path, file))
-        });
 
         let mut graph = Self::default();
-        for (path, file) in scanned.into_iter().flatten() {
+        for path in paths {
+            let Some(file) = ScannedSource::scan(&top.join(&path), max_size) else {
+                continue;
+            };
             let imports = file.imports.iter();
             for imported in imports.flat_map(|import| candidates(&index.files, import, &path)) {
                 let importers = graph.importers.entry(imported.to_owned());
@@ -78,30 +74,24 @@ impl RepositoryGraph {
             let importers = importers.filter(counts);
             pending.extend(importers.filter(|importer| found.insert((*importer).clone())));
         }
-        for path in loaded {
-            found.extend(self.peers_of(path).into_iter().filter(counts).cloned());
-        }
+        found.extend(self.peers_of(loaded).into_iter().filter(counts).cloned());
         found
     }
 
-    /// Returns the files whose routes are served with those of `path`. An export of that file is none: it can still have
-    /// routes that are gone.
-    fn peers_of(&self, path: &str) -> Vec<&String> {
-        let Some(file) = self.files.get(path) else {
-            return Vec::new();
-        };
-        let names = HashSet::from_iter(&file.names);
+    /// Returns the files whose routes are served with those of the `loaded` ones. An export of a loaded file is none: it can
+    /// still have routes that are gone.
+    fn peers_of(&self, loaded: &BTreeSet<String>) -> Vec<&String> {
+        let files = || loaded.iter().filter_map(|path| self.files.get(path));
+        let names: HashSet<_> = files().flat_map(|file| &file.names).collect();
         let is_copy = |peer: &String| {
             self.files[peer]
                 .names
                 .iter()
                 .any(|name| names.contains(name))
         };
-        let served = file
-            .gateways
-            .iter()
-            .flat_map(|gateway| &self.by_gateway[gateway]);
-        served.filter(|peer| !is_copy(peer)).collect()
+        let gateways = files().flat_map(|file| &file.gateways).unique();
+        let served = gateways.flat_map(|gateway| &self.by_gateway[gateway]);
+        served.unique().filter(|peer| !is_copy(peer)).collect()
     }
 }
 

@@ -19,9 +19,7 @@ use super::history_search::link_texts;
 use crate::compiler::schema::Pool;
 use crate::lang::protobuf::load::files::SourceText;
 use crate::lang::protobuf::load::is_proto;
-use crate::model::{
-    OldNew, file_name, is_in_numbered_release, is_test_or_third_party, with_slashes,
-};
+use crate::model::{OldNew, file_name, is_test_or_third_party, with_slashes};
 use crate::vfs::{ArchivedText, MaxSize, Repository, TrackedPath, TreeIndex, TreePath, memoized};
 
 /// The number of bytes after which no further file of a version is read.
@@ -31,8 +29,8 @@ impl ProtobufEngine {
     /// Returns both versions of the checked files together with the services elsewhere that use them, or that share a
     /// gateway with them. `None` if there are no such services.
     pub(super) fn surroundings(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<Pool>>> {
-        let outside = self.outside.get_or_init(|| self.find_outside()).as_ref()?;
-        let link = |index| self.link_with(outside, index);
+        let outside = memoized(&self.outside, (), || self.find_outside().map(Arc::new))?;
+        let link = |index| self.link_with(&outside, index);
         let pools = indices.map(|index| memoized(&self.surroundings, index, || link(index)));
         pools.both()
     }
@@ -70,7 +68,6 @@ impl ProtobufEngine {
                 && exclusions.may_affect_check(path.as_ref(), &tracked.path)
                 && !exclusions.excludes_namespace(&file.package)
                 && (is_for_tests || !is_test_or_third_party(path, &file.package))
-                && !is_in_numbered_release(path, &file.package)
         };
         let loaded = self.live_texts(last, &tracked.repository)?;
         let paths = graph.around(&loaded.into_keys().collect(), is_live);

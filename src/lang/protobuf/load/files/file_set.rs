@@ -23,7 +23,6 @@ use crate::compiler::schema::{
 };
 use crate::lang::loader::SharedTypes;
 use crate::lang::resolution::Resolution;
-use crate::model::is_in_numbered_release;
 use crate::model::{
     ErrorKind, Exclusions, InputError, Location, OldNew, Origin, Result, SavedCopy, SourceFile,
     file_name, is_test_or_third_party, with_lf,
@@ -183,14 +182,12 @@ impl FileSet {
         self.is_auxiliary[file.index()] || self.is_retired(file)
     }
 
-    /// Returns a test for the files whose services have clients. A fixture, an excluded file and an old release have none,
+    /// Returns a test for the files whose services have clients. A fixture and an excluded file have none,
     /// unless the input has nothing else.
     pub fn liveness(&self) -> impl Fn(FileId) -> bool {
         let is_live = |id: FileId| {
             let file = &self.pool()[id];
-            (self.is_foreign(id) || !self.is_excluded(id))
-                && !file.is_test_or_third_party()
-                && !is_in_numbered_release(&file.name, &file.package)
+            (self.is_foreign(id) || !self.is_excluded(id)) && !file.is_test_or_third_party()
         };
         let has_live_file = self.own_files.iter().copied().any(is_live);
         move |id| !has_live_file || is_live(id)

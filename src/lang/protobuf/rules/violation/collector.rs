@@ -152,7 +152,7 @@ impl<'r> Collector<'r> {
 
     /// Adds a violation and also marks the `explained` changes as handled, so that later rules do
     /// not report them. For example, a package rename explains why files moved to a different
-    /// surroundings.
+    /// directory.
     pub fn add_explaining<'c>(
         &mut self,
         violation: ProtobufViolation,
