@@ -11,6 +11,7 @@
 //! | `plan` | chooses the versions, and accounts for every changed file |
 //! | `contents` | lists the files in the versions of a plan |
 //! | `earlier_releases` | finds the releases before a saved baseline that is named alone |
+//! | `forgotten_against` | recognizes proposed paths that are versions of each other |
 //! | `released` | recognizes the saved versions that `--fix` must not edit |
 //! | `skipped_versions` | points to the versions in a directory that a finished plan does not compare |
 //! | `load` | reads the versions of a plan |
@@ -22,6 +23,7 @@ mod project;
 mod plan;
 mod contents;
 mod earlier_releases;
+mod forgotten_against;
 mod released;
 mod skipped_versions;
 mod load;
@@ -32,11 +34,12 @@ pub use arguments::{
 };
 pub use contents::Contents;
 pub use earlier_releases::earlier_releases;
+pub use forgotten_against::are_versions_of_one_schema;
 pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
-    BranchChanges, Plan, SubjectPlan, are_versions_of_one_schema, holds_histories,
-    in_version_order, is_named_like_version, is_saved_history,
+    BranchChanges, Plan, SubjectPlan, holds_histories, in_version_order, is_named_like_version,
+    is_saved_history,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,

@@ -66,8 +66,8 @@ mod status;
 
 pub use directories::entries::{covered_histories, is_exempt, is_saved_history};
 pub use directories::layout::{
-    Intent, Series, VersionEntry, VersionName, are_versions_of_one_schema, holds_histories,
-    in_version_order, is_named_like_version,
+    DeclaredTypes, Intent, Series, VersionEntry, VersionName, holds_histories, in_version_order,
+    is_named_like_version,
 };
 pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 pub use named_versions::SchemaPaths;

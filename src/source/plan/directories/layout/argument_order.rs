@@ -1,14 +1,11 @@
 //! Recognizes arguments that list the versions of one schema.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use itertools::Itertools;
 
-use super::declared_types::DeclaredTypes;
 use super::version_name::{self, VersionName};
-use crate::source::arguments::{Inputs, Source};
-use crate::source::context::LoadContext;
+use crate::source::arguments::Source;
 
 /// Sorts arguments by version if they look like the expansion of a glob such as `h/*`.
 ///
@@ -63,40 +60,4 @@ fn without_shared_extension<'n>(names: &[&'n str]) -> Option<Vec<&'n str>> {
     }
     let strip = |name: &&'n str| name.strip_suffix(extension)?.strip_suffix('.');
     names.iter().map(strip).collect()
-}
-
-/// Whether there are several proposed paths, and each looks like a version of the one before it, as in
-/// `check old.proto new.proto`.
-pub fn are_versions_of_one_schema(inputs: &Inputs) -> bool {
-    let context = LoadContext::with_exclusions(inputs, std::sync::Arc::default());
-    let scan = |source: &Source| DeclaredTypes::scan(&context, &context.locate(source).ok()??).ok();
-    let continues = |(old, new): (&Source, &Source)| {
-        !are_nested(old, new)
-            && scan(old)
-                .zip(scan(new))
-                .is_some_and(|(old, new)| are_alike(&old, &new))
-    };
-    inputs.proposed.len() > 1 && inputs.proposed.iter().tuple_windows().all(continues)
-}
-
-/// Whether one source contains the other on disk. `api` and `api/order.proto` share types without being
-/// versions of each other.
-fn are_nested(one: &Source, other: &Source) -> bool {
-    let real = |source: &Source| dunce::canonicalize(source.path()?).ok();
-    real(one)
-        .zip(real(other))
-        .is_some_and(|(one, other)| one.starts_with(&other) || other.starts_with(&one))
-}
-
-/// Whether two schemas look like versions of each other.
-///
-/// One shared type is not enough: it may be a common dependency, or a name like `Request` without a
-/// package. The schemas must also have the same packages, or one must have all types of the other.
-fn are_alike(one: &DeclaredTypes, other: &DeclaredTypes) -> bool {
-    let packages = [one, other].map(|types| types.namespaces().collect::<BTreeSet<_>>());
-    let has_same_packages = packages[0] == packages[1] && !packages[0].contains("");
-    one.overlaps(other)
-        && (has_same_packages
-            || one.names.is_subset(&other.names)
-            || other.names.is_subset(&one.names))
 }

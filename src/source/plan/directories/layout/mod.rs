@@ -15,7 +15,7 @@ mod argument_order;
 
 use std::path::Path;
 
-pub use argument_order::{are_versions_of_one_schema, in_version_order};
+pub use argument_order::in_version_order;
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, is_hidden_or_document, is_packed, schemas_below};
 pub use series::{
