@@ -20,7 +20,7 @@
 //! | the saved baseline is in use as edited | that baseline as the branch found it | fail |
 //! | a copy in `sdk/` keeps a type alive | the same versions, with that type renamed | fail |
 //!
-//! There is no rival for packages that contain their version, such as `shop.v1` and `shop.v2`, or for `ch08/`.
+//! There is no rival for names that contain their version, such as `shop.v2` or `OrderV2`, or for `ch08/`.
 //!
 //! # Modules
 //!

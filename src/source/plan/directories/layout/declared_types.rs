@@ -12,6 +12,7 @@ use crate::source::formats::{Reader, is_upload};
 use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording;
+use crate::wording::simple_name;
 
 /// The full name of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -113,6 +114,12 @@ impl DeclaredTypes {
 
     pub fn packages(&self) -> Vec<String> {
         self.namespaces().dedup().map(str::to_owned).collect()
+    }
+
+    pub fn simple_names(&self) -> impl Iterator<Item = &str> {
+        self.names
+            .iter()
+            .map(|declared| simple_name(&declared.name))
     }
 
     /// Returns the package or namespace of each type.
