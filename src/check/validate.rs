@@ -412,7 +412,8 @@ pub fn all_excluded(context: &CheckContext<'_>) -> Option<Diagnostic> {
 
     let proposed = &context.version(context.last()).origin;
     // The other subjects of a shared input still have a result.
-    if !context.subject.inputs.share.foreign.is_empty() {
+    let share = &context.subject.inputs.share;
+    if !share.foreign.is_empty() || !share.foreign_directories.is_empty() {
         let name = context.subject.name.as_deref();
         let files = name.map_or("outside the subjects".to_owned(), |name| {
             format!("of `{name}`")

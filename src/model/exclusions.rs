@@ -234,7 +234,9 @@ impl Exclusions {
     }
 
     pub fn is_foreign(&self, name: &str) -> bool {
+        let mut directories = self.share.foreign_directories.iter();
         self.share.foreign.contains(name)
+            || directories.any(|directory| Path::new(name).starts_with(directory))
     }
 
     /// All sources must match, or excluding a backup would exclude the files that it has copies of. A directory that

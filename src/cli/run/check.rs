@@ -138,16 +138,14 @@ impl ProjectChecker<'_> {
     }
 
     fn check_project(&mut self, project: &Project) -> anyhow::Result<CheckReport> {
-        let mut command_line = Settings {
+        let command_line = Settings {
             proposed: project.arguments.clone(),
             ..self.args.settings()
         };
-        for pattern in project.exclusions() {
-            command_line.exclude.get_or_insert_default().push(pattern);
-        }
 
         let inputs = named_inputs(&command_line, &self.template);
         let mut template = self.template.clone();
+        template.inputs.share = project.share().into();
         match project.accept_files(&self.args.comparison, &inputs) {
             Ok(directory) => {
                 template.inputs.accept_files =

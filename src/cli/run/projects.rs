@@ -11,8 +11,8 @@ use itertools::Itertools;
 
 use crate::cli::args::{CheckArgs, ComparisonArgs, Denial};
 use crate::model::{
-    AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result, is_test_or_third_party,
-    with_slashes,
+    AcceptFile, ErrorKind, Incomplete, InputError, MissingData, Result, Share,
+    is_test_or_third_party,
 };
 use crate::settings::{self, FILE_NAME, Settings, are_same_sources, has_extends};
 use crate::source::{Branch, BranchSearch, Inputs, SettingsFile, Source, settings_place};
@@ -90,10 +90,21 @@ impl Project {
         Ok(only.map_or(project, |(_, workspace)| workspace))
     }
 
-    /// Returns the patterns that keep this project out of its `workspaces`.
-    pub fn exclusions(&self) -> impl Iterator<Item = String> {
-        let directories = self.workspaces.iter();
-        directories.map(|directory| format!("./{}", globset::escape(&with_slashes(directory))))
+    /// Returns this project's part of the checked directory. The `workspaces` are not simply excluded, or a type that moves
+    /// into one would count as removed.
+    pub fn share(&self) -> Share {
+        let named = self.arguments.iter().find_map(Source::path);
+        let checked = named
+            .and_then(|path| path_below(&repository_top(path)?, path))
+            .unwrap_or_default();
+        let inside = self
+            .workspaces
+            .iter()
+            .flat_map(|directory| directory.strip_prefix(&checked));
+        Share {
+            foreign_directories: inside.map(Path::to_owned).collect(),
+            ..Share::default()
+        }
     }
 
     /// Whether `path`, which is relative to the working directory, is in one of the `workspaces`.
@@ -113,20 +124,21 @@ impl Project {
         let is_revision = |argument: &Source| argument.bare_revision().is_some();
         let (revisions, paths): (Vec<_>, Vec<_>) =
             self.arguments.iter().cloned().partition(is_revision);
-        let directories = paths
-            .iter()
-            .filter_map(Source::path)
-            .filter(|path| path.is_dir());
-        let directories = directories.filter_map(absolute_path).collect_vec();
-        let names_only_files = directories.is_empty() && !paths.is_empty();
-        if self.settings.is_some() || args.no_config || names_only_files {
+        // A share names files relative to one directory.
+        let checked = match &paths[..] {
+            [] => None,
+            [Source::Path(path)] if path.is_dir() => absolute_path(path),
+            _ => return Ok(Vec::new()),
+        };
+        if self.settings.is_some() || args.no_config {
             return Ok(Vec::new());
         }
 
         let mut found: Vec<(PathBuf, Self)> = Vec::new();
         for (directory, path) in settings_in_repository(inputs) {
-            let is_around = |outer: &PathBuf| path_below(outer, &path).is_some();
-            let is_checked = paths.is_empty() || directories.iter().any(is_around);
+            let is_checked = checked
+                .as_ref()
+                .is_none_or(|outer| path_below(outer, &path).is_some());
             let is_nested = found.iter().any(|(outer, _)| directory.starts_with(outer));
             // With `--staged`, a file that is not in the index does not count.
             if is_checked
@@ -215,12 +227,13 @@ pub fn split(arguments: &[Source], args: &ComparisonArgs, inputs: &Inputs) -> Re
 ///
 /// Hooks and CI jobs run at the top of a repository. If a team keeps `buf.yaml` and `protoward.toml` in `api/`, they would
 /// otherwise pass what its rules forbid. A baseline on disk mirrors the argument, so it says nothing about a workspace.
+/// A `--root` is only in one of them.
 pub fn add_workspaces(
     projects: Vec<Project>,
     args: &CheckArgs,
     inputs: &Inputs,
 ) -> Result<Vec<Project>> {
-    if !Source::are_bare_revisions(&args.against) {
+    if !Source::are_bare_revisions(&args.against) || !args.comparison.root.is_empty() {
         return Ok(projects);
     }
     let mut all = Vec::new();
