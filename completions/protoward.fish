@@ -107,7 +107,7 @@ COPY_CONFLICT\t'a declaration is incompatible with a copy that it may replace'
 HISTORY_REWRITTEN\t'a superseded version in a history directory was deleted or changed'
 FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any subject'
 SETTINGS_CHANGED\t'the branch edits the settings'"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message, and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -218,7 +218,7 @@ COPY_CONFLICT\t'a declaration is incompatible with a copy that it may replace'
 HISTORY_REWRITTEN\t'a superseded version in a history directory was deleted or changed'
 FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any subject'
 SETTINGS_CHANGED\t'the branch edits the settings'"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message, and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -274,7 +274,7 @@ FULL\t'Backward and forward compatible with the latest version'
 FULL_TRANSITIVE\t'Backward and forward compatible with all versions'
 ALWAYS_COMPATIBLE\t'Every change is accepted'
 ALWAYS_INCOMPATIBLE\t'Every change is rejected'"
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message, and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
@@ -421,7 +421,7 @@ COPY_CONFLICT\t'a declaration is incompatible with a copy that it may replace'
 HISTORY_REWRITTEN\t'a superseded version in a history directory was deleted or changed'
 FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any subject'
 SETTINGS_CHANGED\t'the branch edits the settings'"
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message, and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'

@@ -65,6 +65,7 @@ impl<'a> CheckContext<'a> {
                 .iter()
                 .map_while(|input| input.found.clone())
                 .collect(),
+            service: roots.service(history).map(str::to_owned),
             levels,
             strategy: strategy.unwrap_or(profile.default_strategy()),
             mode,

@@ -15,7 +15,7 @@ pub struct Subject {
     pub name: Option<String>,
     /// The schemas to read, and the options for reading them.
     pub inputs: Inputs,
-    /// Restricts the comparison to these messages and the types they use. If empty, all messages
+    /// Restricts the comparison to these messages or services, and the types they use. If empty, all messages
     /// and services are compared.
     pub roots: Vec<String>,
     /// Whether this is an audit that only inherits its `roots` from the settings, where they describe the

@@ -1,7 +1,8 @@
 //! Chooses between comparing whole files and a single root type, and finds that root.
 //!
 //! A topic has one root, while files can declare many types. The root must be located in every
-//! version, even across renames.
+//! version, even across renames. A service can be a root too. No topic stores one, so its versions stay whole files,
+//! and the engine narrows each comparison.
 
 use std::borrow::Cow;
 use std::slice;
@@ -12,7 +13,7 @@ use itertools::Itertools;
 use super::sequence::{History, NewSchema};
 use super::version::{LoadedVersion, no_sources};
 use crate::lang::avro::{AvroFiles, AvroRoot};
-use crate::lang::{EngineOptions, Engines, FoundTypes, SetContents, protobuf};
+use crate::lang::{EngineOptions, Engines, FoundTypes, Language, SetContents, protobuf};
 use crate::model::rules::file_skipped;
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
 use crate::registry::pulsar::StoredSchema;
@@ -69,7 +70,18 @@ impl ResolvedHistory {
     }
 }
 
-impl RootOptions<'_> {
+impl<'a> RootOptions<'a> {
+    /// Returns the root if it is a service in any version. The root of a registry's schema is always a type.
+    pub fn service(self, history: &History) -> Option<&'a str> {
+        let inputs = history.full_versions();
+        let name = self.name?;
+        let is_for_registry = self.live.is_some()
+            || matches!(self.profile(history), Profile::Pulsar | Profile::Confluent)
+            || inputs.iter().any(|input| input.stored().is_some());
+        let is_service = inputs.iter().any(|input| input.has_service(name));
+        (is_service && !is_for_registry).then_some(name)
+    }
+
     /// Returns the configured profile, or infers it from the registry that the options or versions refer
     /// to. `--root` alone does not imply Pulsar.
     pub fn profile(self, history: &History) -> Profile {
@@ -139,6 +151,9 @@ impl RootOptions<'_> {
     /// Prepares `history` for comparison: as the schemas of a Pulsar topic, each with one root, if the
     /// inputs or options imply a topic, and otherwise as whole files.
     pub fn resolve(self, history: &History, options: &Arc<EngineOptions>) -> ResolvedHistory {
+        if let Some(service) = &options.service {
+            return resolve_service(history, service, options);
+        }
         let inputs = self.with_avro_roots(history);
 
         // A single Avro schema is its own root, so any Pulsar option is enough to treat it as a
@@ -240,6 +255,38 @@ impl RootOptions<'_> {
     }
 }
 
+/// Prepares the Protobuf files of `history` for a comparison of one `service`.
+///
+/// A version that lacks the service after another had it has removed it, which is a break. One that lacks it before is an
+/// error, or a check with the new name of a renamed service would pass.
+fn resolve_service(
+    history: &History,
+    service: &str,
+    options: &Arc<EngineOptions>,
+) -> ResolvedHistory {
+    let mut has_existed = false;
+    let versions = history.versions.iter().map(|input| {
+        let mut schemas = input.schemas().ok_or(input.errors())?.clone();
+        validate_descriptor_set(input, options.levels.profile)?;
+        has_existed |= input.found.is_none() && input.has_service(service);
+        if !has_existed && input.found.is_none() {
+            let message = format!("no service named `{service}`");
+            let error = InputError::new(ErrorKind::UnknownRoot, &input.version.origin, message);
+            return Err(error.help("if it was renamed, pass its old name").into());
+        }
+        schemas
+            .sets
+            .retain(|set| set.language() == Language::Protobuf);
+        Ok(schemas)
+    });
+    let (versions, errors) = versions.map(split_errors).unzip();
+    ResolvedHistory {
+        versions: ComparedVersions::Files(Engines::new(options, versions)),
+        errors,
+        root: Some(service.to_owned()),
+    }
+}
+
 /// Fails if `input` is a descriptor set without a valid file, or without an import that `profile` needs.
 /// Loading lets such a set through, because the broker may accept it as a topic's schema.
 fn validate_descriptor_set(input: &LoadedVersion, profile: Profile) -> Result<(), Vec<InputError>> {
@@ -266,21 +313,27 @@ fn versions_before(root: &str, inputs: &[LoadedVersion]) -> usize {
         let errors = || input.to_stored_schema(Some(root)).err().unwrap_or_default();
         input.commit.is_some()
             && input.is_valid()
+            && !input.has_service(root)
             && errors()
                 .first()
                 .is_some_and(|error| error.kind == ErrorKind::UnknownRoot)
     };
     let count = inputs.iter().take_while(lacks_root).count();
     match inputs.split_at(count) {
-        ([.., before], [first, ..]) if keeps_all_types(before, first) => count,
+        ([.., before], [first, ..]) if is_new_in(first, before, root) => count,
         // If `Order` disappears just as the root `Purchase` appears, the root may have been renamed, so the
         // earlier commits must still be compared.
         _ => 0,
     }
 }
 
-/// Whether `new` still declares every type of `old`.
-fn keeps_all_types(old: &LoadedVersion, new: &LoadedVersion) -> bool {
+/// Whether `root` cannot be a rename, because `new` still declares every type of `old`, or every service if it is one.
+fn is_new_in(new: &LoadedVersion, old: &LoadedVersion, root: &str) -> bool {
+    if new.has_service(root) {
+        let files = old.protobuf_files().into_iter();
+        let mut services = files.flat_map(|files| &files.pool().services);
+        return services.all(|service| new.has_service(&service.name));
+    }
     let names = OldNew { old, new }.map(|input| Some(input.schemas()?.declared_names().types));
     names
         .both()

@@ -189,6 +189,14 @@ impl LoadedVersion {
         self.schemas()?.protobuf()
     }
 
+    /// Whether a Protobuf service has this full name.
+    pub fn has_service(&self, name: &str) -> bool {
+        self.protobuf_files().is_some_and(|files| {
+            let mut services = files.pool().services.iter();
+            services.any(|service| *service.name == *name)
+        })
+    }
+
     /// Returns the schema if it came from Pulsar's registry.
     pub fn stored(&self) -> Option<&StoredSchema> {
         match &self.content {

@@ -66,6 +66,8 @@ pub struct EngineOptions {
     /// The types to compare in each found version. Found versions are the commits that a transitive
     /// strategy found in git, and come first in `versions`.
     pub found: Vec<FoundTypes>,
+    /// The full name of the only service to compare, with the types that it uses.
+    pub service: Option<String>,
     pub levels: LevelPolicy,
     pub strategy: Strategy,
     pub mode: Mode,

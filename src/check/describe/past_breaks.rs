@@ -3,8 +3,11 @@
 //! That takes a binary search in which each probe is a full comparison. In a check against hundreds of
 //! releases, the probes for all findings take longer than the check's own comparisons, and the text report shows
 //! the help of only a few. So a search can wait until its help is read, and shares ownership of what it compares.
+//!
+//! A check against one old release, such as `git:v1.4`, has no versions to search. The releases since then are loaded
+//! when the first search needs them.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -12,10 +15,13 @@ use itertools::Itertools;
 use crate::check::compare::compare_pair;
 use crate::check::context::CheckContext;
 use crate::check::merge::ViolationGroup;
+use crate::check::subject::Subject;
 use crate::check::violation_key::{ViolationKey, keys_of};
 use crate::history::ResolvedHistory;
-use crate::model::OldNew;
+use crate::lang::Mode;
+use crate::model::{Level, OldNew, Origin, Strategy};
 use crate::registry::{CheckRequest, Registry};
+use crate::source::{self, BranchChanges, Plan, Source, SubjectPlan};
 use crate::vfs::{Cache, memoized};
 
 pub struct PastBreaks {
@@ -25,6 +31,67 @@ pub struct PastBreaks {
     request: CheckRequest,
     /// The violations between two existing versions, for the pairs that were probed so far.
     probes: Cache<OldNew<usize>, Arc<HashSet<ViolationKey>>>,
+    later_releases: Option<LaterReleases>,
+}
+
+/// The check against one old release, extended to the releases after it.
+struct LaterReleases {
+    subject: Subject,
+    root: Option<String>,
+    /// The old release and the proposed version.
+    ends: OldNew<Origin>,
+    /// `None` if the releases cannot be loaded. That is no error, because they only improve the help.
+    loaded: OnceLock<Option<Arc<PastBreaks>>>,
+}
+
+impl LaterReleases {
+    /// Returns `None` unless the only baseline of a check is named like a release.
+    fn of(context: &CheckContext<'_>) -> Option<Self> {
+        let [old, new] = &context.options.versions[..] else {
+            return None;
+        };
+        let [mut releases] =
+            <[Source; 1]>::try_from(context.subject.inputs.against.clone()).ok()?;
+        let Source::Git { revision, .. } = &mut releases else {
+            return None;
+        };
+        *revision = revision.with_later_releases()?;
+
+        let mut subject = context.subject.clone();
+        subject.inputs.against = vec![releases];
+        // A changelog lists the changes since its baseline, and shows no help.
+        (context.options.mode == Mode::Check && !subject.is_changelog).then(|| Self {
+            subject,
+            root: context.root.clone(),
+            ends: OldNew { old, new }.map(|version| version.origin.clone()),
+            loaded: OnceLock::new(),
+        })
+    }
+
+    fn introduced_in(&self, key: &ViolationKey) -> Option<String> {
+        let releases = self.loaded.get_or_init(|| self.load()).as_ref()?;
+        let new = releases.request.proposed;
+        releases.introduced_in(key, OldNew { old: 0, new })
+    }
+
+    fn load(&self) -> Option<Arc<PastBreaks>> {
+        let Self { subject, ends, .. } = self;
+        // Any other strategy would only load the latest release.
+        let mut options = subject.load_options();
+        options.strategy = Some(Strategy::FullTransitive);
+        let plan = Plan {
+            subjects: vec![SubjectPlan::for_check(subject.checked_inputs(), options)],
+            branch: BranchChanges::default(),
+        };
+        let loaded = source::load(&plan, 0, options, Mode::Check);
+        let history = loaded.histories.iter().find(|history| {
+            matches!(&history.versions[..], [old, _, .., new]
+                if old.version.origin == ends.old && new.version.origin == ends.new)
+        })?;
+        let context =
+            CheckContext::new(subject, &loaded, history, self.root.as_deref(), Mode::Check);
+        Some(PastBreaks::new(&context))
+    }
 }
 
 impl PastBreaks {
@@ -34,6 +101,7 @@ impl PastBreaks {
             registry: Arc::clone(&context.registry),
             request: context.request(context.last()),
             probes: Cache::default(),
+            later_releases: LaterReleases::of(context),
         })
     }
 
@@ -44,8 +112,12 @@ impl PastBreaks {
         group: &ViolationGroup<'_>,
     ) -> Option<impl FnOnce() -> Option<String> + use<>> {
         let (options, main) = (self.history.versions.options(), group.main());
+        // The probes of distant versions only find errors.
+        let may_be_released = self.later_releases.is_some() && main.level == Level::Error;
         // File-level violations already have version-specific help.
-        if group.affects_latest() || main.violation.node.element().is_file_level {
+        if (group.affects_latest() && !may_be_released)
+            || main.violation.node.element().is_file_level
+        {
             return None;
         }
         // Against a found version, old breaks were already left out, so the branch added this violation.
@@ -57,7 +129,10 @@ impl PastBreaks {
 
         let key = ViolationKey::new(&options.levels, main.result, main.violation);
         let this = Arc::clone(self);
-        Some(move || this.introduced_in(&key, indices))
+        Some(move || match &this.later_releases {
+            Some(releases) => releases.introduced_in(&key),
+            None => this.introduced_in(&key, indices),
+        })
     }
 
     fn introduced_in(&self, key: &ViolationKey, indices: OldNew<usize>) -> Option<String> {

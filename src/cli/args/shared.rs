@@ -45,8 +45,8 @@ pub struct ComparisonArgs {
     #[arg(help_heading = RULES)]
     pub deny: Vec<Denial>,
 
-    /// Check only this message, and the types it uses.
-    #[arg(long, value_name = "MESSAGE", help_heading = RULES)]
+    /// Check only this message or service, and its types.
+    #[arg(long, value_name = "NAME", help_heading = RULES)]
     pub root: Vec<String>,
 
     /// Exclude packages or paths: 'acme.*.v1alpha1', drafts/, @unstable.

@@ -296,6 +296,15 @@ impl Pool {
         self.nearest_types(starts, usize::MAX)
     }
 
+    /// Like [`Self::reachable_types`], but also follows extension fields.
+    pub fn reachable_with_extensions(
+        &self,
+        starts: impl IntoIterator<Item = MessageId>,
+    ) -> Vec<Target> {
+        let fields_of = |id| &self[self.with_extensions(id)].fields;
+        self.search_types(starts, usize::MAX, fields_of)
+    }
+
     /// Like [`Self::reachable_types`], but stops searching once it has `limit` types. The result can be
     /// longer, because the fields of a message are always visited together.
     pub fn nearest_types(

@@ -3,7 +3,7 @@
 
 use std::str::Lines;
 
-use crate::vfs::VersionOrder;
+use crate::vfs::{Revision, VersionOrder};
 
 /// Major versions this large are treated as dates, as in `v20250211`.
 const SMALLEST_DATE: u64 = 10_000_000;
@@ -89,6 +89,20 @@ impl<'t> Release<'t> {
 
     fn major(&self) -> u64 {
         self.version.numbers().first().copied().unwrap_or(0)
+    }
+}
+
+impl Revision {
+    /// If this is named like a release, returns it and the later ones of its product: `v1.4..v*` for `v1.4`.
+    pub(crate) fn with_later_releases(&self) -> Option<Self> {
+        let Self::Commit(name) = self else {
+            return None;
+        };
+        let release = Release::parse(name).filter(Release::is_conventional)?;
+        Some(Self::Tags {
+            first: Some(name.clone()),
+            pattern: format!("{}*", release.prefix),
+        })
     }
 }
 

@@ -50,7 +50,10 @@ impl ProtobufEngine {
         let mut result = if is_same {
             identical
         } else {
-            let matching = self.match_files(request.indices, files);
+            let mut matching = self.match_files(request.indices, files);
+            if let Some(service) = &self.options.service {
+                matching.narrow_to_service(service);
+            }
             let certain = self.compare_matched(request, &matching, checker);
             self.compare_copies(request, matching.ambiguities, checker, certain)
         };

@@ -23,6 +23,7 @@ mod pairs;
 mod uses;
 mod trees;
 mod roots;
+mod service;
 
 use std::sync::{Arc, OnceLock};
 

@@ -790,7 +790,9 @@ impl FileSet {
             .map(|id| &self.pool[id])
             .filter(|message| !message.map_entry)
             .map(|message| &*message.name);
-        let nearest = wording::nearest(name, known_names);
+        let services = self.pool.services.iter().map(|service| &*service.name);
+        let others = services.filter(|service| *service != name);
+        let nearest = wording::nearest(name, known_names.chain(others));
 
         let message = format!("no message named `{}`", wording::cut(name));
         InputError {
