@@ -88,6 +88,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     let options = RuleOptions {
         directions: &[Direction::Backward],
         is_wanted: &|_| false,
+        counts_additions: false,
         is_enforced: &|_| false,
         earlier: &|_| Vec::new(),
         find_reuse: &|_, _| None,

@@ -75,6 +75,12 @@ impl<D> Default for Pairing<D> {
 impl<D: Definition> Pairing<D> {
     /// Runs steps 1 and 2 for the `copies` of one name.
     pub fn add_name(&mut self, copies: &OldNew<Vec<D>>) {
+        if let (&[old], &[new]) = (&copies.old[..], &copies.new[..])
+            && old.path() == new.path()
+        {
+            return self.pairs.push(OldNew { old, new });
+        }
+
         let old_by_path: HashMap<_, _> = copies.old.iter().map(|old| (old.path(), *old)).collect();
         for &new in &copies.new {
             if let Some(&old) = old_by_path.get(&new.path()) {

@@ -9,6 +9,7 @@ mod properties;
 mod numbers;
 mod reference;
 mod relative;
+mod sharing;
 mod soundness;
 mod sources;
 

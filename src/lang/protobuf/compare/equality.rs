@@ -3,9 +3,8 @@
 //! `==` is unsuitable because the same declaration can have different ids in different pools, so
 //! this module compares type references by name.
 
-use std::hash::{BuildHasher, RandomState};
+use std::hash::BuildHasher;
 use std::iter::{once, zip};
-use std::sync::LazyLock;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -17,6 +16,7 @@ use crate::compiler::schema::{
 };
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::annotations::options;
+use crate::lang::protobuf::load::files::HASHER;
 use crate::model::{OldNew, file_name};
 use crate::vfs::memoized;
 use crate::wording::simple_name;
@@ -115,9 +115,6 @@ fn is_same_type(pools: OldNew<&Pool>, types: OldNew<Target>) -> bool {
 
 /// The number of used types that a digest covers.
 const MAX_DIGESTED_TYPES: usize = 32;
-
-/// Has a random key, so that no input can be made to collide.
-static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
 /// Hashes a type, service or isolated extension and the nearest types that it uses, or the base name
 /// and options of a file. Only meaningful within the current process.

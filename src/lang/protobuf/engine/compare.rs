@@ -114,6 +114,7 @@ impl ProtobufEngine {
             is_wanted: &|rule| {
                 !(counts_additions && *rule == added::RULE) && request.is_wanted(rule)
             },
+            counts_additions: counts_additions && request.is_latest(),
             is_enforced: &|rule| request.levels.enforces(rule),
             earlier: &|types| self.other_versions_of(request, types, &earlier_in_git),
             find_reuse: &|types, member| {
@@ -130,10 +131,7 @@ impl ProtobufEngine {
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result.work = compared.work;
         result.rollout = compared.rollout;
-
-        if counts_additions && request.is_latest() {
-            result.unlisted = compared.unlisted_additions;
-        }
+        result.unlisted = compared.unlisted_additions;
         if compared.skips_options {
             result.skips_changes = true;
             result.diagnostics.note(SKIPPED_OPTIONS);

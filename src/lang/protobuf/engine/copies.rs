@@ -68,6 +68,7 @@ impl<'a> CopyComparer for Comparer<'a> {
         let options = RuleOptions {
             directions: self.request.directions(),
             is_wanted: &|rule| self.request.is_wanted(rule),
+            counts_additions: false,
             is_enforced: &|rule| self.request.levels.enforces(rule),
             earlier: &|_| Vec::new(),
             find_reuse: &|_, _| None,

@@ -199,6 +199,9 @@ impl ProtobufEngine {
     /// Matches the declarations in the `files` of two versions.
     fn match_files<'f>(&self, indices: OldNew<usize>, files: OldNew<&'f FileSet>) -> Matching<'f> {
         let Some(FoundTypes::Followed(followed)) = self.options.found.get(indices.old) else {
+            if self.versions.len() - self.options.found.len() > 2 {
+                files.map(FileSet::find_shapes);
+            }
             return Matching::of_files(files, &self.packages);
         };
         let successors = self.successors.get_or_init(|| {

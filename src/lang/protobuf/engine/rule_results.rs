@@ -18,7 +18,7 @@ pub struct RuleResults {
     /// The violations found. Those of the reading rules, which ask whether one version can read the
     /// other's data, come first, ordered by direction.
     pub violations: Vec<ProtobufViolation>,
-    /// The number of additions not reported because `ADDED` was not requested.
+    /// The number of additions that were [counted](RuleOptions::counts_additions) instead of reported.
     pub unlisted_additions: usize,
     /// The restrictions on the upgrade order.
     pub rollout: Rollout,
@@ -50,7 +50,7 @@ impl RuleResults {
         // Count a field that was added to several copies of a type once, like a finding.
         let additions = diff
             .edits()
-            .filter(|edit| added::is_plain_addition(edit, &violations))
+            .filter(|edit| options.counts_additions && added::is_plain_addition(edit, &violations))
             .unique_by(|edit| edit.node.element(diff.pools));
         let matching = diff.matching;
         Self {

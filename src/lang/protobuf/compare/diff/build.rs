@@ -50,10 +50,11 @@ impl<'a> Diff<'a> {
 /// Compares all matched messages and enums and returns the ones that differ. Declared types are
 /// numerous, so they are compared in parallel.
 fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
+    let may_differ = |ids: &&OldNew<Target>| !matching.have_same_shape(**ids);
     let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
     let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
         let mut diffs = Vec::new();
-        for &ids in pairs {
+        for &ids in pairs.iter().filter(may_differ) {
             let declarations = ids.map(ElementId::from_target).both();
             let identity = match declarations {
                 Some(declarations) => comparer.identity_changes(declarations),
@@ -67,7 +68,7 @@ fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Ve
     let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
     // Types that are only used by the input, not declared in it, need no check for renames or
     // moves. They are paired by full name, and their location is not part of the schema.
-    for &ids in matching.used_types() {
+    for &ids in matching.used_types().iter().filter(may_differ) {
         diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
     }
     diffs

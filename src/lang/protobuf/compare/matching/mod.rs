@@ -113,6 +113,12 @@ impl<'p> Matching<'p> {
         all.copied()
     }
 
+    /// Whether two types are known to be the same without a diff. The types that they use can still differ.
+    pub fn have_same_shape(&self, types: OldNew<Target>) -> bool {
+        let shapes = self.places.shapes();
+        shapes.is_some_and(|shapes| shapes.are_same(types))
+    }
+
     /// Whether a pair of types is either [compared](Self::compared_types) or deliberately ignored,
     /// like the well-known types.
     pub fn accounts_for(&self, types: OldNew<Target>) -> bool {

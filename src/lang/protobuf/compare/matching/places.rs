@@ -5,6 +5,7 @@ use foldhash::HashSet;
 use crate::compiler::import_root;
 use crate::compiler::schema::{ElementId, File, FileId, Pool};
 use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::load::files::Shapes;
 use crate::model::{OldNew, is_test_or_third_party};
 use crate::wording::simple_name;
 
@@ -152,6 +153,11 @@ impl<'p> Places<'p> {
                 old: OneSidedImport::of(files.old, old, new),
                 new: OneSidedImport::of(files.new, new, old),
             })
+    }
+
+    /// Returns the shapes of the types in these files, if both versions have hashed them.
+    pub(super) fn shapes(&self) -> Option<OldNew<&'p Shapes>> {
+        self.sets?.map(FileSet::shapes).both()
     }
 
     pub(super) fn live_methods(&self) -> OldNew<Vec<ElementId>> {

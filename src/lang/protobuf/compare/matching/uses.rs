@@ -3,6 +3,8 @@
 //! This discovers the relevant imported types. It also provides the strongest evidence of a move or
 //! rename: a field that switched from a removed type to an added one.
 
+use std::iter::zip;
+
 use foldhash::HashSet;
 
 use super::members::Members;
@@ -84,6 +86,14 @@ impl<'s, 'p> UseSearch<'s, 'p> {
 
     fn follow_fields_of(&mut self, ids: OldNew<MessageId>) {
         let pools = self.pools;
+        if let Some(shapes) = self.places.shapes()
+            && shapes.are_same(ids.map(Target::Message))
+        {
+            for (&old, &new) in zip(shapes.old.uses(ids.old), shapes.new.uses(ids.new)) {
+                self.follow_field(OldNew { old, new });
+            }
+            return;
+        }
 
         // Many messages have only scalar fields, so there is no point in pairing their members.
         let new_fields = &pools.new[pools.new.with_extensions(ids.new)].fields;

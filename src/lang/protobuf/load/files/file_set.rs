@@ -10,11 +10,12 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::shapes::Shapes;
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::compiler::OPTION_FILES;
@@ -78,6 +79,7 @@ pub struct FileSet {
     pub digests: Cache<ElementId, u64>,
     /// Caches the hash of each declaration alone, which is part of the digests of all its users.
     pub declaration_hashes: Cache<ElementId, u64>,
+    shapes: OnceLock<Shapes>,
 }
 
 /// File counts from scanning a directory before parsing.
@@ -132,6 +134,18 @@ impl FileSet {
 
     pub fn pool(&self) -> &Arc<Pool> {
         &self.pool
+    }
+
+    /// Hashes the types, unless that is done. It takes about as long as a diff, so it only pays for a set that is
+    /// compared several times.
+    pub fn find_shapes(&self) {
+        self.shapes
+            .get_or_init(|| Shapes::new(&self.pool, &self.is_own));
+    }
+
+    /// Returns `None` before [`Self::find_shapes`].
+    pub fn shapes(&self) -> Option<&Shapes> {
+        self.shapes.get()
     }
 
     /// Whether both sets have the same declarations in the same files. Comments and formatting can differ.

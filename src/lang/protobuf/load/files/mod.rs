@@ -6,6 +6,7 @@
 
 mod source_info;
 mod source_text;
+mod shapes;
 mod file_set;
 pub mod descriptor_set;
 pub mod image;
@@ -13,5 +14,6 @@ mod packages;
 
 pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
 pub use packages::{Package, PackageHistory, RenamedPackages};
+pub use shapes::{HASHER, Shapes};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;

@@ -23,6 +23,8 @@ pub struct RuleOptions<'r> {
     pub directions: &'r [Direction],
     /// Whether a JSON rule or edit rule is enabled. Binary breaks are always reported.
     pub is_wanted: &'r dyn Fn(&Rule) -> bool,
+    /// Whether to count the additions that are not reported.
+    pub counts_additions: bool,
     /// Whether the settings make a rule an error.
     pub is_enforced: &'r dyn Fn(&Rule) -> bool,
     /// Returns other versions of the given types of each side, with past versions ordered newest first. Only

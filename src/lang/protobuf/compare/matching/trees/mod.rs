@@ -28,8 +28,8 @@ use self::files::match_files;
 pub use self::found::Successors;
 use self::leftovers::Leftovers;
 use self::moves::MoveSearch;
-use self::names::{group_by_name, pair_in_place};
-use self::renamed_messages::Used;
+use self::names::{group_by_name, pair_in_place, take_lone};
+use self::renamed_messages::{RenameSearch, Used};
 use self::services::MethodMatches;
 use super::Matching;
 use super::pairs::TypePairs;
@@ -278,9 +278,12 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     fn match_full_names_of(&mut self, candidates: &OldNew<Vec<Candidate<'p>>>) {
         let candidates = candidates.as_ref().map(Vec::as_slice);
-        let displaced = pair_in_place(candidates, |pair| self.add_if_selected(pair));
+        let mut displaced = pair_in_place(candidates, |pair| self.add_if_selected(pair));
 
-        let mut pairing = Pairing::default();
+        let mut pairing = Pairing {
+            unpaired: take_lone(&mut displaced),
+            ..Pairing::default()
+        };
         for copies in group_by_name(displaced).values() {
             pairing.add_name(copies);
         }
@@ -289,15 +292,38 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
 
     /// Relates the declarations that were not renamed to the other copies of their names.
     fn match_leftovers(&mut self) {
-        let left = group_by_name(self.unmatched());
-        if left.is_empty() {
+        let mut left = self.unmatched();
+        // A file with errors may still have its declarations.
+        left.old.retain(|old| !self.files.new.is_broken(old.path()));
+        left.new.retain(|new| !self.files.old.is_broken(new.path()));
+        self.renamed_or_gone = OldNew::default();
+        let mut names: HashSet<_> = left
+            .old
+            .iter()
+            .chain(&left.new)
+            .map(|left| left.name)
+            .collect();
+        if names.is_empty() {
             return;
         }
-        let copies = group_by_name(self.files.map(|files| {
-            Candidate::all(files)
-                .filter(|copy| left.contains_key(&(copy.id.noun(), copy.name)))
-                .collect()
-        }));
+
+        let mut copies = self.files.map(|files| {
+            let all = Candidate::all(files);
+            all.filter(|copy| names.contains(copy.name)).collect()
+        });
+        let mut pairing = Pairing {
+            unpaired: take_lone(&mut copies),
+            ..Pairing::default()
+        };
+        names = copies
+            .old
+            .iter()
+            .chain(&copies.new)
+            .map(|copy| copy.name)
+            .collect();
+        left.old.retain(|old| names.contains(old.name));
+        left.new.retain(|new| names.contains(new.name));
+        let copies = group_by_name(copies);
 
         let new_paths: HashSet<&str> = self
             .pools
@@ -306,14 +332,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             .iter()
             .map(|file| &*file.name)
             .collect();
-        let mut pairing = Pairing::default();
-        for (name, mut left) in left {
-            // A file with errors may still have its declarations.
-            left.old.retain(|old| !self.files.new.is_broken(old.path()));
-            left.new.retain(|new| !self.files.old.is_broken(new.path()));
+        for (name, left) in group_by_name(left) {
             pairing.add_leftovers(left, &copies[&name], |old| !new_paths.contains(old.path()));
         }
-        self.renamed_or_gone = OldNew::default();
         self.add_pairing(pairing);
     }
 
@@ -433,17 +454,31 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     }
 
     fn match_renamed_messages(&mut self, places: &Places<'p>) {
+        let mut search = RenameSearch::default();
+        let mut known_counts = None;
         for &used in Used::VARIANTS {
             // A use is better evidence than the names of fields.
             self.follow_uses();
-            let unmatched = without_namesakes(self.unmatched());
-            if unmatched.old.is_empty() || unmatched.new.is_empty() {
-                return;
+            // Each count only moves one way, so the last search still holds if none has.
+            let counts = Some(self.open_counts());
+            if counts != known_counts {
+                search = RenameSearch::new(self.files, &without_namesakes(self.unmatched()));
+                known_counts = counts;
             }
-            let choice = renamed_messages::find(self.files, &unmatched, used, &mut self.budget);
+            let choice = search.find(used, &mut self.budget);
             self.add_renamed(choice.settled, places);
             self.uncertain.extend(choice.uncertain);
         }
+    }
+
+    /// Returns the sizes of all that [`Self::unmatched`] reads.
+    fn open_counts(&self) -> OldNew<[usize; 3]> {
+        let sides = self
+            .renamed_or_gone
+            .as_ref()
+            .zip(self.uses.unmatched.as_ref());
+        let sides = sides.zip(self.settled.as_ref());
+        sides.map(|((candidates, open), settled)| [candidates.len(), open.len(), settled.len()])
     }
 
     /// Returns the names of the requests and responses of the removed and the added methods.
@@ -521,12 +556,13 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
     /// If each input is a single file with a single message, pairs the messages when their fields
     /// indicate a rename.
     fn match_only_messages(&mut self) {
-        let payloads = self.unmatched_payloads();
-        let replaces_calls = !payloads.old.is_empty() && !payloads.new.is_empty();
-        if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() || replaces_calls {
+        if !self.uses.pairs.declared.is_empty() || !self.services.is_empty() {
             return;
         }
-        if let Some(ids) = self.files.map(only_message).both()
+        let payloads = self.unmatched_payloads();
+        let replaces_calls = !payloads.old.is_empty() && !payloads.new.is_empty();
+        if !replaces_calls
+            && let Some(ids) = self.files.map(only_message).both()
             && is_renamed_message(self.pools, ids)
         {
             self.uses.add(ids.map(Target::Message));

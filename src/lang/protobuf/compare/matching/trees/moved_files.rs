@@ -127,8 +127,12 @@ fn possible_moves<'c, 'p>(
         .old
         .iter()
         .copied()
-        .filter(|old| !search.files.new.has_own_file(old.path()));
-    let added = possible_destinations(search.files.old, &candidates.new)
+        .filter(|old| !search.files.new.has_own_file(old.path()))
+        .collect_vec();
+    let file_names: HashSet<_> = deleted.iter().map(|old| file_name(old.path())).collect();
+    let mut namesakes = candidates.new.clone();
+    namesakes.retain(|new| file_names.contains(file_name(new.path())));
+    let added = possible_destinations(search.files.old, namesakes)
         .into_iter()
         .into_group_map_by(|new| MoveKey::new(new));
 
@@ -153,13 +157,12 @@ fn possible_moves<'c, 'p>(
     by_files.into_values().collect()
 }
 
-/// Returns the `new` declarations that are in added files. One whose full name already existed was
+/// Returns those of the `added` declarations that are in added files. One whose full name already existed was
 /// copied rather than renamed, so it is left out.
 fn possible_destinations<'c, 'p>(
     old: &'p FileSet,
-    new: &[&'c Candidate<'p>],
+    mut added: Vec<&'c Candidate<'p>>,
 ) -> Vec<&'c Candidate<'p>> {
-    let mut added = new.to_vec();
     added.retain(|new| !old.has_own_file(new.path()));
     if added.is_empty() {
         return added;

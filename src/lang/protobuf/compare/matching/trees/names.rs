@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashMapExt as _};
 
 use super::candidate::Candidate;
 use crate::model::OldNew;
@@ -28,6 +28,24 @@ pub(super) fn group_by_name(candidates: OldNew<Vec<Candidate<'_>>>) -> ByName<'_
             .push(new);
     }
     by_name.into_iter().collect()
+}
+
+/// Removes and returns the `candidates` whose name no other one has, in either version.
+///
+/// There is nothing to pair them with. Between distant releases they are the majority, and grouping them would take most
+/// of the time.
+pub(super) fn take_lone<'p>(
+    candidates: &mut OldNew<Vec<Candidate<'p>>>,
+) -> OldNew<Vec<Candidate<'p>>> {
+    let OldNew { old, new } = candidates;
+    let mut is_lone = HashMap::with_capacity(old.len() + new.len());
+    for candidate in old.iter().chain(&*new) {
+        is_lone
+            .entry(candidate.name)
+            .and_modify(|is_lone| *is_lone = false)
+            .or_insert(true);
+    }
+    OldNew { old, new }.map(|side| side.extract_if(.., |lone| is_lone[lone.name]).collect())
 }
 
 /// Pairs declarations by position within their file and returns the rest. This handles most

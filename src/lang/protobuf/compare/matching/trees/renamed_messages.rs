@@ -25,6 +25,9 @@ use crate::wording::differs_by_affix;
 /// The number of field names that a renamed message must keep.
 const MIN_SHARED_FIELDS: usize = 3;
 
+/// The fewest names that a rival can share with a renamed message, which are more than half of its fields.
+const MIN_RIVAL_FIELDS: usize = MIN_SHARED_FIELDS / 2 + 1;
+
 /// A message whose name only one version has.
 struct Unmatched<'p> {
     message: Candidate<'p>,
@@ -59,46 +62,69 @@ enum Rarity {
     Unique,
 }
 
-/// Finds the renames among the `unmatched` declarations in which the messages are `used` in that way.
-pub(super) fn find<'p>(
-    files: OldNew<&'p FileSet>,
-    unmatched: &OldNew<Vec<Candidate<'p>>>,
-    used: Used,
-    budget: &mut SearchBudget,
-) -> RenameChoice<OldNew<ElementId>> {
-    // Describing a message takes a pass over its whole version, and most removals are no renames.
-    if !may_share_enough_fields(unmatched) {
-        return RenameChoice {
-            settled: Vec::new(),
-            uncertain: Vec::new(),
-        };
-    }
+/// The unmatched messages that have enough in common with one of the other version to be its rename, or a rival for it.
+#[derive(Default)]
+pub(super) struct RenameSearch<'p>(OldNew<Vec<Unmatched<'p>>>);
 
-    let mut old = describe(&unmatched.old, files.old, files.new);
-    let mut new = describe(&unmatched.new, files.new, files.old);
-    old.retain(|message| used.allows(message.users));
-    new.retain(|message| used.allows(message.users));
-
-    let mut rated = Vec::new();
-    for pair in possible_renames(&old, &new, budget) {
-        if used != Used::OnlyOne || only_changes_use(pair) {
-            rated.push(PossibleRename {
-                messages: pair.map(|side| side.message),
-                evidence: evidence(pair, used, &new, budget),
-            });
+impl<'p> RenameSearch<'p> {
+    pub(super) fn new(files: OldNew<&'p FileSet>, unmatched: &OldNew<Vec<Candidate<'p>>>) -> Self {
+        // Describing a message takes a pass over its whole version, and most removals are no renames.
+        let alike = with_shared_fields(unmatched);
+        if alike.old.is_empty() {
+            return Self::default();
         }
+        Self(OldNew {
+            old: describe(alike.old, &unmatched.old, files.old, files.new),
+            new: describe(alike.new, &unmatched.new, files.new, files.old),
+        })
     }
-    RenameChoice::among(rated, PossibleRename::names, |rename| rename.evidence)
-        .flat_map(|rename| [rename.messages.map(|message| message.id)])
+
+    /// Finds the renames in which the messages are `used` in that way.
+    pub(super) fn find(
+        &self,
+        used: Used,
+        budget: &mut SearchBudget,
+    ) -> RenameChoice<OldNew<ElementId>> {
+        let OldNew { old, new } = self.0.as_ref().map(|side| {
+            let allowed = side.iter().filter(|message| used.allows(message.users));
+            allowed.collect_vec()
+        });
+
+        let mut rated = Vec::new();
+        for pair in possible_renames(&old, &new, budget) {
+            if used != Used::OnlyOne || only_changes_use(pair) {
+                rated.push(PossibleRename {
+                    messages: pair.map(|side| side.message),
+                    evidence: evidence(pair, used, &new, budget),
+                });
+            }
+        }
+        RenameChoice::among(rated, PossibleRename::names, |rename| rename.evidence)
+            .flat_map(|rename| [rename.messages.map(|message| message.id)])
+    }
 }
 
-/// Whether an old message has enough fields whose names occur in the new messages.
-fn may_share_enough_fields(unmatched: &OldNew<Vec<Candidate<'_>>>) -> bool {
-    let new_names: HashSet<&str> = unmatched.new.iter().flat_map(field_names).collect();
-    unmatched.old.iter().any(|old| {
-        let shared = field_names(old).filter(|name| new_names.contains(name));
-        shared.count() >= MIN_SHARED_FIELDS
-    })
+/// Returns the old messages with enough fields whose names occur in the new ones, and the new messages that could be
+/// [rivals](stands_out_among) for one of them.
+///
+/// All names of a version count together, because counting them for each pair would take quadratic time.
+fn with_shared_fields<'p>(unmatched: &OldNew<Vec<Candidate<'p>>>) -> OldNew<Vec<Candidate<'p>>> {
+    let sharing = |messages: &[Candidate<'p>], others: &[Candidate<'p>], count| {
+        let names: HashSet<&str> = others.iter().flat_map(field_names).collect();
+        let mut messages = messages.to_vec();
+        messages.retain(|message| {
+            fields_of(message).len() >= MIN_SHARED_FIELDS
+                && field_names(message)
+                    .filter(|name| names.contains(name))
+                    .count()
+                    >= count
+        });
+        messages
+    };
+    // The old side is usually the smaller one, so it narrows the new side first.
+    let new = sharing(&unmatched.new, &unmatched.old, MIN_RIVAL_FIELDS);
+    let old = sharing(&unmatched.old, &new, MIN_SHARED_FIELDS);
+    OldNew { old, new }
 }
 
 struct PossibleRename<'p> {
@@ -126,7 +152,7 @@ impl Used {
 fn evidence<'p>(
     pair: OldNew<&Unmatched<'p>>,
     used: Used,
-    others: &[Unmatched<'p>],
+    others: &[&Unmatched<'p>],
     budget: &mut SearchBudget,
 ) -> RenameEvidence {
     let is_identical = have_same_members(pair.map(|side| &side.message));
@@ -159,25 +185,29 @@ fn only_changes_use(pair: OldNew<&Unmatched<'_>>) -> bool {
     is_used.old != is_used.new && layouts.old == layouts.new
 }
 
-/// Rates the fields of the `unmatched` messages in `files`, except for those with a copy in the `other` version.
+/// Rates the fields of some `messages` among the `unmatched` ones of `files`. One with a copy in the `other` version does
+/// not count as unmatched.
 fn describe<'p>(
+    mut messages: Vec<Candidate<'p>>,
     unmatched: &[Candidate<'p>],
     files: &'p FileSet,
     other: &FileSet,
 ) -> Vec<Unmatched<'p>> {
-    let copies: HashSet<_> = Candidate::messages(other)
+    let mut without_copy: HashSet<_> = unmatched
         .iter()
-        .map(|copy| (copy.name, copy.role()))
+        .map(|open| (open.name, open.role()))
         .collect();
-    let mut unmatched = unmatched.to_vec();
-    unmatched.retain(|message| !copies.contains(&(message.name, message.role())));
+    for copy in Candidate::messages(other) {
+        without_copy.remove(&(copy.name, copy.role()));
+    }
+    messages.retain(|message| without_copy.contains(&(message.name, message.role())));
 
-    let names: HashSet<&str> = unmatched.iter().map(|message| message.name).collect();
-    let rarities = rate_fields(files, &unmatched, &names);
-    let users = users_by_type(files.pool(), &names);
+    let names: HashSet<&str> = without_copy.iter().map(|&(name, _)| name).collect();
+    let rarities = rate_fields(files, &messages, &names);
+    let users = users_by_type(files.pool(), &messages, &names);
 
     let mut described = Vec::new();
-    for message in unmatched {
+    for message in messages {
         let rate = |field| Some((field, *rarities.get(&(message.package(), field))?));
         let users = users.get(&files.pool().owner(message.id));
         described.push(Unmatched {
@@ -190,7 +220,7 @@ fn describe<'p>(
     described
 }
 
-/// Returns the rarity of the fields of the `unmatched` messages, which have these `names`. The keys are a
+/// Returns the rarity of the fields of some `unmatched` messages, given the `names` of all. The keys are a
 /// package and a field name.
 fn rate_fields<'p>(
     files: &'p FileSet,
@@ -223,19 +253,26 @@ fn rate_fields<'p>(
     rarities
 }
 
-/// Finds the users of each type that has any, given the names of the `unmatched` messages.
-fn users_by_type(pool: &Pool, unmatched: &HashSet<&str>) -> HashMap<Target, UsedIn> {
-    let mut by_type = HashMap::default();
+/// Finds the users of each of the `messages`, given the names of all `unmatched` ones.
+fn users_by_type(
+    pool: &Pool,
+    messages: &[Candidate<'_>],
+    unmatched: &HashSet<&str>,
+) -> HashMap<Target, UsedIn> {
+    let types = messages.iter().map(|message| pool.owner(message.id));
+    let mut by_type: HashMap<_, _> = types.map(|target| (target, UsedIn::Nothing)).collect();
     for id in pool.message_ids().filter(|&id| !pool[id].map_entry) {
-        let users = if unmatched.contains(&*pool[id].name) {
-            UsedIn::Unmatched
-        } else {
-            UsedIn::Matched
-        };
         let fields = pool[pool.with_extensions(id)].fields.iter();
         for used in fields.map(|field| pool.used_type(field)) {
-            if used != Target::Message(id) {
-                let known = by_type.entry(used).or_insert(users);
+            if used != Target::Scalar
+                && used != Target::Message(id)
+                && let Some(known) = by_type.get_mut(&used)
+            {
+                let users = if unmatched.contains(&*pool[id].name) {
+                    UsedIn::Unmatched
+                } else {
+                    UsedIn::Matched
+                };
                 *known = users.max(*known);
             }
         }
@@ -256,8 +293,8 @@ fn field_names<'p>(candidate: &Candidate<'p>) -> impl Iterator<Item = &'p str> +
 
 /// Returns the pairs that share most of their fields.
 fn possible_renames<'u, 'p>(
-    old: &'u [Unmatched<'p>],
-    new: &'u [Unmatched<'p>],
+    old: &[&'u Unmatched<'p>],
+    new: &[&'u Unmatched<'p>],
     budget: &mut SearchBudget,
 ) -> Vec<OldNew<&'u Unmatched<'p>>> {
     let mut new_by_field: HashMap<_, Vec<usize>> = HashMap::default();
@@ -271,7 +308,7 @@ fn possible_renames<'u, 'p>(
     }
 
     let mut possible = Vec::new();
-    for old in old {
+    for &old in old {
         let similar = old
             .telling_fields()
             .filter_map(|field| new_by_field.get(&(old.message.role(), field)));
@@ -282,7 +319,7 @@ fn possible_renames<'u, 'p>(
         for &index in similar.into_iter().sorted().dedup() {
             let pair = OldNew {
                 old,
-                new: &new[index],
+                new: new[index],
             };
             if is_same_version(pair)
                 && Rarity::VARIANTS
@@ -321,7 +358,7 @@ fn is_same_version(pair: OldNew<&Unmatched<'_>>) -> bool {
 /// Whether the new message of a pair [stands out](stands_out) among the `others` that are also similar.
 fn stands_out_among<'p>(
     pair: OldNew<&Unmatched<'p>>,
-    others: &[Unmatched<'p>],
+    others: &[&Unmatched<'p>],
     budget: &mut SearchBudget,
 ) -> bool {
     let fields = pair.old.fields.keys().collect_vec();
@@ -337,7 +374,7 @@ fn stands_out_among<'p>(
     stands_out(
         &fields,
         &pair.new,
-        &others.iter().filter(is_rival).collect_vec(),
+        &others.iter().copied().filter(is_rival).collect_vec(),
         has_field,
     )
 }
