@@ -189,11 +189,14 @@ impl LoadedVersion {
         self.schemas()?.protobuf()
     }
 
-    /// Whether a Protobuf service has this full name.
+    /// Whether a checked Protobuf service has this full name. An import or a fixture would pass without a comparison.
     pub fn has_service(&self, name: &str) -> bool {
         self.protobuf_files().is_some_and(|files| {
             let mut services = files.pool().services.iter();
-            services.any(|service| *service.name == *name)
+            let is_live = files.liveness();
+            services.any(|service| {
+                *service.name == *name && files.is_own(service.file) && is_live(service.file)
+            })
         })
     }
 

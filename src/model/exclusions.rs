@@ -1,5 +1,6 @@
 //! Patterns for `--exclude` and for the paths in `[[allow]]`.
 
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
@@ -84,6 +85,8 @@ pub struct Exclusions {
     /// user did not exclude them, so reports do not count them.
     saved_copies: HashMap<String, SavedCopy>,
     share: Arc<Share>,
+    /// Those of the `share`.
+    foreign_directories: Vec<PathBuf>,
 }
 
 /// How a check treats a file of a saved release or an export. Either way, no type lives on in that file.
@@ -111,6 +114,7 @@ impl Exclusions {
         Ok(Self {
             paths,
             namespaces,
+            foreign_directories: share.foreign_directories.clone(),
             share,
             ..Self::default()
         })
@@ -225,18 +229,29 @@ impl Exclusions {
     /// in there, by its path in the repository, or by the paths of its sources. The path in the repository can be
     /// slow to find, so `from_top` is only called if it matters.
     pub fn excludes_entry(&self, name: &str, from_top: impl FnOnce() -> PathBuf) -> bool {
+        let from_top = LazyCell::new(from_top);
         let matches = || {
             self.excludes_relative_path(name)
                 || self.excludes_sources_of(name)
-                || self.excludes_path(&from_top())
+                || self.excludes_path(&from_top)
         };
-        self.is_foreign(name) || (self.has_paths() && matches())
+        self.is_foreign(name, || from_top.clone()) || (self.has_paths() && matches())
     }
 
-    pub fn is_foreign(&self, name: &str) -> bool {
-        let mut directories = self.share.foreign_directories.iter();
+    /// Whether another subject checks an entry. The parameters are those of [`Self::excludes_entry`].
+    pub fn is_foreign(&self, name: &str, from_top: impl FnOnce() -> PathBuf) -> bool {
+        let from_top = LazyCell::new(from_top);
+        let mut directories = self.foreign_directories.iter();
         self.share.foreign.contains(name)
-            || directories.any(|directory| Path::new(name).starts_with(directory))
+            || directories.any(|directory| from_top.starts_with(directory))
+    }
+
+    /// Returns the exclusions for the files of a descriptor set, whose names are no paths in the repository.
+    pub fn in_set(&self) -> Self {
+        Self {
+            foreign_directories: Vec::new(),
+            ..self.clone()
+        }
     }
 
     /// All sources must match, or excluding a backup would exclude the files that it has copies of. A directory that
@@ -263,7 +278,8 @@ impl Exclusions {
     /// Whether `file` is checked, or is another subject's, whose types the checked files may use.
     pub fn may_affect_check(&self, file: &Path, checked: &Path) -> bool {
         let name = file.strip_prefix(checked).unwrap_or(file);
-        !self.excludes_file(file, checked) || self.is_foreign(&with_slashes(name))
+        !self.excludes_file(file, checked)
+            || self.is_foreign(&with_slashes(name), || file.to_owned())
     }
 
     pub fn excludes_namespace(&self, namespace: &str) -> bool {

@@ -13,7 +13,8 @@ use super::origin::with_slashes;
 pub struct Share {
     /// The files that others check. Like imports, they are only compared where this subject's files use them.
     pub foreign: HashSet<String>,
-    /// The directories whose files are all foreign, such as a buf workspace with settings of its own.
+    /// The directories whose files are all foreign, such as a buf workspace with settings of its own. They are
+    /// relative to the repository.
     pub foreign_directories: Vec<PathBuf>,
     /// The sources that each other file may have been built from, if they are known.
     pub sources: HashMap<String, Vec<SourcePath>>,

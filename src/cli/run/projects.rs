@@ -93,16 +93,8 @@ impl Project {
     /// Returns this project's part of the checked directory. The `workspaces` are not simply excluded, or a type that moves
     /// into one would count as removed.
     pub fn share(&self) -> Share {
-        let named = self.arguments.iter().find_map(Source::path);
-        let checked = named
-            .and_then(|path| path_below(&repository_top(path)?, path))
-            .unwrap_or_default();
-        let inside = self
-            .workspaces
-            .iter()
-            .flat_map(|directory| directory.strip_prefix(&checked));
         Share {
-            foreign_directories: inside.map(Path::to_owned).collect(),
+            foreign_directories: self.workspaces.clone(),
             ..Share::default()
         }
     }
@@ -124,21 +116,20 @@ impl Project {
         let is_revision = |argument: &Source| argument.bare_revision().is_some();
         let (revisions, paths): (Vec<_>, Vec<_>) =
             self.arguments.iter().cloned().partition(is_revision);
-        // A share names files relative to one directory.
-        let checked = match &paths[..] {
-            [] => None,
-            [Source::Path(path)] if path.is_dir() => absolute_path(path),
-            _ => return Ok(Vec::new()),
-        };
-        if self.settings.is_some() || args.no_config {
+        let directories = paths
+            .iter()
+            .filter_map(Source::path)
+            .filter(|path| path.is_dir());
+        let directories = directories.filter_map(absolute_path).collect_vec();
+        let names_only_files = directories.is_empty() && !paths.is_empty();
+        if self.settings.is_some() || args.no_config || names_only_files {
             return Ok(Vec::new());
         }
 
         let mut found: Vec<(PathBuf, Self)> = Vec::new();
         for (directory, path) in settings_in_repository(inputs) {
-            let is_checked = checked
-                .as_ref()
-                .is_none_or(|outer| path_below(outer, &path).is_some());
+            let is_around = |outer: &PathBuf| path_below(outer, &path).is_some();
+            let is_checked = paths.is_empty() || directories.iter().any(is_around);
             let is_nested = found.iter().any(|(outer, _)| directory.starts_with(outer));
             // With `--staged`, a file that is not in the index does not count.
             if is_checked

@@ -100,7 +100,11 @@ impl Repository {
             return Ok(false);
         }
         let (command, _outcome) = entry.message.rsplit_once(": ").unwrap_or_default();
-        let words = command.split(' ').skip(1);
+        // The number in `--depth 50` is no remote.
+        let words = command
+            .split(' ')
+            .skip(1)
+            .filter(|word| word.parse::<u32>().is_err());
         let (options, operands): (Vec<_>, Vec<_>) = words.partition(|word| word.starts_with('-'));
         let has_option = |names: [&str; 2]| options.iter().any(|option| names.contains(option));
 

@@ -237,7 +237,7 @@ pub(super) fn find_reuse_in_git(
         .then_some(Reuse::Break)
 }
 
-/// Whether the branch gave `member` a number that was free where it forked, and never had the member that the `old` type has
+/// Whether the branch took the number of `member`, which was free where it forked, and never had the member that the `old` type has
 /// at that number.
 fn was_taken_twice(in_git: &[Earlier], pool: &Pool, old: Target, member: Member<'_>) -> bool {
     let Some(former) = Members::of(pool, old).and_then(|members| members.numbered(member.number))
@@ -248,7 +248,7 @@ fn was_taken_twice(in_git: &[Earlier], pool: &Pool, old: Target, member: Member<
         .iter()
         .filter(|version| matches!(version.occasion, Occasion::Own));
     let names: Vec<_> = names_in(on_branch, pool, old, member.number).collect();
-    names.contains(&Some(member.name))
+    names.iter().any(Option::is_some)
         && names.contains(&None)
         && !names.contains(&Some(former.name))
 }

@@ -108,7 +108,8 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
         .split(|letter: char| !letter.is_alphabetic());
     let is_lesson = new.is_chapter() && words.any(|word| LESSONS.contains(&word));
     if is_lesson
-        || (has_version_in_names(new) && !old.types.overlaps(&new.types))
+        || (has_version_in_package(new) && !old.types.overlaps(&new.types))
+        || (has_version_in_type(new) && !shares_name)
         || !(shares_name || are_bare)
     {
         return None;
@@ -125,19 +126,19 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
     Some(Rival::of_layout(evidence, versions))
 }
 
-/// Whether a package or type has the entry's major version in its name, as `shop_v2.Order` and `shop.OrderV2` do for `v2/`.
-fn has_version_in_names(entry: &VersionEntry) -> bool {
-    let is_version = |digits: &str| digits.parse().ok().as_ref() == entry.name.version.first();
-    let is_no_digit = |letter: char| !letter.is_ascii_digit();
-    let mut in_packages = entry
-        .types
-        .namespaces()
-        .flat_map(|package| package.split(is_no_digit));
-    // A type needs the `V`: `Sha2` is no second version.
-    let mut in_types = entry
-        .types
-        .simple_names()
-        .flat_map(|name| name.split(['V', 'v']).skip(1));
-    in_packages.any(is_version)
-        || in_types.any(|rest| rest.split(is_no_digit).next().is_some_and(is_version))
+/// Whether a package has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do for `v2/`.
+fn has_version_in_package(entry: &VersionEntry) -> bool {
+    let packages = entry.types.namespaces();
+    let mut numbers =
+        packages.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
+    numbers.any(|digits| digits.parse().ok().as_ref() == entry.name.version.first())
+}
+
+/// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.
+fn has_version_in_type(entry: &VersionEntry) -> bool {
+    let names = entry.types.simple_names();
+    let after_v = names.flat_map(|name| name.split(['V', 'v']).skip(1));
+    let mut numbers =
+        after_v.filter_map(|rest| rest.split(|letter: char| !letter.is_ascii_digit()).next());
+    numbers.any(|digits| digits.parse().ok().as_ref() == entry.name.version.first())
 }

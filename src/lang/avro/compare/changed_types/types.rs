@@ -313,8 +313,10 @@ pub fn paired_files(set: &AvroFiles) -> Vec<PairedFile<'_>> {
         };
 
         // Another subject's file is like one outside the checked directory: a type that moves there lives on.
-        let is_foreign =
-            checked_path.is_some_and(|name| set.exclusions.is_foreign(&with_slashes(name)));
+        let is_foreign = checked_path.is_some_and(|name| {
+            set.exclusions
+                .is_foreign(&with_slashes(name), || file.to_owned())
+        });
         let checked_path = checked_path.filter(|_| !is_foreign);
 
         let is_named_by_user = *file == set.checked;

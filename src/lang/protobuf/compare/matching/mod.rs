@@ -182,7 +182,7 @@ impl<'p> Matching<'p> {
         self.places.is_same(files)
     }
 
-    /// Returns the methods of each version that have clients. See [`FileSet::liveness`].
+    /// Returns the methods of each version that have clients, unlike those of a fixture or an excluded file.
     pub fn live_methods(&self) -> OldNew<Vec<ElementId>> {
         self.places.live_methods()
     }

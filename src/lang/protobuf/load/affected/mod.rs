@@ -113,7 +113,7 @@ fn chosen_files(
                 name: name.clone(),
                 place: place.clone(),
             });
-        } else if is_excluded && !exclusions.is_foreign(name) {
+        } else if is_excluded && !exclusions.is_foreign(name, || (*place.path).into()) {
             chosen.selection.unread_excluded += 1;
         } else {
             chosen.selection.unread += 1;

@@ -492,6 +492,8 @@ impl FileSet {
     /// repository path.
     #[must_use]
     pub fn excluding(mut self, exclusions: &Exclusions) -> Self {
+        let in_set = (!self.has_sources()).then(|| exclusions.in_set());
+        let exclusions = in_set.as_ref().unwrap_or(exclusions);
         let prefix = &self.prefix;
         let from_top =
             |name: &str| without_dots(format!("{prefix}{name}").as_ref()).unwrap_or_default();
@@ -503,7 +505,7 @@ impl FileSet {
 
         for id in self.pool.file_ids() {
             let file = &self.pool[id];
-            let is_foreign = exclusions.is_foreign(&file.name);
+            let is_foreign = exclusions.is_foreign(&file.name, || from_top(&file.name));
             if is_foreign {
                 self.foreign.insert(id);
             }
