@@ -259,11 +259,7 @@ impl Search<'_, '_> {
         };
 
         // Nothing says in which commit the sources were like a saved copy, so only a commit of them ends the search.
-        let OldNew { old, new } = self
-            .indices
-            .map(|index| &self.options.versions[index].origin);
-        let is_same_path = archive.path_of(old) == archive.path_of_checked(new);
-        let base = archive.baseline_commit().filter(|_| is_same_path);
+        let base = self.commit_of_same_path(&archive);
         if base.as_ref() == Some(&start) {
             return Ok(());
         }
@@ -276,12 +272,22 @@ impl Search<'_, '_> {
             .extend(self.new_types_in(&mut archive, commits, &Occasion::Landed)?);
 
         // A shallow clone can hide where a branch left `origin/main`. The commits that it lacks are then the branch's own.
+        let old = &self.options.versions[self.indices.old].origin;
         let is_against_target = known_start.is_none()
             && matches!(old, Origin::Commit { revision, .. } if archive.repository().is_branch(revision)?);
         if !is_against_target {
             result.missing_landed = archive.into_incomplete();
         }
         Ok(())
+    }
+
+    /// Returns the baseline, if it is an earlier commit of the checked path.
+    fn commit_of_same_path(&self, archive: &Archive) -> Option<Arc<str>> {
+        let OldNew { old, new } = self
+            .indices
+            .map(|index| &self.options.versions[index].origin);
+        let is_same_path = archive.path_of(old) == archive.path_of_checked(new);
+        archive.baseline_commit().filter(|_| is_same_path)
     }
 
     /// Finds the new types in the branch's own commits, if it has merged the baseline. They can show that what looks like a
@@ -291,10 +297,14 @@ impl Search<'_, '_> {
         let Some(mut archive) = archive.filter(|_| self.options.mode == Mode::Check) else {
             return Ok(Vec::new());
         };
-        let start = self.options.branch_start(self.indices, &archive)?;
-        let Some(start) = start.or_else(|| archive.baseline_commit()) else {
+        // The commits of a new `v2/` never had the fields of `v1/`.
+        let Some(base) = self.commit_of_same_path(&archive) else {
             return Ok(Vec::new());
         };
+        let start = self
+            .options
+            .branch_start(self.indices, &archive)?
+            .unwrap_or(base);
         let mut last = archive.checked_commit()?;
         // CI builds a pull request as a merge into its target, whose second parent is the branch.
         if archive.first_parent(&last)?.as_deref() == Some(&*start)
@@ -305,11 +315,15 @@ impl Search<'_, '_> {
         if last == start {
             return Ok(Vec::new());
         }
-        self.new_types_in(
-            &mut archive,
-            CommitRange::between(&start, &last),
-            &Occasion::Own,
-        )
+        let commits = CommitRange::between(&start, &last);
+        let mut earlier = self.new_types_in(&mut archive, commits, &Occasion::Own)?;
+        // A type also seems absent before a move that the search cannot follow, which frees no number.
+        for version in &mut earlier {
+            version
+                .types
+                .retain(|(_, target)| *target != Target::Scalar);
+        }
+        Ok(earlier)
     }
 
     /// Follows the types with added members back through `commits`, from where the new version has them. For a descriptor
