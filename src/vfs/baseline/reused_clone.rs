@@ -185,7 +185,7 @@ fn is_new_enough(
         return Ok(false);
     };
     if repository.arrived_with(&head, RemoteRefs::Branch(branch))?
-        || repository.was_fetched_after(&tip.name, &head)?
+        || repository.was_fetched_after(&tip.name, branch, &head)?
     {
         return Ok(true);
     }

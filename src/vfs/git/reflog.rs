@@ -40,18 +40,21 @@ impl Repository {
         Ok(false)
     }
 
-    /// Whether a clone or a fetch of this build set the remote-tracking `branch`, such as `origin/main`, after `commit` was made. The
-    /// branch then has everything that the commit was based on. False if no reflog shows it.
-    pub fn was_fetched_after(&self, branch: &str, commit: &str) -> Result<bool> {
-        let mut entries = self.reflog(&format!("refs/remotes/{branch}"))?;
+    /// Whether a clone or a fetch of this build set `tracking`, such as `origin/main`, to the remote's `branch` after `commit`
+    /// was made. It then has everything that the commit was based on. False if no reflog shows it.
+    pub fn was_fetched_after(&self, tracking: &str, branch: &str, commit: &str) -> Result<bool> {
+        let mut entries = self.reflog(&format!("refs/remotes/{tracking}"))?;
         if entries.is_empty() {
             entries = self.reflog("HEAD")?;
             entries.retain(ReflogEntry::is_clone);
         }
-        let latest = entries.first();
-        let Some(fetch) = latest.filter(|entry| entry.is_clone() || entry.is_fetch()) else {
+        let Some(fetch) = entries.first() else {
             return Ok(false);
         };
+        // A runner can also fetch an old commit by its ID into `origin/main`.
+        if !fetch.is_clone() && !self.has_fetched(fetch, RemoteRefs::Branch(branch))? {
+            return Ok(false);
+        }
         let args = [
             "log",
             "-1",
