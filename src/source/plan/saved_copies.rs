@@ -18,7 +18,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::directories::layout::{Intent, Series, is_within};
+use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
 use super::git::moves::{TypeFlow, movable_names, read_for_scan};
 use super::job::{ChangeScope, Job, Rival, VersionSource};
 use crate::compiler::{FileHeader, import_root};
@@ -548,12 +548,17 @@ impl Original<'_> {
         copy.outweighs(self.evidence) && (self.is_lost || self.may_be_source_of(file, copy))
     }
 
-    /// Whether all signs agree that `file` is a release: a history, the name of a directory, and its own name, as
-    /// with `releases/v2/oven.proto` for `oven.proto`.
+    /// Whether all signs agree that `file` is a release: a version, the name of a directory, and its own name, as
+    /// with `releases/v2/oven.proto` for `oven.proto`. No live service is called `released`, so that needs no version.
     fn is_released_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
-        let is_in_named_history =
-            copy.depth_in_version.is_some() && copy.counts != self.evidence.counts;
-        is_in_named_history && self.may_be_source_of(file, copy)
+        let is_release = |(directory, next): (&str, &str)| {
+            matches!(directory, "backup" | "baseline" | "released")
+                || (RELEASE_DIRECTORIES.contains(&directory)
+                    && is_named_like_version(next.as_ref()))
+        };
+        let is_version =
+            copy.depth_in_version.is_some() || file.split('/').tuple_windows().any(is_release);
+        is_version && copy.counts != self.evidence.counts && self.may_be_source_of(file, copy)
     }
 
     fn may_be_source_of(&self, file: &str, copy: ReleaseEvidence) -> bool {
