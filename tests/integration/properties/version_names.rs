@@ -160,3 +160,39 @@ fn a_break_in_the_last_version_never_passes() {
         verify(&["check", case.parent]);
     });
 }
+
+/// Names of two versions, oldest first, that form no ordered history.
+const IRREGULAR_NAMES: [[&str; 2]; 8] = [
+    ["order", "order_v2"],
+    ["order", "order-2025-01-15"],
+    ["order-value", "order-v3-value"],
+    ["12-31-2024", "01-15-2025"],
+    ["order-11-2024", "order-01-2025"],
+    ["order-dec-2024", "order-jan-2025"],
+    ["2024-nov-05", "2024-dec-01"],
+    ["v7", "2025-01-15"],
+];
+
+#[test]
+fn a_break_in_an_irregular_name_never_passes() {
+    repeat(sample(100), |random| {
+        let case = Case {
+            names: random.pick(&IRREGULAR_NAMES).map(str::to_owned).into(),
+            ..Case::new(random)
+        };
+        let scratch = Scratch::with_repository();
+        case.write(&scratch, &case.entry(0), 0);
+        scratch.commit(&[]);
+        scratch.git("repo", &["checkout", "-qb", "topic"]);
+        case.write(&scratch, &case.entry(1), 1);
+        scratch.commit(&[]);
+
+        let output = scratch.run("repo", &["check"], &[]);
+        assert_eq!(
+            output.exit == Some(0),
+            case.is_harmless(),
+            "{case:#?}\n{}",
+            output.text
+        );
+    });
+}

@@ -27,7 +27,8 @@ use crate::source::plan::job::{
 };
 use crate::vfs::{FileChange, TreePath};
 
-/// How many predecessors a non-transitive check searches for previously used numbers and names.
+/// How many predecessors a non-transitive check searches for previously used numbers and names. The latest version has no
+/// limit. The others need one, or a branch that adds a thousand versions would take quadratic time.
 const MAX_SEARCHED_VERSIONS: usize = 100;
 
 /// Plans the histories at or below one proposed source.
@@ -95,7 +96,7 @@ impl<'a> HistoryPlanner<'a> {
     pub fn plan_changes(mut self, scope: &ChangeScope) -> Result<Parts> {
         let changes = VersionChanges::find(self.context, scope, self.intent())?;
         self.add_changes(scope, &changes.list()?)?;
-        let successors = successors::find(self.context, scope)?;
+        let successors = successors::find(self.context, scope, &changes.continued_versions())?;
         self.planned.rivals.extend(successors);
 
         if let Some(directory) = self.directory.take()
@@ -277,6 +278,7 @@ impl<'a> HistoryPlanner<'a> {
                 _ if needs_all => VersionRole::Required,
                 0 | 1 => VersionRole::Required,
                 2..=MAX_SEARCHED_VERSIONS => VersionRole::Searched,
+                _ if index + 1 == history.entries.len() => VersionRole::Searched,
                 _ => break,
             };
             job.versions.push(plan_entry(entry).with_role(role));

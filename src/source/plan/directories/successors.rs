@@ -1,8 +1,9 @@
-//! Finds the new entries that may be the next version of a schema, although they form no history.
+//! Finds what a new numbered entry may succeed, where no history says so.
 //!
-//! A history is recognized by a full name that two entries share. If `v2.proto` renames the package of `v1.proto`,
-//! there is none, and the worst break of all would pass as a new schema. Packages that contain their version, such
-//! as `shop.v2`, are separate APIs.
+//! A history needs two entries with a full name in common, and names that give them an order. There is none if
+//! `v2.proto` renames the package of `v1.proto`, if the first version has no number, or if the names are dates like
+//! `01-03-2025`. A break would then pass as a new schema. Names that contain their version, such as `shop.v2`,
+//! are separate APIs.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -11,13 +12,15 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
-use super::layout::{Intent, Series, VersionEntry, entries_of, is_named_like_version, is_within};
+use super::layout::{
+    DeclaredTypes, VersionEntry, are_ordered, is_named_like_version, is_within, schemas_below,
+};
 use crate::history::Evidence;
-use crate::model::{OldNew, Result};
+use crate::model::Result;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{ChangeScope, Rival};
-use crate::vfs::FileChange;
+use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
+use crate::vfs::{FileChange, TreePath};
 
 /// The words for the parts of a tutorial, which changes its schema freely from `ch07/` to `ch08/`.
 const LESSONS: [&str; 14] = [
@@ -25,62 +28,40 @@ const LESSONS: [&str; 14] = [
     "sample", "section", "step",
 ];
 
-/// Returns a comparison with its predecessor for each such entry that the branch adds.
-pub(super) fn find(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
+/// Returns the comparisons for each such entry that the branch adds. The `continued` paths have a predecessor in a history.
+pub(super) fn find(
+    context: &LoadContext<'_>,
+    scope: &ChangeScope,
+    continued: &HashSet<PathBuf>,
+) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let mut rivals = Vec::new();
     let paths = new_numbered_paths(scope)?;
     let parents: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     for parent in parents {
-        let directory = diff.roots.new.join(parent);
-        if !directory.is_dir()? || !diff.roots.old.join(parent).exists()? {
+        let (before, directory) = (diff.roots.old.join(parent), diff.roots.new.join(parent));
+        if !directory.is_dir()? || !before.exists()? {
             continue;
         }
         let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &paths);
-
-        // Only the second intent lists a directory like `order-7/`, which no job takes for a version.
-        let mut all = Series::in_directory(context, &directory, Intent::Discovered, is_new)?;
-        let is_new_ordinal = |entry: &VersionEntry| entry.is_chapter() && is_new(entry);
-        let ordinals = Series::in_directory(context, &directory, Intent::Versions, is_new_ordinal)?;
-        all.extend(ordinals);
-
-        for OldNew { old, new } in uncompared_pairs(&all) {
-            if is_new(new)
-                && !is_new(old)
-                && !is_exempt(context, new, &diff.roots.new.join(checked))
-            {
-                rivals.extend(as_successor(old, new));
+        for family in families(context, &directory, is_new)? {
+            let (added, existing): (Vec<_>, Vec<_>) =
+                family.iter().partition(|entry| is_new(entry));
+            for new in added {
+                if is_exempt(context, new, &diff.roots.new.join(checked)) {
+                    continue;
+                }
+                let unnumbered = unnumbered_predecessor(context, new, &before)?;
+                let earlier = earlier_entries(new, &existing, unnumbered.as_ref());
+                if !is_within(&parent.join(&new.label), continued) {
+                    let predecessors = predecessors(new, &earlier).into_iter();
+                    rivals.extend(predecessors.map(|old| as_successor(old, new)));
+                }
+                rivals.extend(returning_files(context, new, &earlier, &before)?);
             }
         }
     }
     Ok(rivals)
-}
-
-/// Pairs each entry with those that it may succeed, unless the job of a history compares the two.
-fn uncompared_pairs(all: &[Series]) -> Vec<OldNew<&VersionEntry>> {
-    let mut pairs = Vec::new();
-    for series in all {
-        for (old, new) in series.entries.iter().tuple_windows() {
-            if new.is_chapter() || !series.is_history() {
-                pairs.push(OldNew { old, new });
-            }
-        }
-    }
-
-    // `1.1-hotfix` can be in another series than `1.1`, or sort before it.
-    let sorted = entries_of(all)
-        .sorted_by_cached_key(|entry| (&entry.name.prefix, entry.name.order(), &entry.name.suffix));
-    for (old, new) in sorted.tuple_windows() {
-        let is_same_version =
-            old.name.prefix == new.name.prefix && old.name.order() == new.name.order();
-        if is_same_version && old.types.overlaps(&new.types) {
-            pairs.push(OldNew { old, new });
-        }
-    }
-    pairs
-        .into_iter()
-        .unique_by(|pair| (&pair.old.label, &pair.new.label))
-        .collect()
 }
 
 fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<HashSet<PathBuf>> {
@@ -98,47 +79,141 @@ fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<Has
     Ok(paths)
 }
 
-fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Option<Rival> {
-    // Without a name in common, only bare names suggest a version: `part2.proto` does not succeed `part1.proto`.
-    let shares_name = old.types.shares_simple_name(&new.types);
-    let are_bare = old.name.is_bare() && new.name.is_bare();
-    let mut words = new
-        .name
-        .prefix
-        .split(|letter: char| !letter.is_alphabetic());
-    let is_lesson = new.is_chapter() && words.any(|word| LESSONS.contains(&word));
-    if is_lesson
-        || (has_version_in_package(new) && !old.types.overlaps(&new.types))
-        || (has_version_in_type(new) && !shares_name)
-        || !(shares_name || are_bare)
+/// Returns the schemas in `directory` that are named like a new one, grouped by that name.
+fn families(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    is_new: impl Fn(&VersionEntry) -> bool,
+) -> Result<Vec<Vec<VersionEntry>>> {
+    let entries = VersionEntry::list(context, directory)?.into_iter();
+    let by_name = entries.into_group_map_by(|entry| entry.name.family());
+
+    let mut families = Vec::new();
+    for (name, entries) in by_name
+        .into_iter()
+        .sorted_by(|one, other| one.0.cmp(&other.0))
     {
-        return None;
+        let is_lesson = |entry: &VersionEntry| {
+            entry.is_chapter() && name.iter().any(|word| LESSONS.contains(&word.as_str()))
+        };
+        let mut added = entries.iter().filter(|entry| is_new(entry));
+        if added.any(|entry| !is_lesson(entry) && !entry.is_package_dir(context)) {
+            let mut family = VersionEntry::scan_all(context, VersionEntry::expand(entries)?)?;
+            family.retain(|entry| entry.is_schema() && !entry.is_excluded(context.exclusions()));
+            families.push(family);
+        }
+    }
+    Ok(families)
+}
+
+/// Returns `order.avsc` for `order_v2.avsc`, as it was in the directory `before` the branch. Its new contents can be
+/// later than `new`, if that saves the old ones.
+fn unnumbered_predecessor(
+    context: &LoadContext<'_>,
+    new: &VersionEntry,
+    before: &TreePath,
+) -> Result<Option<VersionEntry>> {
+    let Some(mut entry) = new.unnumbered_predecessor() else {
+        return Ok(None);
+    };
+    // If it is gone, git compares it like any moved file.
+    if !entry.place.exists()? || entry.is_excluded(context.exclusions()) {
+        return Ok(None);
+    }
+    entry.place = before.join(&entry.label);
+    entry.types = DeclaredTypes::scan(context, &entry.place)?;
+    Ok(Some(entry))
+}
+
+/// The entries that may be older than a new one.
+struct EarlierEntries<'e> {
+    /// The latest is first, if they are ordered.
+    entries: Vec<&'e VersionEntry>,
+    are_ordered: bool,
+}
+
+fn earlier_entries<'e>(
+    new: &'e VersionEntry,
+    existing: &[&'e VersionEntry],
+    unnumbered: Option<&'e VersionEntry>,
+) -> EarlierEntries<'e> {
+    let are_ordered = are_ordered(existing.iter().copied().chain([new]));
+    let mut entries = existing.iter().copied().rev().collect_vec();
+    entries.retain(|old| !are_ordered || old.name.order() <= new.name.order());
+    entries.extend(unnumbered);
+    entries.retain(|old| !new.adds_versioned_package(&old.types));
+    EarlierEntries {
+        entries,
+        are_ordered,
+    }
+}
+
+/// Returns the latest entry that `new` resembles most, or without an order, each with which it shares a type.
+fn predecessors<'e>(new: &VersionEntry, earlier: &EarlierEntries<'e>) -> Vec<&'e VersionEntry> {
+    let entries = || earlier.entries.iter().copied();
+    let limit = if earlier.are_ordered { 1 } else { usize::MAX };
+    let overlapping = entries().filter(|old| old.types.overlaps(&new.types));
+    let found = overlapping.take(limit).collect_vec();
+    if !found.is_empty() {
+        return found;
     }
 
+    // Without a name in common, only bare names suggest a version: `part2.proto` does not succeed `part1.proto`.
+    let is_bare = |entry: &VersionEntry| entry.name.is_bare() && !new.has_version_in_type();
+    let rewritten = || {
+        entries().find(|old| is_bare(old) && is_bare(new) && old.name.order() < new.name.order())
+    };
+    let renamed = entries().find(|old| old.types.shares_simple_name(&new.types));
+    Vec::from_iter(renamed.or_else(rewritten))
+}
+
+fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Rival {
     // With a full name in common, they would be a history, if their names gave them an order.
-    let is_renamed = shares_name && !old.types.overlaps(&new.types);
-    let evidence = if is_renamed && !new.is_chapter() {
+    let is_renamed = old.types.shares_simple_name(&new.types) && !old.types.overlaps(&new.types);
+    let evidence = if is_renamed && !new.is_chapter() && are_ordered([old, new].into_iter()) {
         Evidence::Strong
     } else {
         Evidence::Weak
     };
-    let versions = vec![plan_entry(old), plan_entry(new)];
-    Some(Rival::of_layout(evidence, versions))
+    Rival::of_layout(evidence, vec![plan_entry(old), plan_entry(new)])
 }
 
-/// Whether a package has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do for `v2/`.
-fn has_version_in_package(entry: &VersionEntry) -> bool {
-    let packages = entry.types.namespaces();
-    let mut numbers =
-        packages.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
-    numbers.any(|digits| digits.parse().ok().as_ref() == entry.name.version.first())
-}
+/// Compares each file of the directory `new` with its latest namesake, if the predecessor lacks its types.
+///
+/// A version may only hold the files that changed, so `v3/order.avsc` can succeed `v1/order.avsc`. The first
+/// version may have no directory, and be the `order.avsc` in the directory `before` the branch.
+fn returning_files(
+    context: &LoadContext<'_>,
+    new: &VersionEntry,
+    earlier: &EarlierEntries<'_>,
+    before: &TreePath,
+) -> Result<Vec<Rival>> {
+    let mut rivals = Vec::new();
+    if !new.is_dir {
+        return Ok(rivals);
+    }
+    let previous = earlier.entries.first();
+    let mut directories = earlier.entries.iter().map(|old| &old.place).collect_vec();
+    if new.may_succeed_unnumbered() && !new.adds_versioned_package(&DeclaredTypes::default()) {
+        directories.push(before);
+    }
 
-/// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.
-fn has_version_in_type(entry: &VersionEntry) -> bool {
-    let names = entry.types.simple_names();
-    let after_v = names.flat_map(|name| name.split(['V', 'v']).skip(1));
-    let mut numbers =
-        after_v.filter_map(|rest| rest.split(|letter: char| !letter.is_ascii_digit()).next());
-    numbers.any(|digits| digits.parse().ok().as_ref() == entry.name.version.first())
+    for file in schemas_below(&new.place)? {
+        let place = new.place.join(&file.name);
+        let types = DeclaredTypes::scan(context, &place)?;
+        if previous.is_some_and(|old| old.types.overlaps(&types)) {
+            continue;
+        }
+        for old in directories
+            .iter()
+            .map(|directory| directory.join(&file.name))
+        {
+            if DeclaredTypes::scan(context, &old)?.overlaps(&types) {
+                let versions = [&old, &place].map(|side| PlannedVersion::at(side, None));
+                rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
+                break;
+            }
+        }
+    }
+    Ok(rivals)
 }

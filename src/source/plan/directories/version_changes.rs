@@ -157,6 +157,14 @@ impl<'a> VersionChanges<'a> {
         Ok(outermost(changes))
     }
 
+    /// Returns the paths of the versions that have a predecessor, in the changed histories.
+    pub fn continued_versions(&self) -> HashSet<PathBuf> {
+        let histories = self.histories.new.iter();
+        histories
+            .flat_map(|(directory, history)| history.paths_from(directory).skip(1))
+            .collect()
+    }
+
     /// Lists the versions that have a changed file, and assumes that `change` for each.
     fn changed_versions<'h>(
         &self,

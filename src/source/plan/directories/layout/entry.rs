@@ -6,13 +6,17 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
-use super::version_name::VersionName;
+use super::version_name::{self, VersionName};
 use crate::lang::protobuf::image::holds_image;
 use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
+use crate::parallel;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_stage};
+
+/// The minimum number of entries to scan in parallel.
+pub(super) const MANY_ENTRIES: usize = 16;
 
 /// A numbered or dated entry of a directory.
 pub struct VersionEntry {
@@ -82,6 +86,25 @@ impl VersionEntry {
         Ok(entries)
     }
 
+    /// Replaces each of the `entries` with its [minor versions](Self::with_minor_versions).
+    pub fn expand(entries: Vec<Self>) -> Result<Vec<Self>> {
+        let expanded = entries.into_iter().map(Self::with_minor_versions);
+        expanded.flatten_ok().collect()
+    }
+
+    /// Reads the types of the `entries`.
+    pub fn scan_all(context: &LoadContext<'_>, entries: Vec<Self>) -> Result<Vec<Self>> {
+        let scanned = parallel::map(entries, MANY_ENTRIES, |entry| {
+            DeclaredTypes::scan(context, &entry.place).map(|types| Self { types, ..entry })
+        });
+        scanned.into_iter().collect()
+    }
+
+    /// Whether a scanned entry has a source file or a type, unlike sample data.
+    pub fn is_schema(&self) -> bool {
+        self.types.has_sources || !self.types.names.is_empty()
+    }
+
     /// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
     /// `1/`, which cannot be package names. Hidden entries, documents and other symlinks are ignored.
     pub fn with_minor_versions(self) -> Result<Vec<Self>> {
@@ -112,14 +135,24 @@ impl VersionEntry {
         })
     }
 
-    /// For a version 2, returns the entry that has the same name without the number: `order.avsc` for
-    /// `order_v2.avsc`. That entry may not exist. It gets the version 0, so that it sorts first.
+    /// Whether a schema without a number may precede this one. A version 1 is more likely an old copy of that.
+    pub fn may_succeed_unnumbered(&self) -> bool {
+        matches!(self.name.version[..], [(2..), ..] | [1, (1..), ..])
+    }
+
+    /// Returns the entry that has the same name without the version: `order.avsc` for `order_v2.avsc`. That entry
+    /// may not exist. It gets the version 0, so that it sorts first.
     pub fn unnumbered_predecessor(&self) -> Option<Self> {
-        if self.number() != Some(2) {
+        let start = self.label.get(..self.name.prefix.len())?;
+        if start.is_empty() || !self.may_succeed_unnumbered() {
             return None;
         }
-        let (start, rest) = self.label.split_at_checked(self.name.prefix.len())?;
-        let label = start.to_owned() + rest.split_once('2')?.1;
+        // In `order-v2-value.avsc`, the rest starts at the separator before the suffix.
+        let rest = match (self.name.suffix.as_str(), self.extension()) {
+            ("", "") => self.label.len(),
+            ("", rest) | (rest, _) => self.label.rfind(rest)?.checked_sub(1)?,
+        };
+        let label = start.to_owned() + self.label.get(rest..)?;
         let child = Child {
             path: self.place.path.with_file_name(&label),
             name: label,
@@ -200,6 +233,28 @@ impl VersionEntry {
         }
     }
 
+    /// Whether a package that `old` lacks has the entry's major version anywhere in its name, as `shop_v2` and
+    /// `shopv2pb` do for `v2/`.
+    pub fn adds_versioned_package(&self, old: &DeclaredTypes) -> bool {
+        let added = self
+            .types
+            .namespaces()
+            .dedup()
+            .filter(|package| !old.namespaces().contains(package));
+        let mut numbers =
+            added.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
+        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+    }
+
+    /// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.
+    pub fn has_version_in_type(&self) -> bool {
+        let names = self.types.simple_names();
+        let after_v = names.flat_map(|name| name.split(['V', 'v']).skip(1));
+        let mut numbers =
+            after_v.filter_map(|rest| rest.split(|letter: char| !letter.is_ascii_digit()).next());
+        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+    }
+
     /// Whether a package contains the entry's major version, as `shop.v2` and `tfplugin2` do for 2.1.
     pub(super) fn shares_version_with(&self, package: &str) -> bool {
         package.split('.').any(|part| {
@@ -209,6 +264,16 @@ impl VersionEntry {
             !word.is_empty() && VersionName::parse(rest).is_some_and(has_same_major)
         })
     }
+}
+
+/// Whether the names of the `entries` determine their order.
+pub fn are_ordered<'e>(entries: impl Iterator<Item = &'e VersionEntry> + Clone) -> bool {
+    let labels = entries
+        .clone()
+        .filter_map(|entry| entry.label.split('/').next());
+    let stems = labels.filter_map(|label| version_name::stem(Path::new(label)));
+    entries.map(|entry| &entry.name.prefix).all_equal()
+        && version_name::have_clear_order(&stems.dedup().collect_vec())
 }
 
 /// Lists the source files below a `directory`.

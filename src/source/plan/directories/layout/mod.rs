@@ -17,7 +17,7 @@ use std::path::Path;
 
 pub use argument_order::in_version_order;
 pub use declared_types::{DeclaredTypes, TypeName};
-pub use entry::{VersionEntry, is_hidden_or_document, is_packed, schemas_below};
+pub use entry::{VersionEntry, are_ordered, is_hidden_or_document, is_packed, schemas_below};
 pub use series::{
     Intent, NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories,
     is_within, naming_error,

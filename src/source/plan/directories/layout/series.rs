@@ -14,8 +14,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
-use super::entry::VersionEntry;
-use super::version_name::{self, VersionName};
+use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
+use super::version_name::VersionName;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Inputs, Source};
@@ -23,9 +23,6 @@ use crate::source::context::LoadContext;
 use crate::source::plan::named_versions::exclusions_within;
 use crate::vfs::{TreePath, walk_files};
 use crate::{parallel, wording};
-
-/// The minimum number of entries to scan in parallel.
-const MANY_ENTRIES: usize = 16;
 
 /// The help for a directory whose entries are not named like versions.
 pub const NAMING_HELP: &str = "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`";
@@ -37,7 +34,7 @@ pub enum Intent {
     /// The directory was found while searching a checked path.
     Discovered,
     /// The directory is an argument of `check`. Entries with bare names, such as `v1.proto` and
-    /// `v2.proto`, form a history even if they share no type.
+    /// `v2.proto`, form a history even if they share no type, unless their types are named like `OrderV2`.
     Named,
     /// The directory is an argument of `audit` or `--against`, so even `ch07/` is a version.
     Versions,
@@ -273,11 +270,7 @@ fn scan(
     listed: Vec<VersionEntry>,
     intent: Intent,
 ) -> Result<Vec<VersionEntry>> {
-    let mut entries = Vec::new();
-    for entry in listed {
-        entries.extend(entry.with_minor_versions()?);
-    }
-
+    let mut entries = VersionEntry::expand(listed)?;
     let is_included = |entry: &VersionEntry| {
         // `history/v2/**` does not match the entry itself, but leaves no version to compare with.
         let is_emptied =
@@ -292,10 +285,10 @@ fn scan(
         return Ok(Vec::new());
     }
 
-    let scanned = parallel::map(entries, MANY_ENTRIES, |entry| {
-        DeclaredTypes::scan(context, &entry.place).map(|types| VersionEntry { types, ..entry })
-    });
-    Ok(only_schemas(scanned.into_iter().try_collect()?, intent))
+    Ok(only_schemas(
+        VersionEntry::scan_all(context, entries)?,
+        intent,
+    ))
 }
 
 fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent: Intent) -> bool {
@@ -347,9 +340,7 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
             .or_default();
         let is_form = |other: &VersionEntry| {
             // A damaged `v2.binpb.gz` beside `v2.proto` must not start a second series, which would end the history.
-            let is_damaged = |form: &VersionEntry| {
-                !form.is_dir && !form.types.has_sources && form.types.names.is_empty()
-            };
+            let is_damaged = |form: &VersionEntry| !form.is_dir && !form.is_schema();
             other.extension() != entry.extension()
                 && (other.types.overlaps(&entry.types) || is_damaged(other) || is_damaged(&entry))
         };
@@ -476,7 +467,7 @@ pub fn declare_same_name(entries: &[VersionEntry]) -> bool {
 fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
         Intent::Discovered => false,
-        Intent::Named => entry.name.is_bare(),
+        Intent::Named => entry.name.is_bare() && !entry.has_version_in_type(),
         // Source files and directories could together make up one version, but each descriptor set or
         // registry response is complete in itself.
         Intent::Versions => entry.name.is_bare() || !(entry.is_dir || entry.types.has_sources),
@@ -499,17 +490,12 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
         return SeriesKind::Unrelated;
     }
 
-    let stems = entries
-        .iter()
-        .filter_map(|entry| version_name::stem(Path::new(entry.label.split('/').next()?)))
-        .dedup()
-        .collect_vec();
     let message = match with_same_version(entries).next() {
         Some((one, other)) => format!(
             "several files for the same version: `{}` and `{}`",
             one.label, other.label
         ),
-        None if version_name::have_clear_order(&stems) => return SeriesKind::History,
+        None if are_ordered(entries.iter()) => return SeriesKind::History,
         None => format!(
             "the order of {} is ambiguous",
             wording::list(entries.iter().map(|entry| &entry.label))

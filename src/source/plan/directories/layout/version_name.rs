@@ -5,6 +5,8 @@
 
 use std::path::Path;
 
+use chrono::Month;
+
 use crate::source::arguments::{input_stem, is_input_name};
 use crate::vfs::{VersionOrder, is_release_stage};
 
@@ -53,6 +55,13 @@ impl VersionName {
     /// Whether the name is nothing but a version, like `v1` or `2`.
     pub fn is_bare(&self) -> bool {
         self.prefix.is_empty() && self.suffix.is_empty()
+    }
+
+    /// Returns the words of the prefix that are no part of a date: `order` for `order-05-jan-2024`.
+    pub fn family(&self) -> Vec<String> {
+        let words = self.prefix.split(|letter: char| !letter.is_alphabetic());
+        let words = words.filter(|word| !word.is_empty() && word.parse::<Month>().is_err());
+        words.map(str::to_owned).collect()
     }
 
     pub fn order(&self) -> VersionOrder {
