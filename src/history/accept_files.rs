@@ -11,8 +11,8 @@ use super::sequence::History;
 use crate::model::AcceptFile;
 use crate::vfs::Snapshot;
 
-/// Accept files, sorted by file name.
-pub type AcceptFileList = Arc<[Arc<AcceptFile>]>;
+/// Accept files, sorted by directory and name.
+pub type AcceptFileList = Vec<Arc<AcceptFile>>;
 
 /// The accept files that apply to a set of histories.
 #[derive(Clone, Debug, Default)]
@@ -24,6 +24,16 @@ pub struct AcceptFiles {
 }
 
 impl AcceptFiles {
+    /// Adds the files of another directory.
+    pub fn append(&mut self, other: Self) {
+        for (commit, files) in other.since_commit {
+            self.since_commit.entry(commit).or_default().extend(files);
+        }
+        if let Some(files) = other.all {
+            self.all.get_or_insert_default().extend(files);
+        }
+    }
+
     /// Returns the accept files that apply when comparing against the version at index `existing`,
     /// or against the baseline if `existing` is `None`.
     pub fn since(&self, history: &History, existing: Option<usize>) -> &[Arc<AcceptFile>] {

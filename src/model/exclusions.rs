@@ -9,6 +9,7 @@ use globset::{Glob, GlobBuilder, GlobSet};
 use itertools::Itertools;
 use regex_lite::Regex;
 
+use super::OldNew;
 use super::error::InvalidValue;
 use super::origin::with_slashes;
 use super::share::{Share, SourcePath};
@@ -80,6 +81,8 @@ pub struct Exclusions {
     ignored: Vec<usize>,
     /// The path from the top to the project. No pattern matches that directory, or one above it.
     project: PathBuf,
+    /// The two paths of a checked directory that has moved, relative to the repository.
+    moved: Option<OldNew<PathBuf>>,
     namespaces: Vec<String>,
     /// The files of saved releases that would stand in for changed sources, relative to the repository. The
     /// user did not exclude them, so reports do not count them.
@@ -137,6 +140,16 @@ impl Exclusions {
         }
     }
 
+    /// Returns the exclusions for the old version of a `directory` that has moved. The settings already name the new
+    /// path, so `api/drafts/` must also match `proto/drafts/`, or its files would count as removed.
+    #[must_use]
+    pub fn before_move(&self, directory: OldNew<PathBuf>) -> Self {
+        Self {
+            moved: Some(directory),
+            ..self.clone()
+        }
+    }
+
     /// Returns the exclusions for a `directory` that the user names, or `None` if no pattern excludes it as a
     /// whole. `files` are its schemas. All paths are relative to the repository.
     ///
@@ -173,10 +186,20 @@ impl Exclusions {
 
     /// Returns the indices of the patterns that apply to a path in the repository.
     fn patterns_matching(&self, path: &Path) -> Vec<usize> {
-        let path = with_slashes(path);
-        let below =
-            with_parents(&path).filter(|path| path.is_empty() || !self.project.starts_with(path));
-        let mut patterns: Vec<_> = below.flat_map(|path| self.paths.0.matches(path)).collect();
+        let matching = |path: &Path, outer: &Path| {
+            let path = with_slashes(path);
+            let below =
+                with_parents(&path).filter(|path| path.is_empty() || !outer.starts_with(path));
+            below
+                .flat_map(|path| self.paths.0.matches(path))
+                .collect_vec()
+        };
+        let mut patterns = matching(path, &self.project);
+        if let Some(OldNew { old, new }) = &self.moved
+            && let Ok(inside) = path.strip_prefix(old)
+        {
+            patterns.extend(matching(&new.join(inside), new));
+        }
         patterns
             .retain(|index| !self.only_relative.contains(index) && !self.ignored.contains(index));
         patterns

@@ -19,8 +19,8 @@
 mod arguments;
 mod context;
 mod formats;
-mod project;
 mod plan;
+mod project;
 mod contents;
 mod earlier_releases;
 mod forgotten_against;
@@ -43,6 +43,6 @@ pub use plan::{
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,
-    default_baseline_commits, head_commit, merged_commits, settings_place,
+    default_baseline_commits, former_directory, head_commit, merged_commits, settings_place,
 };
 pub use released::is_released;

@@ -16,7 +16,7 @@ use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
-use crate::model::{CheckReport, Summary, Verdict, with_slashes};
+use crate::model::{CheckReport, Level, Summary, Verdict, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{FILE_NAME, Selection, Settings};
 use crate::source::{
@@ -28,7 +28,7 @@ use crate::vfs::{Revision, repository_top};
 /// The result of checking all projects.
 pub struct Run {
     pub report: CheckReport,
-    /// The accept file directory of each checked project.
+    /// The accept file directories of the checked projects. Never empty, unless the run failed before checking any.
     pub accept_directories: Vec<PathBuf>,
 }
 
@@ -69,7 +69,7 @@ fn check_projects(args: &CheckArgs, purpose: Purpose, progress: &Progress) -> an
                 may_defer_help: purpose == Purpose::Report && projects.len() == 1,
                 reported_files: HashSet::default(),
             };
-            checker.check_all(projects)?
+            checker.check_all(&projects)?
         }
         Err(error) => Run {
             report: CheckReport::failed(error),
@@ -118,18 +118,32 @@ struct ProjectChecker<'a> {
 }
 
 impl ProjectChecker<'_> {
-    fn check_all(mut self, projects: Vec<Project>) -> anyhow::Result<Run> {
+    fn check_all(mut self, projects: &[Project]) -> anyhow::Result<Run> {
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
+        let mut reported = HashSet::default();
         for project in projects {
-            let report = self.check_project(&project)?;
-            // If all changes are in the workspaces, what surrounds them has nothing to say, and nothing to accept.
+            let report = self.check_project(project)?;
+            // If all changes are in the workspaces, what surrounds them has nothing to say.
             if !project.workspaces.is_empty() && report.findings.is_empty() && is_unchanged(&report)
             {
                 continue;
             }
+
+            // A break in a workspace is accepted there, even if the files around it use the type.
+            let known = reported.len();
+            let findings = report
+                .findings()
+                .filter(|finding| finding.level >= Level::Warning);
+            reported.extend(findings.map(|finding| (finding.rule.id, finding.element.clone())));
+            let has_workspaces = projects.iter().any(|each| !each.workspaces.is_empty());
+            if reported.len() > known || !has_workspaces {
+                accept_directories.push(project.accept_directory.clone());
+            }
             reports.push(report);
-            accept_directories.push(project.accept_directory);
+        }
+        if accept_directories.is_empty() {
+            accept_directories.extend(projects.last().map(|last| last.accept_directory.clone()));
         }
         Ok(Run {
             report: reports.into_iter().collect(),
@@ -147,9 +161,11 @@ impl ProjectChecker<'_> {
         let mut template = self.template.clone();
         template.inputs.share = project.share().into();
         match project.accept_files(&self.args.comparison, &inputs) {
-            Ok(directory) => {
-                template.inputs.accept_files =
-                    directory.map(|directory| self.as_committed(directory));
+            Ok(directories) => {
+                let directories = directories.into_iter();
+                template.inputs.accept_files = directories
+                    .map(|directory| self.as_committed(directory))
+                    .collect();
             }
             Err(error) => return Ok(CheckReport::failed(error)),
         }

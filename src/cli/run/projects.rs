@@ -7,7 +7,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use crate::cli::args::{CheckArgs, ComparisonArgs, Denial};
 use crate::model::{
@@ -149,24 +149,31 @@ impl Project {
         Ok(found)
     }
 
-    /// Returns the source of the applicable accepted breaks, if any. `inputs` must come from the
-    /// command line.
+    /// Returns the directories of the applicable accepted breaks. Those of the `workspaces` count too, since this project's
+    /// files can use their types. `inputs` must come from the command line.
     ///
     /// Fails if `--deny accepted` needs the target branch and the clone does not contain it.
-    pub fn accept_files(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Option<Source>> {
+    pub fn accept_files(&self, args: &ComparisonArgs, inputs: &Inputs) -> Result<Vec<Source>> {
         if args.no_config {
-            return Ok(None);
+            return Ok(Vec::new());
         }
         let directory = self.accept_directory.as_path();
-        let on_disk = Source::Path(directory.to_owned());
+        let top = repository_top(Path::new(".")).unwrap_or_default();
+        let below = self
+            .workspaces
+            .iter()
+            .map(|path| relative_to_here(&top.join(path).join(AcceptFile::DIRECTORY)));
+        let on_disk = chain([directory.to_owned()], below).map(Source::Path);
         if !args.deny.contains(&Denial::Accepted) {
-            return Ok(Some(on_disk));
+            return Ok(on_disk.collect());
         }
 
         // Only the target branch's accept files apply. Read them from there, since the current
         // branch may have edited them.
         match Branch::find(inputs, None)? {
-            BranchSearch::Found(branch) => Ok(Some(branch.in_base_commit(&on_disk))),
+            BranchSearch::Found(branch) => Ok(on_disk
+                .map(|source| branch.in_base_commit(&source))
+                .collect()),
             BranchSearch::BaseNotFetched(Incomplete { why, .. }) if directory.exists() => {
                 let what = MissingData::AcceptedBreaks;
                 let incomplete = Incomplete { what, why };
@@ -174,7 +181,7 @@ impl Project {
                 let error = InputError::new(ErrorKind::NoRevision, &directory.into(), message);
                 Err(error.help(incomplete.help()))
             }
-            BranchSearch::BaseNotFetched(_) | BranchSearch::Nothing => Ok(None),
+            BranchSearch::BaseNotFetched(_) | BranchSearch::Nothing => Ok(Vec::new()),
         }
     }
 }
@@ -256,7 +263,7 @@ fn settings_in_repository(inputs: &Inputs) -> BTreeMap<PathBuf, PathBuf> {
         .filter_map(|file| {
             Some((
                 file.parent()?.to_owned(),
-                here.repository.path_on_disk(file)?,
+                relative_to_here(&here.repository.path_on_disk(file)?),
             ))
         })
         .collect()

@@ -9,7 +9,7 @@ use super::document::Bases;
 use super::workspace::BufWorkspace;
 use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Origin, Result};
 use crate::settings::layer::Settings;
-use crate::source::{Inputs, baseline_commits, default_baseline_commits};
+use crate::source::{Inputs, baseline_commits, default_baseline_commits, former_directory};
 use crate::vfs::buf::BUF_FILES;
 use crate::vfs::{Snapshot, may_leave, path_below, relative_to_here, without_dots};
 use crate::wording;
@@ -92,9 +92,11 @@ impl<'a> Extended<'a> {
 
         // A branch must not escape the check of a module by deleting it, or just its line.
         for baseline in self.baselines(settings)? {
-            let earlier_schemas = workspace.schemas(Some(&baseline))?;
             let extended = self.as_of(&baseline)?;
-            if let Some(earlier) = extended.as_ref().unwrap_or(self).read_if_valid(&baseline)? {
+            let extended = extended.as_ref().unwrap_or(self);
+            let earlier_schemas =
+                BufWorkspace::new(&extended.root, self.inputs).schemas(Some(&baseline))?;
+            if let Some(earlier) = extended.read_if_valid(&baseline)? {
                 workspace.add_missing_modules(earlier, &earlier_schemas);
             }
             workspace.add_unlisted_modules(&baseline, &earlier_schemas)?;
@@ -156,10 +158,15 @@ impl<'a> Extended<'a> {
     }
 
     /// Returns what the settings extend in `commit`, if they are valid there. A branch that migrates from
-    /// `buf.work.yaml` to `buf.yaml` names a file that says nothing about the baseline's modules.
+    /// `buf.work.yaml` to `buf.yaml`, or moves the workspace, names a file that says nothing about the baseline's modules.
     fn as_of(&self, commit: &Snapshot) -> Result<Option<Self>> {
+        let moved_from = former_directory(&self.path.with_file_name(""), commit, self.inputs)?;
+        let path = match &moved_from {
+            Some(directory) => directory.join(self.path.file_name().unwrap_or_default()),
+            None => self.path.clone(),
+        };
         let workspace = BufWorkspace::new(&self.root, self.inputs);
-        let bytes = match workspace.read_file(&self.path, Some(commit)) {
+        let bytes = match workspace.read_file(&path, Some(commit)) {
             Err(error) if error.kind == ErrorKind::Git => return Err(error),
             bytes => bytes.ok().flatten().unwrap_or_default(),
         };
@@ -167,8 +174,10 @@ impl<'a> Extended<'a> {
         else {
             return Ok(None);
         };
-        let earlier = Self::new(&settings, &self.path, self.inputs).ok();
-        Ok(earlier.filter(|earlier| !earlier.files.is_empty() && earlier.root == self.root))
+        let earlier = Self::new(&settings, &path, self.inputs).ok();
+        Ok(earlier.filter(|earlier| {
+            !earlier.files.is_empty() && (earlier.root == self.root || moved_from.is_some())
+        }))
     }
 
     fn read(&self, commit: Option<&Snapshot>) -> Result<BufWorkspace<'a>> {

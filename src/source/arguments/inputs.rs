@@ -58,8 +58,8 @@ pub struct Inputs {
     /// The directory containing `protoward.toml`, or empty for the working directory. Outside a
     /// repository, any file under it can be imported.
     pub project_directory: PathBuf,
-    /// The directory that `protoward accept` writes to. It need not exist.
-    pub accept_files: Option<Source>,
+    /// The directories that `protoward accept` writes to. They need not exist.
+    pub accept_files: Vec<Source>,
     /// Environment variables set by CI systems and hooks.
     pub environment: Environment,
     /// The workspace of the run, if several subjects share it.

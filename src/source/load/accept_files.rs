@@ -4,7 +4,6 @@
 //! branch that adds it, and the check of the next release against the previous one. Later branches have it
 //! in their baseline, so it cannot hide a break of theirs.
 
-use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -13,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 use super::loaded::Loaded;
 use crate::history::{AcceptFileList, AcceptFiles, History};
 use crate::model::{AcceptFile, InputError, Result};
-use crate::source::arguments::RuleLookup;
+use crate::source::arguments::{RuleLookup, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::accept_file;
 use crate::vfs::{Child, FileTree, Snapshot, TreePath, is_macos_metadata, relative_to_here};
@@ -43,39 +42,41 @@ pub(super) fn load(
     loaded: &mut Loaded,
     base: Option<&Snapshot>,
 ) -> Result<()> {
-    let Some(mut directory) = AcceptDirectory::open(context, find_rule)? else {
-        return Ok(());
-    };
+    for source in &context.inputs.accept_files {
+        let Some(mut directory) = AcceptDirectory::open(context, source, find_rule)? else {
+            continue;
+        };
 
-    // Read the branch's accept files even if it changes no schemas, so that malformed files are
-    // still reported.
-    if base.is_some() {
-        directory.read_since(base)?;
-    }
-    let uncompared_files = loaded
-        .uncompared_files
-        .iter()
-        .filter(|history| !history.notes.violations.is_empty());
-    for history in loaded.histories.iter().chain(uncompared_files) {
-        directory.read_for(history)?;
-    }
-    loaded.accept_files = mem::take(&mut directory.applying);
+        // Read the branch's accept files even if it changes no schemas, so that malformed files are
+        // still reported.
+        if base.is_some() {
+            directory.read_since(base)?;
+        }
+        let uncompared_files = loaded
+            .uncompared_files
+            .iter()
+            .filter(|history| !history.notes.violations.is_empty());
+        for history in loaded.histories.iter().chain(uncompared_files) {
+            directory.read_for(history)?;
+        }
 
-    loaded.diagnostics.extend(mem::take(&mut directory.errors));
-    let paths = directory
-        .files
-        .iter()
-        .map(|file| directory.path.join(&file.name));
-    loaded.files.extend(paths);
+        loaded.accept_files.append(directory.applying);
+        loaded.diagnostics.extend(directory.errors);
+        let names = directory.files.iter().map(|file| &file.name);
+        loaded
+            .files
+            .extend(names.map(|name| directory.path.join(name)));
+    }
     Ok(())
 }
 
 impl<'a> AcceptDirectory<'a> {
     /// Lists the directory. Returns `None` if it contains no accept files.
-    fn open(context: &'a LoadContext<'a>, find_rule: RuleLookup) -> Result<Option<Self>> {
-        let Some(source) = &context.inputs.accept_files else {
-            return Ok(None);
-        };
+    fn open(
+        context: &'a LoadContext<'a>,
+        source: &Source,
+        find_rule: RuleLookup,
+    ) -> Result<Option<Self>> {
         let Some(TreePath { tree, path }) = context.locate(source)? else {
             return Ok(None);
         };
@@ -134,7 +135,7 @@ impl<'a> AcceptDirectory<'a> {
                 accept_files.extend(self.accept_file(index));
             }
         }
-        accept_files.into()
+        accept_files
     }
 
     /// Returns the names of the accept files in `snapshot`.

@@ -151,7 +151,8 @@ pub struct PlannedVersion {
     pub is_history_directory: bool,
     /// Set if the job has Protobuf versions at several paths.
     pub root: Option<VersionRoot>,
-    /// Replaces the subject's exclusions, if those would empty a [named version](super::named_versions).
+    /// Replaces the subject's exclusions, if those would empty a [named version](super::named_versions), or the
+    /// path has moved since.
     pub exclusions: Option<Arc<Exclusions>>,
     /// The files that this directory leaves out because of [inner versions](super::inner_versions), relative
     /// to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.

@@ -69,6 +69,7 @@ pub use directories::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, VersionName, holds_histories, in_version_order,
     is_named_like_version,
 };
+pub use git::renames::old_paths;
 pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 pub use named_versions::SchemaPaths;
 pub use planner::SubjectPlan;

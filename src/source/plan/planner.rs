@@ -516,6 +516,14 @@ impl Planner<'_> {
                 {
                     only.source = VersionSource::Emptied(followed.new.place());
                 }
+                // The settings are today's, so a subject can be newer than the checked revision.
+                Some(ErrorKind::NotFound)
+                    if inputs.invocation.is_proposed_by_settings
+                        && source.commit().is_some()
+                        && place_of(source).is_some_and(|path| path.exists()) =>
+                {
+                    return Ok(());
+                }
                 // A hook must not block commits in a repository without schemas.
                 Some(ErrorKind::NoSchema)
                     if inputs.proposed.is_empty() && inputs.is_for_commit() =>

@@ -2,10 +2,11 @@
 //!
 //! A branch can delete a module, or move a file out of a subject. What owned them is then only known to git.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::model::{ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Inputs, Source};
+use crate::source::plan::old_paths;
 use crate::vfs::{CheckedPath, CheckedRevision, NamedCommits, Snapshot};
 
 /// Returns the commit where the branch of `directory` started, and the last commit of each whole revision in `against`. The
@@ -59,4 +60,21 @@ pub fn default_baseline_commits(directory: &Path, inputs: &Inputs) -> Result<Vec
         }
     }
     Ok(commits)
+}
+
+/// Returns where a `directory` of schemas was in `commit`, if it has moved since.
+pub fn former_directory(
+    directory: &Path,
+    commit: &Snapshot,
+    inputs: &Inputs,
+) -> Result<Option<PathBuf>> {
+    let Some(tracked) = inputs
+        .workspace()
+        .try_track(&Path::new(".").join(directory))?
+    else {
+        return Ok(None);
+    };
+    let old = old_paths(&tracked, std::slice::from_ref(commit))?.pop();
+    let old = old.filter(|old| *old != tracked.path);
+    Ok(old.and_then(|old| tracked.repository.path_on_disk(&old)))
 }

@@ -9,7 +9,7 @@ mod baselines;
 mod branch;
 mod next_commit;
 
-pub use baselines::{baseline_commits, default_baseline_commits};
+pub use baselines::{baseline_commits, default_baseline_commits, former_directory};
 pub use branch::{Branch, BranchSearch, SettingsScope, head_commit, merged_commits};
 pub use next_commit::NextCommit;
 pub use settings_file::{SettingsFile, settings_place};

@@ -147,7 +147,13 @@ impl CommitPlanner<'_> {
     fn add_commit(&mut self, snapshot: &Snapshot, path: &Path, role: VersionRole) -> Result<()> {
         let place = self.context.workspace().snapshot(snapshot).at(path);
         let origin = place.origin();
+        let mut version = self.job.version_at(self.source, &place);
         if path != self.tracked.path {
+            let paths = OldNew {
+                old: path.to_owned(),
+                new: self.tracked.path.clone(),
+            };
+            version.exclusions = Some(Arc::new(self.context.exclusions().before_move(paths)));
             let new_path = with_slashes(&self.tracked.path);
             self.job.notes.diagnostics.note(format!(
                 "`{new_path}` was moved: comparing with `{}`",
@@ -155,7 +161,6 @@ impl CommitPlanner<'_> {
             ));
         }
 
-        let mut version = self.job.version_at(self.source, &place);
         if version
             .missing_error(self.context)
             .is_some_and(|error| error.kind == ErrorKind::NoSchema)

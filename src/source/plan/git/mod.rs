@@ -6,7 +6,7 @@
 //! the commits of the enclosing repository. `checked_commit` handles a baseline that is no earlier commit.
 
 pub mod moves;
-mod renames;
+pub mod renames;
 pub mod checked_commit;
 pub mod followed;
 pub mod commits;

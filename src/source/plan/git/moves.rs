@@ -102,10 +102,16 @@ pub fn classify_move(
         |file: &Path| is_schema(file) && !is_in(file, paths.old) && !is_in(file, paths.new);
     let deleted = TypeFlow::total(context, diff, is_elsewhere)?.gone();
 
+    let gained_outside = TypeFlow::total(context, diff, |file| {
+        is_schema(file) && !is_in(file, paths.new)
+    })?
+    .gained;
+
     // A merge: `a/` and `b/` each had a copy of a type, and `c/` replaces both. A split: some files of
-    // `a/` moved to `c/`, and others stayed. In both cases, `a/` is not simply the old version of `c/`.
+    // `a/` moved to `c/`, and others stayed or moved to `d/`. In both cases, `a/` is not simply the old version of `c/`.
     let is_merge = !(&lost & &gained).is_disjoint(&deleted);
-    let is_split = !lost.is_empty() && leaves_protobuf_behind(diff, paths)?;
+    let is_split = !(&lost - &gained).is_disjoint(&gained_outside)
+        || (!lost.is_empty() && leaves_protobuf_behind(diff, paths)?);
     if !is_merge && !is_split {
         return Ok(PathMove::Whole);
     }
