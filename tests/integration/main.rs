@@ -26,6 +26,7 @@ mod properties;
 mod registries;
 mod report;
 mod rule_pages;
+mod safe_changes;
 mod sets_and_sources;
 #[path = "../support/mod.rs"]
 mod support;
