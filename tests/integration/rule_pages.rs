@@ -1,19 +1,20 @@
-//! Checks the structure and examples of every rule page in `src/**/rules/`.
+//! Checks the structure and examples of every rule page in `src/**/rules/`, and the rule's further
+//! examples in `tests/data/rules/`.
 //!
 //! Each rule's example output is a snapshot in `tests/snapshots/rules/`, the only place that pins
-//! its wording. Rules are discovered automatically, so a new rule only needs a page and `UPDATE=1
-//! cargo test rule_pages`.
+//! its wording. Rules are discovered automatically, so a new rule only needs those two files and
+//! `UPDATE=1 cargo test rule_pages`.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use protoward::{
     CheckReport, Finding, Impact, Level, Profile, Rule, Source, Strategy, Subject, check,
 };
 
-use crate::support::page::{Page, Section};
+use crate::support::page::{Block, Page, Section};
 use crate::support::scratch::Scratch;
 use crate::support::snapshot::snapshot;
 
@@ -82,14 +83,30 @@ struct Example {
     root: Option<String>,
 }
 
-fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
-    let section = Page::parse(rule.page)
-        .sections
+fn data_directory() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/rules")
+}
+
+/// The examples of `rule` that are not on its page.
+fn further_examples(rule: &Rule) -> Page {
+    let file = data_directory().join(format!("{}.md", rule.id));
+    let text = fs::read_to_string(&file).unwrap_or_else(|why| panic!("{}: {why}", file.display()));
+    Page::parse(text.leak())
+}
+
+/// The code blocks under `title`: first those of the page, and then those of the further examples.
+fn blocks(rule: &Rule, title: &str) -> Vec<Block> {
+    [Page::parse(rule.page), further_examples(rule)]
         .into_iter()
-        .find(|section| section.title == title)
-        .expect(title);
+        .flat_map(|page| page.sections)
+        .filter(|section| section.title == title)
+        .flat_map(|section| section.blocks)
+        .collect()
+}
+
+fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
     let (mut examples, mut files, mut parts) = (Vec::<Example>::new(), Vec::new(), Vec::new());
-    for block in section.blocks {
+    for block in blocks(rule, title) {
         let Some((language, part)) = block.tag.split_once(' ') else {
             if let (Some(example), "text") = (examples.last_mut(), block.tag) {
                 example.consequence = block.text;
@@ -222,43 +239,17 @@ fn pages_have_the_same_sections() {
             "{}: the page starts with a sentence",
             rule.id
         );
-        let titles: Vec<&str> = page.sections.iter().map(|section| section.title).collect();
-        let titles = titles.strip_suffix(&["In other tools"]).unwrap_or(&titles);
         assert_eq!(
-            titles,
-            [
-                "Why it matters",
-                reported(rule),
-                "Safe",
-                "How to change it safely"
-            ],
+            titles(&page),
+            ["Why it matters", reported(rule), "How to change it safely"],
             "{}",
             rule.id
         );
-        assert!(
-            !page.sections.iter().any(Section::is_empty),
-            "{}: a section is empty",
-            rule.id
-        );
-        // Rustdoc would compile untagged code as Rust, and examples in other sections would not be checked.
-        for section in &page.sections {
-            let has_examples = [reported(rule), "Safe"].contains(&section.title);
-            for tag in section.blocks.iter().map(|block| block.tag) {
-                let is_schema = tag.starts_with("proto ") || tag.starts_with("avro ");
-                let is_known =
-                    ["text", "console", "toml"].contains(&tag) || (has_examples && is_schema);
-                assert!(
-                    is_known,
-                    "{}: a block tagged {tag:?} under {}",
-                    rule.id, section.title
-                );
-            }
-        }
+        assert_examples_are_checked(rule, &page);
+
         // A rule that does not depend on the schemas alone shows a command line instead.
-        let has_command = page.sections[1]
-            .blocks
-            .iter()
-            .any(|block| block.tag == "console");
+        let tags = || page.sections[1].blocks.iter().map(|block| block.tag);
+        let has_command = tags().any(|tag| tag == "console");
         for title in [reported(rule), "Safe"] {
             assert_eq!(
                 examples(rule, title).is_empty(),
@@ -267,6 +258,103 @@ fn pages_have_the_same_sections() {
                 rule.id
             );
         }
+
+        let last_blocks = ["console", " reader", " proposed"];
+        let ends_example = |tag: &&str| last_blocks.iter().any(|end| tag.ends_with(end));
+        assert_eq!(
+            tags().filter(ends_example).count(),
+            1,
+            "{}: a page has one example, and the others are in tests/data/rules/",
+            rule.id
+        );
+    }
+}
+
+#[test]
+fn further_examples_have_known_sections() {
+    for rule in rules() {
+        let page = further_examples(rule);
+        assert_eq!(page.title, rule.id);
+
+        let titles = titles(&page);
+        let known = [reported(rule), "Safe", "Details", "In other tools"];
+        assert!(
+            titles.contains(&"Safe") && titles.iter().all(|title| known.contains(title)),
+            "{}: {titles:?}",
+            rule.id
+        );
+        assert_examples_are_checked(rule, &page);
+    }
+
+    let files = fs::read_dir(data_directory()).expect("a directory");
+    assert_eq!(
+        files.count(),
+        rules().len() + 1,
+        "apart from the README, each file must belong to a rule"
+    );
+}
+
+fn titles(page: &Page) -> Vec<&str> {
+    page.sections.iter().map(|section| section.title).collect()
+}
+
+/// Rustdoc would compile untagged code as Rust, and examples in other sections would not be checked.
+fn assert_examples_are_checked(rule: &Rule, page: &Page) {
+    assert!(
+        !page.sections.iter().any(Section::is_empty),
+        "{}: a section is empty",
+        rule.id
+    );
+    for section in &page.sections {
+        let has_examples = [reported(rule), "Safe"].contains(&section.title);
+        for tag in section.blocks.iter().map(|block| block.tag) {
+            let is_example =
+                tag == "console" || tag.starts_with("proto ") || tag.starts_with("avro ");
+            assert!(
+                ["text", "toml"].contains(&tag) || (has_examples && is_example),
+                "{}: a block tagged {tag:?} under {}",
+                rule.id,
+                section.title
+            );
+        }
+    }
+}
+
+/// A rule's `console` blocks are one shell session. Commands start with `$ `, and continue after `> `.
+#[cfg(unix)]
+#[test]
+fn commands_have_the_output_that_they_show() {
+    let order = "syntax = \"proto3\"; package shop; message Order { int32 id = 1; }";
+    for rule in rules() {
+        let (mut script, mut expected) = (String::new(), String::new());
+        for title in [reported(rule), "Safe"] {
+            let blocks = blocks(rule, title);
+            let sessions = blocks.iter().filter(|block| block.tag == "console");
+            for line in sessions.flat_map(|block| block.text.split_inclusive('\n')) {
+                match line.split_at_checked(2) {
+                    Some(("$ " | "> ", command)) => script.push_str(command),
+                    _ => expected.push_str(line),
+                }
+            }
+        }
+        if script.is_empty() {
+            continue;
+        }
+
+        let directory = Scratch::new();
+        directory.write("order.proto", order);
+        directory.write("order-1.proto", order);
+        directory.write("order-2.proto", &order.replace('}', "string note = 2; }"));
+        let output = directory
+            .command("sh", ".")
+            .env("PROGRAM", env!("CARGO_BIN_EXE_protoward"))
+            .arg("-c")
+            .arg(format!("protoward() {{ \"$PROGRAM\" \"$@\"; }}\n{script}"))
+            .output()
+            .expect("a shell");
+        let errors = String::from_utf8_lossy(&output.stderr);
+        let printed = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(printed, expected, "{}: {errors}", rule.id);
     }
 }
 

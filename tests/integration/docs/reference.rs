@@ -3,17 +3,18 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::Write as _;
+use std::fs;
 
 use serde_json::Value;
 
-use super::{Page, pages};
+use super::{Page, files, pages, root};
 use crate::support::snapshot::snapshot;
 use crate::support::{self};
 
 /// Everything above this marker is handwritten.
 const GENERATED: &str = "<!-- The rest is generated: UPDATE=1 cargo test docs -->\n";
 
-fn generate(path: &str, text: &str) {
+pub(super) fn generate(path: &str, text: &str) {
     let page = Page::read(path);
     let (start, _) = page
         .text
@@ -22,7 +23,7 @@ fn generate(path: &str, text: &str) {
     snapshot(path, &format!("{start}{GENERATED}\n{}\n", text.trim_end()));
 }
 
-fn protoward(args: &[&str]) -> String {
+pub(super) fn protoward(args: &[&str]) -> String {
     let output = support::protoward().args(args).output().expect("it runs");
     assert!(output.status.success(), "{args:?}");
     String::from_utf8(output.stdout).expect("text")
@@ -34,7 +35,7 @@ fn the_page_of_rules_has_what_explain_says() {
         "| rule | `wire` | `standard` | `json` | `api` | `pulsar` | `confluent` |\n\
          |---|---|---|---|---|---|---|\n",
     );
-    let (mut allow_entries, mut sections) = (Vec::new(), String::new());
+    let (mut exceptions, mut sections) = (Vec::new(), String::new());
     for line in protoward(&["explain"]).lines() {
         let Some((id, summary)) = line.strip_prefix("  ").and_then(|it| it.split_once(' ')) else {
             continue;
@@ -50,34 +51,27 @@ fn the_page_of_rules_has_what_explain_says() {
             summary.trim()
         )
         .expect("memory");
-        let mut all = Vec::new();
-        for (profile, level) in levels
+        let levels: Vec<_> = levels
             .lines()
             .filter_map(|line| line.strip_prefix("- ")?.split_once(": "))
-        {
-            let (level, allow_entry) = with_exception(level);
-            write!(
-                index,
-                " {level}{} |",
-                footnote(allow_entry, &mut allow_entries)
-            )
-            .expect("memory");
-            let allow_entry = allow_entry.map_or(String::new(), |it| format!(" (but {it})"));
-            all.push((format!("{level}{allow_entry}"), profile));
+            .collect();
+        assert_eq!(levels.len(), 6, "the table needs a column for each profile");
+        for (_, level) in &levels {
+            let (level, exception) = with_exception(level);
+            write!(index, " {level}{} |", footnote(exception, &mut exceptions)).expect("memory");
         }
-        assert_eq!(all.len(), 6, "the table needs a column for each profile");
         index.push('\n');
-        writeln!(
-            sections,
-            "## {id}\n\n**Level** {}.\n{}",
-            by_level(&all),
-            section(page)
-        )
-        .expect("memory");
+
+        let (_, default) = levels
+            .iter()
+            .find(|(profile, _)| *profile == "`standard`")
+            .expect("the default profile");
+        let text = section(page);
+        writeln!(sections, "## {id}\n\n**Default level:** {default}.\n{text}").expect("memory");
     }
     let mut notes = String::new();
-    for (number, allow_entry) in (1..).zip(allow_entries) {
-        writeln!(notes, "{number}. But {allow_entry}.").expect("memory");
+    for (number, exception) in (1..).zip(exceptions) {
+        writeln!(notes, "{number}. But {exception}.").expect("memory");
     }
     generate(
         "docs/reference/rules.md",
@@ -85,22 +79,22 @@ fn the_page_of_rules_has_what_explain_says() {
     );
 }
 
-/// Lists the profiles, grouped by level.
-fn by_level(levels: &[(String, &str)]) -> String {
-    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
-    for (level, profile) in levels {
-        match groups.iter_mut().find(|(known, _)| known == level) {
-            Some((_, profiles)) => profiles.push(profile),
-            None => groups.push((level, vec![profile])),
-        }
-    }
-    let describe =
-        |(level, profiles): &(&str, Vec<&str>)| format!("in {}: {level}", profiles.join(", "));
-    groups.iter().map(describe).collect::<Vec<_>>().join("; ")
+#[test]
+fn the_page_of_rules_is_short() {
+    let page = Page::read("docs/reference/rules.md");
+    let words = page.text.split_whitespace().count();
+    assert!(
+        words <= 12_000,
+        "the rules have {words} words: move details to tests/data/rules/"
+    );
 }
 
-/// Splits `error, but info if …`.
+/// Splits a level such as `error, but info if …` into a word for the table, and its footnote.
 fn with_exception(level: &str) -> (&str, Option<&str>) {
+    if level == "error if a value or a call is harmed, and otherwise warning" {
+        let exception = "a warning unless a value or a call is harmed";
+        return ("error", Some(exception));
+    }
     level
         .split_once(", but ")
         .map_or((level, None), |(level, but)| (level, Some(but)))
@@ -122,29 +116,52 @@ fn footnote(text: Option<&str>, footnotes: &mut Vec<String>) -> String {
 }
 
 /// Returns a rule page without its title. Headings become bold text to keep them out of the table
-/// of contents.
+/// of contents, and the schemas of an example become a diff.
 fn section(page: &str) -> String {
     let mut out = String::new();
-    for line in page.lines().skip(1) {
-        let line = match line.split_once(' ') {
-            Some(("##", title)) => format!("**{title}**"),
-            Some(("```proto", role)) => format!("```proto\n// {}", caption(role)),
-            Some(("```avro", role)) => format!("```json\n// {}", caption(role)),
-            // These examples need files and brokers that the page does not provide.
-            None if line == "```console" => "```text".to_owned(),
-            _ => line.to_owned(),
-        };
-        out.extend([&line, "\n"]);
+    let mut previous: Option<Vec<&str>> = None;
+    let mut lines = page.lines().skip(1);
+    while let Some(line) = lines.next() {
+        match line.split_once(' ') {
+            Some(("##", title)) => out.extend(["**", title, "**\n"]),
+            Some(("```proto" | "```avro", _)) => {
+                let schema: Vec<&str> = lines.by_ref().take_while(|line| *line != "```").collect();
+                if let Some(old) = &previous {
+                    if out.ends_with("```\n\n") {
+                        out.push_str("A later version:\n\n");
+                    }
+                    out.push_str(&diff(old, &schema));
+                }
+                previous = Some(schema);
+            }
+            // The test of the rule pages runs these, in a directory of their own.
+            None if line == "```console" => out.push_str("```text\n"),
+            _ => out.extend([line, "\n"]),
+        }
     }
     out
 }
 
-fn caption(role: &str) -> &str {
-    if role == "version" {
-        "earlier version"
-    } else {
-        role
+/// Returns a `diff` block with one hunk. Unchanged lines above the declarations are left out.
+fn diff(old: &[&str], new: &[&str]) -> String {
+    let is_same = |(old, new): &(&&str, &&str)| old == new;
+    let start = old.iter().zip(new).take_while(is_same).count();
+    let (before, old, new) = (&old[..start], &old[start..], &new[start..]);
+    let from_end = old.iter().rev().zip(new.iter().rev());
+    let end = from_end.take_while(is_same).count();
+    let (removed, after) = old.split_at(old.len() - end);
+    let added = &new[..new.len() - end];
+
+    let header = ["syntax = \"proto3\"", "package ", "import "];
+    let mut out = String::from("```diff\n");
+    for (sign, lines) in [(" ", before), ("-", removed), ("+", added), (" ", after)] {
+        for line in lines {
+            if sign != " " || !header.iter().any(|word| line.starts_with(word)) {
+                out.extend([sign, line, "\n"]);
+            }
+        }
     }
+    out + "```\n"
 }
 
 #[test]
@@ -263,4 +280,43 @@ fn every_option_and_setting_is_in_the_reference() {
             .any(|it| by_hand.contains(it))
     });
     assert!(names.is_empty(), "not in docs/reference: {names:?}");
+}
+
+/// The variants of an enum in `src/model/`, in kebab case, as JSON reports have them.
+fn variants(name: &str) -> Vec<String> {
+    let start = format!("pub enum {name} {{");
+    let source = files(&root().join("src/model"))
+        .iter()
+        .filter_map(|file| fs::read_to_string(file).ok())
+        .find(|text| text.contains(&start))
+        .expect("the enum");
+
+    let mut variants = Vec::new();
+    let body = source.lines().skip_while(|line| *line != start).skip(1);
+    for line in body.take_while(|line| *line != "}").map(str::trim) {
+        if line.starts_with("//") {
+            continue;
+        }
+        let mut id = String::new();
+        for letter in line.trim_end_matches(',').chars() {
+            if letter.is_uppercase() && !id.is_empty() {
+                id.push('-');
+            }
+            id.push(letter.to_ascii_lowercase());
+        }
+        variants.push(id);
+    }
+    variants
+}
+
+#[test]
+fn troubleshooting_has_each_cause_of_exit_codes_2_and_3() {
+    let page = Page::read("docs/troubleshooting.md").text;
+    let (errors, undecided) = page.split_once("## Exit code 3").expect("the heading");
+    for (name, section) in [("ErrorKind", errors), ("Cause", undecided)] {
+        let mut ids = variants(name);
+        assert!(ids.len() > 10, "{ids:?}");
+        ids.retain(|id| !section.contains(&format!("`{id}`")));
+        assert!(ids.is_empty(), "not in docs/troubleshooting.md: {ids:?}");
+    }
 }
