@@ -2,13 +2,30 @@
 //!
 //! In a `console` block, lines starting with `$ ` are commands, followed by their expected output.
 //! A block tagged `file=NAME` is written to that file, or applied to it if it is a `diff`.
+//! In a guide, `sh` blocks run too, but the page does not show their output.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+use pulldown_cmark::Event;
+
 use super::{Block, Page, files, pages, root};
 use crate::support::scratch::Scratch;
 use crate::support::snapshot::snapshot;
+
+/// Precedes each `sh` block. A check may find a break, but any other failure ends the block. The
+/// other functions stand in for tools that `cargo test` lacks, and write the files that those would.
+const PRELUDE: &str = r#"set -e
+protoward() { command protoward "$@" || [ $? = 1 ]; }
+buf() {
+  case $1 in
+    build) protoc -I proto --include_imports -o "$3" proto/*.proto ;;
+    export) mkdir -p "$4" ;;
+    *) false ;;
+  esac
+}
+mvn() { mkdir -p target && cp -R released "${4#-DoutputDirectory=}"; }
+"#;
 
 /// A simulated shell session.
 struct Shell {
@@ -116,6 +133,8 @@ fn followed(page: &Page) -> String {
     for block in page.blocks() {
         if let Some(name) = &block.file {
             shell.write(name, &block);
+        } else if block.language == "sh" && page.is_guide() && !block.is_e2e {
+            shell.run(&format!("{PRELUDE}{}", block.text));
         } else if block.language == "console" {
             assert!(
                 block.text.starts_with("$ "),
@@ -148,8 +167,7 @@ fn commands_have_the_documented_output() {
         {
             snapshot(&page.path.to_string_lossy(), &followed(&page));
         } else {
-            let is_guide =
-                page.path.starts_with("docs/guides") || page.path.ends_with("tutorial.md");
+            let is_guide = page.is_guide() || page.path.ends_with("tutorial.md");
             assert!(!is_guide, "{}: no command", page.path.display());
         }
     }
@@ -198,9 +216,7 @@ fn readme_commands_without_output_do_what_the_text_says() {
 
 #[test]
 fn each_guide_uses_its_example() {
-    for page in pages().iter().filter(|page| {
-        page.path.starts_with("docs/guides") && !page.path.ends_with("release-notes.md")
-    }) {
+    for page in pages().iter().filter(|page| page.is_guide()) {
         let example = format!(
             "examples/{}",
             page.path.file_stem().expect("a name").display()
@@ -210,5 +226,23 @@ fn each_guide_uses_its_example() {
             page.blocks().iter().any(uses_it),
             "no command uses {example}"
         );
+    }
+}
+
+/// Only blocks are run, so a command in the text must be the start of one in a block.
+#[test]
+fn guides_have_no_command_that_is_not_run() {
+    for page in pages().iter().filter(|page| page.is_guide()) {
+        let mut blocks = page.blocks();
+        blocks.retain(|block| ["sh", "console"].contains(&block.language.as_str()));
+        for event in page.events() {
+            let Event::Code(code) = event else { continue };
+            let is_run = blocks.iter().any(|block| block.text.contains(&*code));
+            assert!(
+                is_run || !code.starts_with("protoward "),
+                "{}: put `{code}` in a block",
+                page.path.display()
+            );
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! The documentation matches the program. `UPDATE=1 cargo test docs` updates the generated parts.
 
 mod commands;
+mod help;
 mod links;
 mod picture;
 mod reference;
@@ -42,6 +43,9 @@ pub(crate) struct Block {
     pub(crate) language: String,
     /// The file to write or patch, from a `file=NAME` tag.
     file: Option<String>,
+    /// Whether the block has the tag `e2e`: it needs a server or another tool, so a test in
+    /// `tests/e2e/` runs it.
+    is_e2e: bool,
     pub(crate) text: String,
     /// Byte range in the page, including the fences.
     range: Range<usize>,
@@ -76,6 +80,10 @@ impl Page {
         }
     }
 
+    fn is_guide(&self) -> bool {
+        self.path.starts_with("docs/guides")
+    }
+
     fn events(&self) -> Parser<'_> {
         Parser::new_ext(&self.text, Options::ENABLE_TABLES)
     }
@@ -91,6 +99,7 @@ impl Page {
                     open = Some(Block {
                         language,
                         file,
+                        is_e2e: tag.ends_with(" e2e"),
                         text: String::new(),
                         range,
                     });
@@ -108,8 +117,21 @@ impl Page {
 fn the_readme_is_short() {
     let words = Page::read("README.md").text.split_whitespace().count();
     assert!(
-        words <= 1_290,
+        words <= 1_150,
         "the README has {words} words: move some to docs/"
+    );
+}
+
+#[test]
+fn the_manual_is_short() {
+    let words: usize = pages()
+        .iter()
+        .filter(|page| page.path.starts_with("docs") && !page.path.starts_with("docs/contributing"))
+        .map(|page| page.text.split_whitespace().count())
+        .sum();
+    assert!(
+        words <= 33_000,
+        "the manual has {words} words: pin rare cases in scenarios instead"
     );
 }
 

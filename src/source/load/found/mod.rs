@@ -19,7 +19,7 @@
 //! | `branch` | scans the baseline and the branch, where the walk starts |
 //!
 //! A property test compares the findings with those of loading every commit in full. They differ in a few
-//! rare cases, which `docs/reference/inputs/histories.md` lists.
+//! rare cases, which `docs/contributing/layout-contract.md` lists.
 
 mod declaration;
 mod commit;

@@ -101,7 +101,7 @@ fn compare_with_oracle(language: Language, scope: Scope) {
 }
 
 /// Returns the elements on which the check disagrees with the oracle, for a reason that
-/// `docs/reference/inputs/histories.md` lists. Each has a scenario in `histories/known-differences/`.
+/// `docs/contributing/layout-contract.md` lists. Each has a scenario in `histories/known-differences/`.
 fn known_difference(language: Language, scope: Scope, seed: usize) -> BTreeSet<String> {
     let element = match (language, scope, seed) {
         // A switch to a message of the same name in another package fails as a reused number.
