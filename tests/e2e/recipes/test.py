@@ -7,6 +7,7 @@ The CI systems are imitated: a job's script runs with their variables, in a clon
 import os
 import re
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -32,7 +33,7 @@ POM = """<project>
 def recipe(guide, heading, containing=""):
     """The first code block below a heading that contains a text."""
     section = Path(f"docs/guides/{guide}.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    return next(block for block in re.findall(r"```\w+\n(.*?)```", section, re.S) if containing in block)
+    return next(block for block in re.findall(r"```\w[^\n]*\n(.*?)```", section, re.S) if containing in block)
 
 
 class Recipes(unittest.TestCase):
@@ -120,6 +121,69 @@ class Recipes(unittest.TestCase):
         self.shell("clone", "protoward check --staged")
         self.shell("clone", recipe("ci", "Before each commit", "set-head"))
         self.shell("clone", "protoward check --staged", 1)
+
+    def install_hook(self, name, heading):
+        self.write(f"clone/.git/hooks/{name}", recipe("ci", heading, "#!/bin/sh")).chmod(0o755)
+
+    def test_commit_hook(self):
+        self.install_hook("pre-commit", "Before each commit")
+        self.shell("clone", recipe("ci", "Before each commit", "chmod"))
+        self.assertIn("TYPE_CHANGED", self.shell("clone", "git checkout -q origin/retyped . && git commit -m retype", 1))
+        self.shell("clone", "git checkout -q origin/safe . && git commit -m add")
+
+    def test_pre_commit_framework(self):
+        self.shell("clone", recipe("ci", "Before each commit", "pre-commit install"))
+        for name in ["pre-commit", "pre-merge-commit"]:
+            self.assertTrue((self.home / "clone/.git/hooks" / name).is_file())
+
+    def test_push_hook(self):
+        self.install_hook("pre-push", "Before each push")
+        self.shell("clone", "git branch good origin/safe && git branch bad origin/retyped && git tag v2 bad")
+
+        # `main` is checked out, so only the pushed commits show the break.
+        self.assertIn("TYPE_CHANGED", self.shell("clone", "git push origin good bad", 1))
+        for pushed in ["good", ":good", "v2", "main:unchanged"]:
+            self.shell("clone", f"git push origin {pushed}")
+
+        self.shell("clone", "git switch -q bad")
+        rejection = self.shell("clone", "git push origin bad", 1)
+        self.shell("clone", re.search("`(protoward accept .*?)`", rejection)[1])
+        self.shell("clone", "git add .protoward && git commit -qm accept && git push origin bad")
+
+    def test_saving_a_release(self):
+        def save(version, status):
+            return self.shell("clone", recipe("histories", "Save releases beside the sources").replace("v1.1", version), status)
+
+        source = self.write("clone/proto/item.proto", 'syntax = "proto3"; message Item { int32 id = 1; }')
+        save("v1", 0)
+        save("v1", 1)
+        source.write_text(source.read_text().replace("int32", "string"))
+        rejection = save("v2", 1)
+        self.assertFalse((self.home / "clone/history/v2").exists())
+
+        self.shell("clone", re.search("`(protoward accept .*?)`", rejection)[1])
+        save("v2", 0)
+        self.assertEqual((self.home / "clone/history/v2/item.proto").read_text(), source.read_text())
+
+    def test_merge_in_the_job(self):
+        self.shell("clone", "git checkout -q origin/retyped")
+        self.write("origin/README", "")
+        self.shell("origin", "git add . && git commit -qm later")
+        self.shell("clone", recipe("ci", "Untrusted pull requests", "FETCH_HEAD"), CI_MERGE_REQUEST_TARGET_BRANCH_NAME="main")
+        self.assertTrue((self.home / "clone/README").exists())
+        self.assertIn("TYPE_CHANGED", self.shell("clone", recipe("ci", "Untrusted pull requests"), 1))
+
+    def test_bazel(self):
+        self.write("origin/proto/common/money.proto", 'syntax = "proto3"; message Money { int32 cents = 1; }')
+        self.write("origin/proto/shop/cart.proto", 'syntax = "proto3"; import "proto/common/money.proto"; message Cart { Money total = 1; }')
+        self.shell("origin", "git add . && git commit -qm targets")
+        self.shell("clone", "git pull -q && mkdir -p bazel-bin/proto/{common,shop}")
+
+        # As in Bazel, each set has only the files of its own target.
+        build = f"for name in common/money shop/cart; do '{sys.executable}' -m grpc_tools.protoc -I. -o bazel-bin/proto/$name-descriptor-set.proto.bin proto/$name.proto; done"
+        self.shell("clone", f"{build}\n{recipe('builds', 'Bazel')}")
+        self.shell("clone", "sed -i s/int32/string/ proto/common/money.proto")
+        self.assertIn("TYPE_CHANGED", self.shell("clone", f"{build}\n{recipe('builds', 'Bazel')}", 1))
 
     def test_trusted_settings(self):
         self.shell("origin", "touch protoward.toml && git add . && git commit -qm settings")

@@ -20,7 +20,7 @@ from pathlib import Path
 import servers
 
 PROTOWARD = Path(os.environ.get("PROTOWARD", "target/debug/protoward")).resolve()
-CODE_BLOCK = re.compile(r"```(\w+)\n(.*?)```", re.S)
+CODE_BLOCK = re.compile(r"```(\w+)[^\n]*\n(.*?)```", re.S)
 # The comment that marks a command for teams without the page's settings.
 WITHOUT_SUBJECTS = "# without subjects"
 
@@ -39,9 +39,9 @@ class Guide:
         self.commands = re.findall(r"protoward [a-z]+\b.*", blocks) + inline
 
     def is_checked_by(self, subject, command):
-        """Whether `command` checks `subject`. A check that names no subject or root checks them all."""
+        """Whether `command` checks `subject`. A check that names no subject, schema or root checks them all."""
         words = command.split()
-        named = [other for other in self.subjects if other["name"] in words or other.get("root") in words]
+        named = [other for other in self.subjects if {other["name"], other["proposed"], other.get("root")} & set(words)]
         return words[1] == "check" and (subject in named or not named)
 
 
@@ -130,6 +130,11 @@ class Pulsar(Team):
         self.clone(self.guide, self.guide.settings)
         self.follow(self.guide, self.guide.commands)
 
+    def test_finding_out_whether_pip_246_is_on(self):
+        self.clone(self.guide, self.guide.settings)
+        [command] = re.findall(r"^curl .*", Path("docs/guides/pulsar.md").read_text(), re.M)
+        self.shell(f"PULSAR_TOKEN=any\n{command} | grep Advanced")
+
     def test_live_topics(self):
         # The page shows the alternative once, in a comment.
         directory, namespace = re.search(r'against = "(\S+/)\w+" +# or "(pulsar:\S+/)\w+"', self.guide.settings).groups()
@@ -140,7 +145,7 @@ class Pulsar(Team):
 class Kafka(Team):
     @classmethod
     def setUpClass(cls):
-        cls.guide = Guide("kafka", "Check all your subjects")
+        cls.guide = Guide("kafka", "Ask the registry")
         cls.registry = cls.enterClassContext(servers.apicurio())
         cls.addresses = {"SCHEMA_REGISTRY_URL": cls.registry.url}
 
