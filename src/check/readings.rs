@@ -8,7 +8,7 @@ use crate::lang::ComparisonResult;
 use crate::model::rules::not_compared;
 use crate::model::{
     Cause, ChangeKind, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError,
-    Level, OldNew, Origin, SubjectResult,
+    Level, OldNew, Origin, SubjectResult, file_name,
 };
 use crate::shell::CommandLine;
 use crate::source::is_input_name;
@@ -158,7 +158,9 @@ fn ambiguous_layout(
         format!("tree:{}", old.argument())
     };
     let command = CommandLine::protoward(["check", &new.operand(), "--against", &baseline]);
-    let help = format!("if it is, see the breaks with `{command}`; otherwise, accept this");
+    let help = format!(
+        "if it is, see the breaks with `{command}`; if it is not, or they are intended, accept this"
+    );
     // Accepting these breaks must not cover later ones.
     let keys = breaks
         .iter()
@@ -167,7 +169,7 @@ fn ambiguous_layout(
     let violation = not_compared::change(Cause::AmbiguousLayout, new.path(), message, help);
     Some(
         violation
-            .with_content([old.to_string(), keys].into())
+            .with_content([file_name(old.path()).to_owned(), keys].into())
             .in_file(new),
     )
 }
@@ -189,7 +191,7 @@ fn unusable_layout(OldNew { old, new }: OldNew<&Origin>, error: &InputError) -> 
     );
     let help = "correct that file, or review the two by hand and accept this";
     not_compared::change(Cause::AmbiguousLayout, new.path(), message, help)
-        .with_content([old.to_string(), error.message.clone()].into())
+        .with_content([file_name(old.path()).to_owned(), error.message.clone()].into())
         .located(error.location.clone())
 }
 

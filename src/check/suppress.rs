@@ -15,7 +15,7 @@ use super::spent_breaks::{AcceptedIn, SpentBreaks};
 use super::subject::Subject;
 use crate::history::{AcceptFiles, History, LoadedVersion};
 use crate::lang::{AnyViolation, ComparisonResult};
-use crate::model::rules::settings_changed;
+use crate::model::rules::{not_compared, settings_changed};
 use crate::model::{
     AcceptFile, Acceptance, AcceptedBreak, AcceptedChange, AllowEntry, Change, ChangeClass,
     ElementKind, Level, Location, OldNew, Origin, Rule, SourceFile, SourcePath, Status,
@@ -287,7 +287,11 @@ impl<'a> Suppressor<'a> {
 
         let new_name = group.main().violation.element.as_str();
         let old_name = leveled.violation.node.element().old_name;
-        let names = std::iter::once(new_name).chain(old_name.as_deref()).dedup();
+        let names = [
+            new_name,
+            without_directory(leveled.violation.rule, new_name),
+        ];
+        let names = names.into_iter().chain(old_name.as_deref()).unique();
         let known = names.filter_map(|name| breaks.get(name));
         known.flatten().copied().collect()
     }
@@ -604,11 +608,25 @@ fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {
     let mut breaks = BreaksByElement::default();
     for accept_file in accept_files {
         for accepted in &accept_file.breaks {
-            let known = breaks.entry(&accepted.element).or_default();
+            let element = match accepted.file {
+                Some(_) => without_directory(accepted.rule, &accepted.element),
+                None => &accepted.element,
+            };
+            let known = breaks.entry(element).or_default();
             known.push((accept_file, accepted));
         }
     }
     breaks
+}
+
+/// The element of an undecided file is its path from the working directory, and CI runs in another one than the
+/// author did. So only its name counts, and the entry's `file` tells it from its namesakes.
+fn without_directory<'e>(rule: &Rule, element: &'e str) -> &'e str {
+    if *rule == not_compared::RULE {
+        file_name(element)
+    } else {
+        element
+    }
 }
 
 /// Returns the deleted files, if their deletion is what `group` reports.

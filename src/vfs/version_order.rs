@@ -9,7 +9,9 @@ use itertools::Itertools;
 /// Words that mark a final release.
 const FINAL_WORDS: [&str; 3] = ["final", "ga", "release"];
 /// Words that mark a pre-release.
-const PRERELEASE_WORDS: [&str; 7] = ["alpha", "beta", "dev", "pre", "preview", "rc", "snapshot"];
+const PRERELEASE_WORDS: [&str; 9] = [
+    "alpha", "beta", "canary", "dev", "nightly", "pre", "preview", "rc", "snapshot",
+];
 /// Words that only mark a pre-release if a number follows, as in `M1`.
 const NUMBERED_PRERELEASE_WORDS: [&str; 5] = ["a", "b", "cr", "m", "milestone"];
 
@@ -44,7 +46,7 @@ enum Identifier {
 }
 
 impl VersionOrder {
-    /// Returns the key of a tag. Even an unknown `suffix`, as in `1.2-nightly`, marks a pre-release.
+    /// Returns the key of a tag. Even an unknown `suffix`, as in `1.2-test`, marks a pre-release.
     pub fn of_tag(numbers: &[u64], suffix: &str) -> Self {
         let (label, build) = suffix.split_once('+').unwrap_or((suffix, ""));
         Self::new(numbers, identifiers(label), build)
@@ -94,6 +96,11 @@ impl VersionOrder {
     /// Whether several numbers were written, including trailing zeros: true for `2.0`, false for `2`.
     pub(super) fn has_several_numbers(&self) -> bool {
         self.precision > 1
+    }
+
+    /// Whether this only counts as a pre-release because it has a suffix, as `1.2-hotfix` does.
+    pub(super) fn has_unknown_stage(&self) -> bool {
+        matches!(&self.stage, Stage::Prerelease(label) if find_prerelease(label).is_empty())
     }
 
     pub(super) fn is_prerelease(&self) -> bool {

@@ -64,6 +64,14 @@ impl<'t> Release<'t> {
             .filter(|other| self.is_prerelease() || !other.is_prerelease())
     }
 
+    /// Whether this is named like the final release `other`, with a suffix that need not mean a pre-release.
+    pub(super) fn may_patch(&self, other: &Release<'_>) -> bool {
+        self.prefix == other.prefix
+            && self.version.numbers() == other.version.numbers()
+            && self.version.has_unknown_stage()
+            && !other.is_prerelease()
+    }
+
     pub(super) fn is_prerelease(&self) -> bool {
         self.version.is_prerelease()
     }

@@ -264,7 +264,12 @@ impl<'a> ReleaseSearch<'a> {
         if let Some(checked_tag) = &self.checked_tag
             && let Some(checked_release) = Release::parse(&checked_tag.name)
         {
-            tags.retain(|tag| !tag.is_at_least(&checked_release));
+            let may_be_patched = |tag: &ListedTag<'_>| {
+                tag.release
+                    .as_ref()
+                    .is_some_and(|release| checked_release.may_patch(release))
+            };
+            tags.retain(|tag| !tag.is_at_least(&checked_release) || may_be_patched(tag));
         }
         if let Some(first) = &self.first {
             tags.retain(|tag| tag.is_at_least(first));
@@ -272,12 +277,32 @@ impl<'a> ReleaseSearch<'a> {
 
         // If there is a final release, skip all pre-releases except `first`.
         if tags.iter().any(ListedTag::is_final_release) {
-            tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
+            let patches = self.patches(&tags)?;
+            tags.retain(|tag| {
+                !tag.is_prerelease() || tag.release == self.first || patches.contains(tag.name)
+            });
         }
         ancestry::sort(self.repository, tags, |tag| DatedCommit {
             id: tag.commit,
             time: tag.time,
         })
+    }
+
+    /// Returns the names of the tags like `v1.4-2` and `v1.4.post1` that contain the highest final release `v1.4`. They
+    /// are named like its pre-releases, but came after it.
+    fn patches(&self, tags: &[ListedTag<'_>]) -> Result<HashSet<String>> {
+        let releases = || tags.iter().filter_map(|tag| tag.release.as_ref());
+        let Some(latest) = releases().rfind(|release| !release.is_prerelease()) else {
+            return Ok(HashSet::new());
+        };
+        let names = releases().filter(|release| release.may_patch(latest));
+        let names = names.map(|release| release.tag).collect_vec();
+        if names.is_empty() {
+            return Ok(HashSet::new());
+        }
+        let contains = format!("--contains=refs/tags/{}", latest.tag);
+        let listing = list_tags(self.repository, &[&[&contains, "--"], &names[..]].concat())?;
+        Ok(listing.lines().map(str::to_owned).collect())
     }
 
     /// Narrows the sorted `tags` to one series, that is, to tags with the same text before the version.

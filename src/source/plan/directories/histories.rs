@@ -273,7 +273,20 @@ impl<'a> HistoryPlanner<'a> {
         if self.named == Some(history.directory.location()) {
             job.provenance.kind = HistoryKind::Explicit;
         }
-        for (age, entry) in history.entries[..=index].iter().rev().enumerate() {
+        // A version may only hold what changed. Compared with `v2/user.avsc`, `v3/order.avsc` would rename the record.
+        let (earlier, latest) = (&history.entries[..index], &history.entries[index]);
+        let namesake = earlier
+            .iter()
+            .rposition(|old| old.types.shares_simple_name(&latest.types));
+        let has_all_later = |&position: &usize| {
+            earlier[position..]
+                .iter()
+                .all(|later| later.types.overlaps(&earlier[position].types))
+        };
+        let end = namesake
+            .filter(has_all_later)
+            .map_or(index, |position| position + 1);
+        for (age, entry) in earlier[..end].iter().chain([latest]).rev().enumerate() {
             let role = match age {
                 _ if needs_all => VersionRole::Required,
                 0 | 1 => VersionRole::Required,

@@ -1,12 +1,12 @@
 //! Finds what a new numbered entry may succeed, where no history says so.
 //!
 //! A history needs two entries with a full name in common, and names that give them an order. There is none if
-//! `v2.proto` renames the package of `v1.proto`, if the first version has no number, or if the names are dates like
-//! `01-03-2025`. A break would then pass as a new schema. Names that contain their version, such as `shop.v2`,
+//! `v2.proto` renames the package of `v1.proto`, or if the names are dates like `01-03-2025`.
+//! A break would then pass as a new schema. Names that contain their version, such as `shop.v2`,
 //! are separate APIs.
 
-use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -14,12 +14,15 @@ use itertools::Itertools;
 use super::entries::{is_exempt, plan_entry};
 use super::layout::{
     DeclaredTypes, VersionEntry, are_ordered, is_named_like_version, is_within, schemas_below,
+    words_of,
 };
+use super::namesakes::Namesakes;
 use crate::history::Evidence;
+use crate::lang::is_schema;
 use crate::model::Result;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
+use crate::source::plan::job::{ChangeScope, Rival};
 use crate::vfs::{FileChange, TreePath};
 
 /// The words for the parts of a tutorial, which changes its schema freely from `ch07/` to `ch08/`.
@@ -35,30 +38,96 @@ pub(super) fn find(
     continued: &HashSet<PathBuf>,
 ) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
-    let mut rivals = Vec::new();
+    let mut rivals = unnumbered_successors(context, scope)?;
     let paths = new_numbered_paths(scope)?;
     let parents: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
     for parent in parents {
-        let (before, directory) = (diff.roots.old.join(parent), diff.roots.new.join(parent));
-        if !directory.is_dir()? || !before.exists()? {
+        // `order.avsc` can be continued as `order/v2.avsc`.
+        let is_old = diff.roots.old.join(parent).is_dir()?;
+        let around = if is_old {
+            parent
+        } else {
+            parent.parent().unwrap_or(parent)
+        };
+        let directory = diff.roots.new.join(parent);
+        if !directory.is_dir()? || !diff.roots.old.join(around).is_dir()? {
             continue;
         }
+
         let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &paths);
-        for family in families(context, &directory, is_new)? {
+        let may_succeed = |entry: &VersionEntry| {
+            is_new(entry)
+                && (is_old || !entry.is_dir)
+                && !is_lesson(entry, parent)
+                && !entry.is_package_dir(context)
+        };
+        let families = families(context, &directory, may_succeed)?;
+        if families.is_empty() {
+            continue;
+        }
+        let namesakes = Namesakes::below(context, scope, around)?;
+        for family in &families {
             let (added, existing): (Vec<_>, Vec<_>) =
                 family.iter().partition(|entry| is_new(entry));
             for new in added {
                 if is_exempt(context, new, &diff.roots.new.join(checked)) {
                     continue;
                 }
-                let unnumbered = unnumbered_predecessor(context, new, &before)?;
-                let earlier = earlier_entries(new, &existing, unnumbered.as_ref());
+                let predecessors = predecessors(new, &existing);
+                rivals.extend(by_file(context, new, &predecessors, &namesakes)?);
                 if !is_within(&parent.join(&new.label), continued) {
-                    let predecessors = predecessors(new, &earlier).into_iter();
-                    rivals.extend(predecessors.map(|old| as_successor(old, new)));
+                    rivals.extend(predecessors.iter().map(|old| as_successor(old, new)));
                 }
-                rivals.extend(returning_files(context, new, &earlier, &before)?);
             }
+        }
+    }
+    Ok(rivals)
+}
+
+/// Compares the files of `new` with their namesakes, unless one of its `predecessors` has their types.
+fn by_file(
+    context: &LoadContext<'_>,
+    new: &VersionEntry,
+    predecessors: &[&VersionEntry],
+    namesakes: &Namesakes,
+) -> Result<Vec<Rival>> {
+    if new.adds_versioned_package(&DeclaredTypes::default()) {
+        return Ok(Vec::new());
+    }
+    let mut files = vec![new.place.clone()];
+    if new.is_dir {
+        let below = schemas_below(&new.place)?.into_iter();
+        files = below.map(|file| new.place.join(file.name)).collect();
+    }
+    let is_continued =
+        |types: &DeclaredTypes| predecessors.iter().any(|old| old.types.overlaps(types));
+    let rivals = files
+        .iter()
+        .map(|file| namesakes.rival(context, file, Some(&new.name), is_continued));
+    rivals.flatten_ok().collect()
+}
+
+/// Compares a new `order.avsc` with the `order_v2.avsc` or `v2/order.avsc` beside it.
+fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
+    let ChangeScope { diff, checked } = scope;
+    let added = diff.files.below(checked).filter(|&(file, change)| {
+        change == FileChange::Added
+            && is_schema(file)
+            && !is_named_like_version(file)
+            && !context.is_exempt(file, checked)
+    });
+    let mut rivals = Vec::new();
+    for (parent, files) in &added
+        .map(|(file, _)| file)
+        .chunk_by(|file| file.with_file_name(""))
+    {
+        let before = diff.roots.old.join(&parent);
+        if !before.is_dir()? || VersionEntry::list(context, &before)?.is_empty() {
+            continue;
+        }
+        let namesakes = Namesakes::below(context, scope, &parent)?;
+        for file in files {
+            rivals.extend(namesakes.rival(context, &diff.roots.new.join(file), None, |_| false)?);
         }
     }
     Ok(rivals)
@@ -79,92 +148,61 @@ fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<Has
     Ok(paths)
 }
 
-/// Returns the schemas in `directory` that are named like a new one, grouped by that name.
+/// Whether an `entry` of `directory` is named like `ch08/` or `examples/hello2/`.
+fn is_lesson(entry: &VersionEntry, directory: &Path) -> bool {
+    let words = [entry.name.family(), words_of(directory)].concat();
+    entry.is_chapter()
+        && words
+            .iter()
+            .any(|word| LESSONS.contains(&word.trim_end_matches('s')))
+}
+
+/// Groups the numbered schemas in `directory` by their name. Skips a group if none of its entries `is_wanted`.
 fn families(
     context: &LoadContext<'_>,
     directory: &TreePath,
-    is_new: impl Fn(&VersionEntry) -> bool,
+    is_wanted: impl Fn(&VersionEntry) -> bool,
 ) -> Result<Vec<Vec<VersionEntry>>> {
-    let entries = VersionEntry::list(context, directory)?.into_iter();
-    let by_name = entries.into_group_map_by(|entry| entry.name.family());
+    let mut by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for entry in VersionEntry::list(context, directory)? {
+        by_name.entry(entry.name.family()).or_default().push(entry);
+    }
+    by_name.retain(|_, entries| entries.iter().any(&is_wanted));
 
     let mut families = Vec::new();
-    for (name, entries) in by_name
-        .into_iter()
-        .sorted_by(|one, other| one.0.cmp(&other.0))
-    {
-        let is_lesson = |entry: &VersionEntry| {
-            entry.is_chapter() && name.iter().any(|word| LESSONS.contains(&word.as_str()))
-        };
-        let mut added = entries.iter().filter(|entry| is_new(entry));
-        if added.any(|entry| !is_lesson(entry) && !entry.is_package_dir(context)) {
-            let mut family = VersionEntry::scan_all(context, VersionEntry::expand(entries)?)?;
-            family.retain(|entry| entry.is_schema() && !entry.is_excluded(context.exclusions()));
-            families.push(family);
-        }
+    for entries in by_name.into_values() {
+        let mut family = VersionEntry::scan_all(context, VersionEntry::expand(entries)?)?;
+        family.retain(|entry| entry.is_schema() && !entry.is_excluded(context.exclusions()));
+        families.push(family);
     }
     Ok(families)
 }
 
-/// Returns `order.avsc` for `order_v2.avsc`, as it was in the directory `before` the branch. Its new contents can be
-/// later than `new`, if that saves the old ones.
-fn unnumbered_predecessor(
-    context: &LoadContext<'_>,
-    new: &VersionEntry,
-    before: &TreePath,
-) -> Result<Option<VersionEntry>> {
-    let Some(mut entry) = new.unnumbered_predecessor() else {
-        return Ok(None);
-    };
-    // If it is gone, git compares it like any moved file.
-    if !entry.place.exists()? || entry.is_excluded(context.exclusions()) {
-        return Ok(None);
-    }
-    entry.place = before.join(&entry.label);
-    entry.types = DeclaredTypes::scan(context, &entry.place)?;
-    Ok(Some(entry))
-}
-
-/// The entries that may be older than a new one.
-struct EarlierEntries<'e> {
-    /// The latest is first, if they are ordered.
-    entries: Vec<&'e VersionEntry>,
-    are_ordered: bool,
-}
-
-fn earlier_entries<'e>(
-    new: &'e VersionEntry,
-    existing: &[&'e VersionEntry],
-    unnumbered: Option<&'e VersionEntry>,
-) -> EarlierEntries<'e> {
+/// Returns the latest of the `existing` entries that `new` resembles most, or without an order, each with which it
+/// shares a type.
+fn predecessors<'e>(new: &'e VersionEntry, existing: &[&'e VersionEntry]) -> Vec<&'e VersionEntry> {
     let are_ordered = are_ordered(existing.iter().copied().chain([new]));
-    let mut entries = existing.iter().copied().rev().collect_vec();
-    entries.retain(|old| !are_ordered || old.name.order() <= new.name.order());
-    entries.extend(unnumbered);
-    entries.retain(|old| !new.adds_versioned_package(&old.types));
-    EarlierEntries {
-        entries,
-        are_ordered,
-    }
-}
-
-/// Returns the latest entry that `new` resembles most, or without an order, each with which it shares a type.
-fn predecessors<'e>(new: &VersionEntry, earlier: &EarlierEntries<'e>) -> Vec<&'e VersionEntry> {
-    let entries = || earlier.entries.iter().copied();
-    let limit = if earlier.are_ordered { 1 } else { usize::MAX };
-    let overlapping = entries().filter(|old| old.types.overlaps(&new.types));
-    let found = overlapping.take(limit).collect_vec();
+    let earlier = || {
+        let entries = existing.iter().copied().rev();
+        entries.filter(|old| {
+            (!are_ordered || old.name.order() <= new.name.order())
+                && !new.adds_versioned_package(&old.types)
+        })
+    };
+    let overlapping = earlier().filter(|old| old.types.overlaps(&new.types));
+    let found = overlapping
+        .take(if are_ordered { 1 } else { usize::MAX })
+        .collect_vec();
     if !found.is_empty() {
         return found;
     }
 
+    let renamed = earlier().find(|old| old.types.shares_simple_name(&new.types));
     // Without a name in common, only bare names suggest a version: `part2.proto` does not succeed `part1.proto`.
-    let is_bare = |entry: &VersionEntry| entry.name.is_bare() && !new.has_version_in_type();
-    let rewritten = || {
-        entries().find(|old| is_bare(old) && is_bare(new) && old.name.order() < new.name.order())
-    };
-    let renamed = entries().find(|old| old.types.shares_simple_name(&new.types));
-    Vec::from_iter(renamed.or_else(rewritten))
+    if renamed.is_some() || !new.name.is_bare() || new.has_version_in_type() {
+        return Vec::from_iter(renamed);
+    }
+    Vec::from_iter(earlier().find(|old| old.name.is_bare() && old.name.order() != new.name.order()))
 }
 
 fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Rival {
@@ -176,44 +214,4 @@ fn as_successor(old: &VersionEntry, new: &VersionEntry) -> Rival {
         Evidence::Weak
     };
     Rival::of_layout(evidence, vec![plan_entry(old), plan_entry(new)])
-}
-
-/// Compares each file of the directory `new` with its latest namesake, if the predecessor lacks its types.
-///
-/// A version may only hold the files that changed, so `v3/order.avsc` can succeed `v1/order.avsc`. The first
-/// version may have no directory, and be the `order.avsc` in the directory `before` the branch.
-fn returning_files(
-    context: &LoadContext<'_>,
-    new: &VersionEntry,
-    earlier: &EarlierEntries<'_>,
-    before: &TreePath,
-) -> Result<Vec<Rival>> {
-    let mut rivals = Vec::new();
-    if !new.is_dir {
-        return Ok(rivals);
-    }
-    let previous = earlier.entries.first();
-    let mut directories = earlier.entries.iter().map(|old| &old.place).collect_vec();
-    if new.may_succeed_unnumbered() && !new.adds_versioned_package(&DeclaredTypes::default()) {
-        directories.push(before);
-    }
-
-    for file in schemas_below(&new.place)? {
-        let place = new.place.join(&file.name);
-        let types = DeclaredTypes::scan(context, &place)?;
-        if previous.is_some_and(|old| old.types.overlaps(&types)) {
-            continue;
-        }
-        for old in directories
-            .iter()
-            .map(|directory| directory.join(&file.name))
-        {
-            if DeclaredTypes::scan(context, &old)?.overlaps(&types) {
-                let versions = [&old, &place].map(|side| PlannedVersion::at(side, None));
-                rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
-                break;
-            }
-        }
-    }
-    Ok(rivals)
 }

@@ -135,24 +135,14 @@ impl VersionEntry {
         })
     }
 
-    /// Whether a schema without a number may precede this one. A version 1 is more likely an old copy of that.
-    pub fn may_succeed_unnumbered(&self) -> bool {
-        matches!(self.name.version[..], [(2..), ..] | [1, (1..), ..])
-    }
-
-    /// Returns the entry that has the same name without the version: `order.avsc` for `order_v2.avsc`. That entry
-    /// may not exist. It gets the version 0, so that it sorts first.
+    /// For a version 2, returns the entry that has the same name without the number: `order.avsc` for
+    /// `order_v2.avsc`. That entry may not exist. It gets the version 0, so that it sorts first.
     pub fn unnumbered_predecessor(&self) -> Option<Self> {
-        let start = self.label.get(..self.name.prefix.len())?;
-        if start.is_empty() || !self.may_succeed_unnumbered() {
+        if self.number() != Some(2) {
             return None;
         }
-        // In `order-v2-value.avsc`, the rest starts at the separator before the suffix.
-        let rest = match (self.name.suffix.as_str(), self.extension()) {
-            ("", "") => self.label.len(),
-            ("", rest) | (rest, _) => self.label.rfind(rest)?.checked_sub(1)?,
-        };
-        let label = start.to_owned() + self.label.get(rest..)?;
+        let (start, rest) = self.label.split_at_checked(self.name.prefix.len())?;
+        let label = start.to_owned() + rest.split_once('2')?.1;
         let child = Child {
             path: self.place.path.with_file_name(&label),
             name: label,
@@ -244,6 +234,13 @@ impl VersionEntry {
         let mut numbers =
             added.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
         numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+    }
+
+    /// Whether the text after the version is the name of a type, as in `003_user_created` for `UserCreated`.
+    pub fn is_named_after_type(&self) -> bool {
+        let suffix = self.name.suffix.replace(['_', '-'], "");
+        let mut names = self.types.simple_names();
+        names.any(|name| name.eq_ignore_ascii_case(&suffix))
     }
 
     /// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.

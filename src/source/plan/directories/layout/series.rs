@@ -403,7 +403,7 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
 /// Separates `v1-order` from `v1-user`, and `v1.proto` from `v1.avsc`.
 ///
 /// This only applies if two entries have the same version, and either different extensions or no type in
-/// common, or if one is named like `order-1.4_replayed`. Otherwise, the suffixes are taken for descriptions, as in
+/// common, if one is named like `order-1.4_replayed`, or if `003_user` declares `User`, and its predecessor does not. Otherwise, the suffixes are taken for descriptions, as in
 /// `1-initial` and `2-add-note`.
 fn split_by_suffix(mut entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let differ = |(one, other): (&VersionEntry, &VersionEntry)| {
@@ -412,7 +412,12 @@ fn split_by_suffix(mut entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
             || one.name.is_guessed
             || other.name.is_guessed
     };
-    if !with_same_version(&entries).any(differ) {
+    let is_other_schema = |(old, new): (&VersionEntry, &VersionEntry)| {
+        new.is_named_after_type() && !old.types.shares_simple_name(&new.types)
+    };
+    if !with_same_version(&entries).any(differ)
+        && !entries.iter().tuple_windows().any(is_other_schema)
+    {
         return vec![entries];
     }
 

@@ -59,14 +59,27 @@ impl VersionName {
 
     /// Returns the words of the prefix that are no part of a date: `order` for `order-05-jan-2024`.
     pub fn family(&self) -> Vec<String> {
-        let words = self.prefix.split(|letter: char| !letter.is_alphabetic());
-        let words = words.filter(|word| !word.is_empty() && word.parse::<Month>().is_err());
-        words.map(str::to_owned).collect()
+        words(&self.prefix)
     }
 
     pub fn order(&self) -> VersionOrder {
         VersionOrder::of_file(&self.version, &self.suffix)
     }
+}
+
+/// Returns the words in the name of a file or directory, without its version: `order` and `value` for
+/// `Order-v2-value.avsc`.
+pub fn words_of(path: &Path) -> Vec<String> {
+    match VersionName::of_path(path) {
+        Some(name) => [name.family(), words(&name.suffix)].concat(),
+        None => words(stem(path).unwrap_or_default()),
+    }
+}
+
+fn words(text: &str) -> Vec<String> {
+    let words = text.split(|letter: char| !letter.is_alphabetic());
+    let words = words.filter(|word| !word.is_empty() && word.parse::<Month>().is_err());
+    words.map(str::to_lowercase).collect()
 }
 
 /// Returns the last component of a path, without the extension of an input.
