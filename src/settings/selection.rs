@@ -99,11 +99,15 @@ impl Selection {
         }
 
         let saved_releases = self.top_level.saved_releases();
+        let outside_modules = self.top_level.paths_outside_subjects();
         let mut subjects = Vec::new();
         for ChosenSubject { settings, parts } in chosen {
             let against = &self.command_line.against;
             let mut subject = self.build_subject(settings, arguments.revision, against)?;
             subject.inputs.saved_releases = Arc::clone(&saved_releases);
+            if subject.name.is_some() {
+                subject.inputs.outside_modules = Arc::clone(&outside_modules);
+            }
             let invocation = &mut subject.inputs.invocation;
             invocation.covers_branch = Source::are_bare_revisions(&self.command_line.proposed);
             if let Some(parts) = parts {
@@ -479,6 +483,26 @@ impl Settings {
             (!is_earlier_state && !above_sources.contains(&*path)).then_some(path)
         });
         releases.collect()
+    }
+
+    /// Returns those of `outside_modules` that no `[[subject]]` of the user's overlaps either.
+    fn paths_outside_subjects(&self) -> Arc<[PathBuf]> {
+        let absolute = |path: &Path| absolute_path(&Path::new(".").join(path));
+        let sources = self.subjects().flat_map(|subject| &subject.proposed);
+        let checked = sources
+            .filter_map(Source::path)
+            .filter_map(absolute)
+            .collect_vec();
+        let overlaps = |path: &PathBuf| {
+            checked
+                .iter()
+                .any(|other| path.starts_with(other) || other.starts_with(path))
+        };
+        let outside = self
+            .outside_modules
+            .iter()
+            .filter_map(|path| absolute(path));
+        outside.filter(|path| !overlaps(path)).collect()
     }
 
     /// Whether `proposed` contains `path` or one of its ancestors.

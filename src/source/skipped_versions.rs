@@ -125,9 +125,7 @@ fn groups_by_size(
         return None;
     }
     let sizes = entries.iter().counts_by(group_key);
-    let alone = entries
-        .iter()
-        .filter(|entry| entry.number() == Some(2) && sizes[&group_key(entry)] == 1);
+    let alone = entries.iter().filter(|entry| sizes[&group_key(entry)] == 1);
     let unnumbered = alone
         .filter_map(VersionEntry::unnumbered_predecessor)
         .collect_vec();

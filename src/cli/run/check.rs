@@ -16,7 +16,7 @@ use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
-use crate::model::{CheckReport, Level, Summary, Verdict, with_slashes};
+use crate::model::{CheckReport, Status, Summary, Verdict, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{FILE_NAME, Selection, Settings};
 use crate::source::{
@@ -28,7 +28,7 @@ use crate::vfs::{Revision, repository_top};
 /// The result of checking all projects.
 pub struct Run {
     pub report: CheckReport,
-    /// The accept file directories of the checked projects. Never empty, unless the run failed before checking any.
+    /// The accept file directory of each checked project. Of several workspaces, only those that fail count, if any does.
     pub accept_directories: Vec<PathBuf>,
 }
 
@@ -121,7 +121,8 @@ impl ProjectChecker<'_> {
     fn check_all(mut self, projects: &[Project]) -> anyhow::Result<Run> {
         let mut reports = Vec::new();
         let mut accept_directories = Vec::new();
-        let mut reported = HashSet::default();
+        let mut with_failures = Vec::new();
+        let mut failures = HashSet::default();
         for project in projects {
             let report = self.check_project(project)?;
             // If all changes are in the workspaces, what surrounds them has nothing to say.
@@ -131,19 +132,19 @@ impl ProjectChecker<'_> {
             }
 
             // A break in a workspace is accepted there, even if the files around it use the type.
-            let known = reported.len();
-            let findings = report
+            let known = failures.len();
+            let failing = report
                 .findings()
-                .filter(|finding| finding.level >= Level::Warning);
-            reported.extend(findings.map(|finding| (finding.rule.id, finding.element.clone())));
-            let has_workspaces = projects.iter().any(|each| !each.workspaces.is_empty());
-            if reported.len() > known || !has_workspaces {
-                accept_directories.push(project.accept_directory.clone());
+                .filter(|finding| finding.fails() || finding.status == Status::Undecided);
+            failures.extend(failing.map(|finding| (finding.rule.id, finding.element.clone())));
+            if failures.len() > known {
+                with_failures.push(project.accept_directory.clone());
             }
+            accept_directories.push(project.accept_directory.clone());
             reports.push(report);
         }
-        if accept_directories.is_empty() {
-            accept_directories.extend(projects.last().map(|last| last.accept_directory.clone()));
+        if !with_failures.is_empty() && projects.iter().any(|each| !each.workspaces.is_empty()) {
+            accept_directories = with_failures;
         }
         Ok(Run {
             report: reports.into_iter().collect(),

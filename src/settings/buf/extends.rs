@@ -7,7 +7,7 @@ use toml::Spanned;
 
 use super::document::Bases;
 use super::workspace::BufWorkspace;
-use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Origin, Result};
+use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, OldNew, Origin, Result};
 use crate::settings::layer::Settings;
 use crate::source::{Inputs, baseline_commits, default_baseline_commits, former_directory};
 use crate::vfs::buf::BUF_FILES;
@@ -88,7 +88,8 @@ impl<'a> Extended<'a> {
     /// Fails if a file is missing or invalid.
     pub fn merge_into(&self, settings: &mut Settings, commit: Option<&Snapshot>) -> Result<()> {
         let mut workspace = self.read(commit)?;
-        let mut schemas = workspace.schemas(commit)?;
+        let current = workspace.schemas(commit)?;
+        let mut schemas = current.clone();
 
         // A branch must not escape the check of a module by deleting it, or just its line.
         for baseline in self.baselines(settings)? {
@@ -97,7 +98,11 @@ impl<'a> Extended<'a> {
             let earlier_schemas =
                 BufWorkspace::new(&extended.root, self.inputs).schemas(Some(&baseline))?;
             if let Some(earlier) = extended.read_if_valid(&baseline)? {
-                workspace.add_missing_modules(earlier, &earlier_schemas);
+                let schemas = OldNew {
+                    old: &earlier_schemas[..],
+                    new: &current,
+                };
+                workspace.add_missing_modules(earlier, &baseline, schemas)?;
             }
             workspace.add_unlisted_modules(&baseline, &earlier_schemas)?;
             schemas.extend(earlier_schemas);
@@ -105,7 +110,9 @@ impl<'a> Extended<'a> {
         let schemas = schemas.into_iter().unique().collect_vec();
         workspace.drop_empty_directories(&schemas)?;
 
-        let text = workspace.translate(&schemas).modules_only(&self.bases);
+        let document = workspace.translate(&schemas);
+        settings.outside_modules = document.outside.iter().cloned().collect();
+        let text = document.modules_only(&self.bases);
         let translated = toml::from_str(&text).map_err(|error| {
             InputError::new(
                 ErrorKind::Config,

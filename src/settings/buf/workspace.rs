@@ -8,8 +8,8 @@ use itertools::Itertools;
 use super::coverage::paths_outside;
 use super::notes::TranslationNotes;
 use crate::lang::Language;
-use crate::model::{ErrorKind, InputError, Result, is_test_or_third_party, with_slashes};
-use crate::source::{Inputs, SettingsFile};
+use crate::model::{ErrorKind, InputError, OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::source::{Inputs, SettingsFile, former_directory};
 use crate::vfs::buf::{BUF_FILES, BufConfig, BufModule, MODULE_FILES};
 use crate::vfs::{MaxSize, Snapshot, TreePath, disk, repository_top};
 
@@ -72,15 +72,32 @@ impl<'a> BufWorkspace<'a> {
         Ok(())
     }
 
-    /// Adds the modules of an `earlier` state whose directories are no modules any more, and those of its `schemas`
-    /// that a module's `includes` have lost since.
-    pub fn add_missing_modules(&mut self, earlier: Self, schemas: &[PathBuf]) {
+    /// Adds the modules of the `earlier` state in `commit` whose directories are no modules any more, and the old
+    /// `schemas` that a module's `includes` have lost since.
+    pub fn add_missing_modules(
+        &mut self,
+        earlier: Self,
+        commit: &Snapshot,
+        schemas: OldNew<&[PathBuf]>,
+    ) -> Result<()> {
         let is_known = |old: &BufModule| self.modules.iter().any(|module| module.path == old.path);
-        let (known, missing): (Vec<_>, Vec<_>) = earlier.modules.into_iter().partition(is_known);
+        let (known, mut missing): (Vec<_>, Vec<_>) =
+            earlier.modules.into_iter().partition(is_known);
+
+        let is_gone = |path: &Path| !schemas.new.iter().any(|file| file.starts_with(path));
+        for old in missing.iter_mut().filter(|old| is_gone(&old.path)) {
+            for module in &mut self.modules {
+                let former = former_directory(&module.path, commit, self.inputs)?;
+                if former.as_ref() == Some(&old.path) {
+                    module.share_rules_with(old);
+                    break;
+                }
+            }
+        }
         self.modules.extend(missing);
 
         for old in known {
-            let files = schemas.iter().filter(|file| old.contains(file));
+            let files = schemas.old.iter().filter(|file| old.contains(file));
             let lost = paths_outside(self.directories(), &files.cloned().collect_vec());
             if let Some(module) = self
                 .modules
@@ -88,8 +105,10 @@ impl<'a> BufWorkspace<'a> {
                 .find(|module| module.path == old.path)
             {
                 module.includes.extend(lost);
+                module.keep_skipping(&old, is_gone);
             }
         }
+        Ok(())
     }
 
     /// Remembers the unlisted modules around the `schemas` of `commit`, whose files a branch may have deleted.

@@ -31,6 +31,9 @@ pub struct Settings {
     #[serde(deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub extends: Vec<String>,
+    /// The paths with schemas that no module of `extends` builds, relative to the working directory.
+    #[serde(skip)]
+    pub outside_modules: Vec<PathBuf>,
     /// The rule set that determines which changes fail the check. Defaults to `pulsar` for topics, `confluent` for registry subjects, and `standard` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,

@@ -40,6 +40,8 @@ pub struct Inputs {
     pub(crate) has_subjects: bool,
     /// The paths that the settings name as baselines, for any subject. No program is built from them.
     pub(crate) saved_releases: Arc<[PathBuf]>,
+    /// The absolute paths that are in no buf module and no subject. A type that moves there is no longer built.
+    pub(crate) outside_modules: Arc<[PathBuf]>,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions

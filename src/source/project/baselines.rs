@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::model::{ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Inputs, Source};
 use crate::source::plan::old_paths;
-use crate::vfs::{CheckedPath, CheckedRevision, NamedCommits, Snapshot};
+use crate::vfs::{CheckedPath, CheckedRevision, NamedCommits, Snapshot, relative_to_here};
 
 /// Returns the commit where the branch of `directory` started, and the last commit of each whole revision in `against`. The
 /// check reports a revision that is missing.
@@ -76,5 +76,6 @@ pub fn former_directory(
     };
     let old = old_paths(&tracked, std::slice::from_ref(commit))?.pop();
     let old = old.filter(|old| *old != tracked.path);
-    Ok(old.and_then(|old| tracked.repository.path_on_disk(&old)))
+    let old = old.and_then(|old| tracked.repository.path_on_disk(&old));
+    Ok(old.map(|old| relative_to_here(&old)))
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use encoding_rs::UTF_8;
+use itertools::Itertools;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_saphyr::UserMessageFormatter;
@@ -262,6 +263,30 @@ impl BufModule {
         } else {
             &self.includes
         }
+    }
+
+    /// Takes over what the `earlier` state of this module skipped, for the paths that are gone. A branch that deletes
+    /// an excluded directory also deletes its line.
+    pub fn keep_skipping(&mut self, earlier: &Self, is_gone: impl Fn(&Path) -> bool) {
+        let gone = |paths: &[PathBuf]| {
+            paths
+                .iter()
+                .filter(|path| is_gone(path))
+                .cloned()
+                .collect_vec()
+        };
+        self.excludes.extend(gone(&earlier.excludes));
+        self.breaking.ignore.extend(gone(&earlier.breaking.ignore));
+    }
+
+    /// Makes this module and the `earlier` one that it was moved from share its rules, for both of their paths.
+    pub fn share_rules_with(&mut self, earlier: &mut Self) {
+        for paths in self.breaking.path_lists() {
+            let inside = paths.iter().flat_map(|path| path.strip_prefix(&self.path));
+            paths.extend(inside.map(|path| earlier.path.join(path)).collect_vec());
+        }
+        earlier.version = self.version;
+        earlier.breaking = self.breaking.clone();
     }
 }
 

@@ -100,8 +100,15 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         None => resolver.named_files(directory.path, directory.files.iter().copied())?,
     };
     resolver.prepare_to_read(&files)?;
+    let move_candidates = resolver.move_candidates(
+        directory.path,
+        directory
+            .selection
+            .map_or(&[], |selection| &selection.move_candidates),
+    )?;
     let names_in_modules = files
         .iter()
+        .chain(&move_candidates)
         .filter_map(|file| Some((file.name.clone(), resolver.name_in_module(&file.place)?)))
         .collect();
 
@@ -112,12 +119,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
             files,
             selection,
         },
-        resolver.move_candidates(
-            directory.path,
-            directory
-                .selection
-                .map_or(&[], |selection| &selection.move_candidates),
-        )?,
+        move_candidates,
         &resolver,
         &directory.version.origin,
     )?;

@@ -128,7 +128,17 @@ impl FollowedPath {
         for old in &self.snapshots {
             let diff = self.new.diff_since(old)?;
             if !has_own_baseline {
-                files.extend(crossing_files(context, &diff, path, json)?);
+                let is_built = |file: &PathBuf| {
+                    let location = diff.roots.new.join(file).location();
+                    let mut outside = context.inputs.outside_modules.iter();
+                    diff.files.is_deleted(file) || !outside.any(|path| location.starts_with(path))
+                };
+                let crossing = crossing_files(context, &diff, path, json)?;
+                files.extend(
+                    crossing
+                        .into_iter()
+                        .filter(|file| Language::Avro.owns(file) || is_built(file)),
+                );
             }
             let mut rivals = rival_imports(&diff, path);
             if !rivals.is_empty() {

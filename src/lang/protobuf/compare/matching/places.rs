@@ -192,6 +192,17 @@ impl<'p> Places<'p> {
         }
 
         let OldNew { old, new } = self.pools.get(ids);
+        // An image and a buf module say how their files are imported, which needs no guess. Two source trees can be two
+        // directories of one module.
+        let exact = OldNew {
+            old: sets.old.exact_import_path(ids.old),
+            new: sets.new.exact_import_path(ids.new),
+        };
+        if let Some(paths) = exact.both()
+            && (paths.old == paths.new || !(sets.old.has_sources() && sets.new.has_sources()))
+        {
+            return paths.old == paths.new;
+        }
         if old.name == new.name || import_path(old) == import_path(new) {
             return true;
         }

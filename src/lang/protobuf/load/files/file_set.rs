@@ -159,6 +159,13 @@ impl FileSet {
             && self.broken.iter().chain(&other.broken).all(is_same_text)
     }
 
+    /// Returns the path under which buf builds a file, if this is an image, or the file is in a module.
+    pub fn exact_import_path(&self, file: FileId) -> Option<&str> {
+        let name = &*self.pool[file].name;
+        let in_module = self.names_in_modules.get(name).map(String::as_str);
+        in_module.or(self.is_buf_image().then_some(name))
+    }
+
     /// Returns the old and new import paths of the file `name`, if it stays where it is, but its buf module has another
     /// root in `new`.
     pub fn moved_import<'s>(&'s self, new: &'s Self, name: &str) -> Option<OldNew<&'s String>> {
