@@ -10,8 +10,7 @@ use crate::model::{
     Strategy, Version,
 };
 use crate::registry::{CheckRequest, ComparedVersions, Registry, select_registry};
-use crate::source::is_released;
-use crate::source::{Loaded, Source};
+use crate::source::{BRANCH_LOOKUP, Loaded, Source, is_released};
 use crate::vfs::{Cache, memoized};
 use crate::vfs::{path_from_directory, repository_top};
 
@@ -55,6 +54,7 @@ impl<'a> CheckContext<'a> {
             _ => None,
         };
         let options = Arc::new(EngineOptions {
+            branches: BRANCH_LOOKUP,
             versions: history
                 .versions
                 .iter()

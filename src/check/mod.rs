@@ -8,7 +8,7 @@
 //! | compare | `compare`, `audit` | selects versions, and collects violations from the engines |
 //! | evaluate | [`registry`](crate::registry) | adds the verdict of a registry |
 //! | select | `old_breaks`, `old_reuse`, `found_versions` | compares with found versions, and leaves out old breaks |
-//! | validate | `validate`, `coverage` | reports the parts that could not be compared, and the gaps in the ledger |
+//! | validate | `validate`, `denied_rules`, `guessed_root`, `uncompared`, `coverage` | reports invalid inputs, the parts that could not be compared, and the gaps in the ledger |
 //! | doubt | `readings` | adds the breaks of other plausible readings of the inputs |
 //! | merge | `merge` | resolves levels, and deduplicates violations |
 //! | suppress | `suppress`, `spent_breaks`, `reviewed_content` | decides which breaks are accepted or allowed |
@@ -32,7 +32,10 @@ mod reviewed_content;
 mod suppress;
 mod describe;
 mod audit;
+mod guessed_root;
 mod validate;
+mod denied_rules;
+mod uncompared;
 mod coverage;
 mod readings;
 mod summary;

@@ -17,7 +17,7 @@ use super::merge::{ViolationGroup, merge};
 use super::progress::Progress;
 use super::readings::OtherBreaks;
 use super::subject::Subject;
-use super::{coverage, found_versions, old_reuse, summary, validate};
+use super::{coverage, denied_rules, found_versions, old_reuse, summary, uncompared, validate};
 use crate::lang::{ComparisonResult, Mode, Rollout};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
@@ -162,9 +162,8 @@ fn report_uncompared_files(
     describer: &mut Describer<'_>,
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
-    let mut diagnostics =
-        validate::enforce_denied_rules(context.history.notes.diagnostics.clone(), context);
-    let mut results = validate::uncompared(context, &request, None, &mut diagnostics);
+    let mut diagnostics = denied_rules::enforce(context.history.notes.diagnostics.clone(), context);
+    let mut results = uncompared::find(context, &request, None, &mut diagnostics);
     results.extend(coverage::report_gaps(
         &context.history.ledger,
         0,
@@ -237,7 +236,7 @@ fn check_latest(
     diagnostics.extend(notes(context, &findings, reused).map(Diagnostic::note));
     diagnostics.extend(old_reuse::note(context, &results, &findings));
     diagnostics.extend(mem::take(&mut evaluation.diagnostics));
-    let diagnostics = validate::enforce_denied_rules(diagnostics, context);
+    let diagnostics = denied_rules::enforce(diagnostics, context);
 
     let summary = summary::for_check(
         context,
@@ -306,16 +305,16 @@ fn gather(
     if let Some(oldest) = &all.stopped_at {
         results.push(found_versions::stopped_at(context, oldest));
     }
-    results.extend(validate::missing_history(context, results));
+    results.extend(uncompared::missing_history(context, results));
     let missing_input = evaluation.missing_input.as_ref();
-    let uncompared = validate::uncompared(context, request, missing_input, diagnostics);
+    let uncompared = uncompared::find(context, request, missing_input, diagnostics);
     if evaluation.missing_types.is_empty() {
         results.extend(uncompared);
     } else {
         // A field gets one finding, even if it also switched to its missing type, or an existing version
         // declares that type.
-        validate::extend_once(results, mem::take(&mut evaluation.missing_types));
-        validate::extend_once(results, uncompared);
+        uncompared::extend_once(results, mem::take(&mut evaluation.missing_types));
+        uncompared::extend_once(results, uncompared);
     }
     results.extend(coverage::report_gaps(
         &ledger,
@@ -394,9 +393,9 @@ fn check_every_version(
         let mut results = compared.results;
         results.extend(reported.only_new(evaluation.rejections));
         if proposed == context.last() {
-            results.extend(validate::missing_history(context, &results));
+            results.extend(uncompared::missing_history(context, &results));
         }
-        let uncompared = validate::uncompared(context, &request, None, &mut diagnostics);
+        let uncompared = uncompared::find(context, &request, None, &mut diagnostics);
         results.extend(uncompared);
         results.extend(coverage::report_gaps(&gaps, proposed, &diagnostics));
         ledger.append(gaps);
@@ -410,7 +409,7 @@ fn check_every_version(
         diagnostics.note(note);
     }
 
-    let diagnostics = validate::enforce_denied_rules(diagnostics, context);
+    let diagnostics = denied_rules::enforce(diagnostics, context);
     let summary = summary::if_registry_accepts_all(context);
     let sources = &context.subject.inputs.against;
     let outcome = Outcome {

@@ -9,7 +9,9 @@ use super::result::ComparisonResult;
 use crate::model::{
     Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy, Version,
 };
-use crate::vfs::{Archive, FileTree, MaxSize};
+use crate::vfs::{
+    Archive, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot, TrackedPath,
+};
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
 /// first. A version with no files in the language is treated as empty.
@@ -80,7 +82,21 @@ pub struct EngineOptions {
     /// The tree that each version was read from, if any.
     pub trees: Vec<Option<FileTree>>,
     pub max_size: MaxSize,
+    pub branches: BranchLookup,
 }
+
+/// Finds the branches around the checked one. That depends on the CI system and the clone, of which no engine knows.
+#[derive(Clone, Copy)]
+pub struct BranchLookup {
+    pub start: FindStart,
+    pub others: FindOthers,
+}
+
+/// Returns the commit since which the changes in a working tree are the branch's own, if that is known.
+type FindStart = fn(&TrackedPath) -> Result<Option<Snapshot>>;
+
+/// Returns the branches that a revision will be merged with, and that have diverged from a baseline commit.
+type FindOthers = fn(&Arc<Repository>, CheckedRevision<'_>, &str) -> Result<OtherBranches>;
 
 /// Which versions are treated as proposed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,9 +192,15 @@ impl EngineOptions {
         let Some(tracked) = tracked else {
             return Ok(None);
         };
-        Ok(tracked
-            .branch_start_if_known()?
-            .and_then(|start| start.commit))
+        Ok((self.branches.start)(&tracked)?.and_then(|start| start.commit))
+    }
+
+    /// Returns the diverged branches that the change will be merged with. A saved baseline has none.
+    pub fn other_branches(&self, archive: &Archive) -> Result<OtherBranches> {
+        match archive.baseline_commit() {
+            Some(base) => (self.branches.others)(archive.repository(), archive.checked(), &base),
+            None => Ok(OtherBranches::default()),
+        }
     }
 
     pub fn trees_of(&self, indices: OldNew<usize>) -> OldNew<Option<&FileTree>> {

@@ -25,7 +25,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use engine::Engine;
-pub use engine::{EngineOptions, InvalidFile, Mode};
+pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
     DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportHints, ImportPathOwner, Loader,

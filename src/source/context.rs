@@ -9,7 +9,8 @@ use crate::lang::{FileOptions, ImportHints, Loader};
 use crate::model::{
     ErrorKind, Exclusions, InputError, Origin, Result, is_test_or_third_party, with_slashes,
 };
-use crate::vfs::{CheckedPath, GitPath, NamedCommits, TrackedPath, TreePath, Workspace};
+use crate::source::baseline::{CheckedPath, NamedCommits};
+use crate::vfs::{GitPath, TrackedPath, TreePath, Workspace};
 
 #[derive(Clone)]
 pub struct LoadContext<'a> {

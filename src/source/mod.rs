@@ -16,6 +16,7 @@
 //! | `skipped_versions` | points to the versions in a directory that a finished plan does not compare |
 //! | `load` | reads the versions of a plan |
 
+mod baseline;
 mod arguments;
 mod context;
 mod formats;
@@ -32,6 +33,7 @@ pub use arguments::{
     Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
     place_of,
 };
+pub use baseline::{BRANCH_LOOKUP, name_or_head};
 pub use contents::Contents;
 pub use earlier_releases::earlier_releases;
 pub use forgotten_against::are_versions_of_one_schema;

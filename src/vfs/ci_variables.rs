@@ -7,7 +7,7 @@ use CiFact::{
 
 /// What a variable holds.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum CiFact {
+pub(crate) enum CiFact {
     /// Marks a CI run, with any value but `false` or `0`. `CI` alone is not enough, because not all systems
     /// set it, and some builds turn it off.
     IsCi,

@@ -11,10 +11,10 @@ use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 use super::disk;
+use super::file_names::FileFilter;
 use super::git::Repositories;
 use super::paths::{
-    FileFilter, MAX_SYMLINKS, absolute_path, is_in_git_directory, origin_of, path_below,
-    repository_top,
+    MAX_SYMLINKS, absolute_path, is_in_git_directory, origin_of, path_below, repository_top,
 };
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::parallel::lock;

@@ -6,8 +6,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use super::file_names::Child;
 use super::max_size::MaxSize;
-use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 
 /// Reads a regular file, or a pipe that the shell opened, as in `<(git show main:order.proto)`.

@@ -37,7 +37,7 @@ impl Environment {
     }
 
     /// Returns the values of the variables in which CI systems report `fact`.
-    pub(super) fn ci_values(&self, fact: CiFact) -> impl Iterator<Item = &str> {
+    pub(crate) fn ci_values(&self, fact: CiFact) -> impl Iterator<Item = &str> {
         CI_VARIABLES
             .iter()
             .filter(move |(_, held)| *held == fact)

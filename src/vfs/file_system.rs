@@ -10,9 +10,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::cache::{Cache, cached, memoized};
+use super::file_names::Child;
 use super::git::{LocatedPath, Repositories, Snapshot};
 use super::max_size::MaxSize;
-use super::paths::{Child, working_directory};
+use super::paths::working_directory;
 use super::{attributes, disk};
 use crate::model::Result;
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use super::file_names::Child;
 use super::max_size::MaxSize;
-use super::paths::Child;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// In-memory files, keyed by path. Directories are implied by the files they contain. Cheap to

@@ -5,8 +5,7 @@
 //! - Storage: `file_system` (on top of `disk` and `attributes`), `memory` and `git` hold the files.
 //! - Listings: `file_index` and `linked_files` list the schemas of a tree, and `changed_files` lists the
 //!   paths that differ between two trees.
-//! - Git history: `revision` parses `git:REF:PATH`, `baseline` chooses the default commit to compare with,
-//!   and `history_search` follows declarations through older commits.
+//! - Git history: `revision` parses `git:REF:PATH`, and `history_search` follows declarations through older commits.
 //! - Protection from an untrusted checkout: `confinement` and `max_size`.
 //!
 //! This module is independent of any schema language. Callers pass the [`FileTypes`] that they support.
@@ -18,7 +17,9 @@ mod max_size;
 mod cache;
 mod ci_variables;
 mod environment;
+mod file_names;
 mod paths;
+mod repo_paths;
 pub mod disk;
 mod memory;
 mod revision;
@@ -26,7 +27,6 @@ mod version_order;
 mod file_index;
 mod linked_files;
 mod git;
-mod baseline;
 mod history_search;
 mod confinement;
 mod attributes;
@@ -35,16 +35,16 @@ mod changed_files;
 mod tree;
 pub mod buf;
 
-pub use baseline::{
-    BaseCommit, BranchTip, CheckedPath, CheckedRevision, NamedCommits, name_or_head,
-};
 pub use cache::{Cache, cached, memoized};
 pub use changed_files::FileChange;
+pub(crate) use ci_variables::CiFact;
 pub use confinement::{conceal, may_leave};
 pub use environment::Environment;
 pub use file_index::{FileIndex, directories, trailing_paths};
+pub use file_names::{Child, FileFilter, FileTypes, is_file_of_type, is_macos_metadata};
 pub use git::{
-    ChangedFile, ChangedPath, LocatedPath, LoggedCommit, RenamedFile, Repository, Snapshot,
+    BranchTip, ChangedFile, ChangedPath, CheckedRevision, FetchDepth, LocatedPath, LoggedCommit,
+    OtherBranches, RemoteRefs, RenamedFile, Repository, Snapshot, fetch_branch_command,
     is_commit_id, short_id,
 };
 pub use history_search::{
@@ -53,10 +53,10 @@ pub use history_search::{
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;
 pub use paths::{
-    Child, FileFilter, FileTypes, RepoPaths, absolute_path, is_file_of_type, is_in_git_directory,
-    is_macos_metadata, origin_of, path_below, path_from_directory, relative_to, relative_to_here,
-    repository_top, without_dots,
+    absolute_path, is_in_git_directory, origin_of, path_below, path_from_directory, relative_to,
+    relative_to_here, repository_top, without_dots,
 };
+pub use repo_paths::RepoPaths;
 pub use revision::{GitPath, Revision};
 pub use tree::{
     ContentKey, DirectoryFile, FileTree, TrackedPath, TreeDiff, TreeIndex, TreePath, Workspace,

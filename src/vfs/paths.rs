@@ -3,29 +3,10 @@
 use std::env;
 use std::path::{Component, MAIN_SEPARATOR, Path, PathBuf};
 
-use super::environment::Environment;
 use crate::model::{Origin, with_slashes};
 
 /// The maximum number of symlinks in a path, as on Linux.
 pub const MAX_SYMLINKS: usize = 40;
-
-/// A file or directory in a listing.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Child {
-    /// The last component of `path`, lossily converted to UTF-8.
-    pub name: String,
-    pub path: PathBuf,
-    /// Whether the entry is a directory or a symlink to a directory.
-    pub is_dir: bool,
-}
-
-impl Child {
-    /// Returns the [`Self::name`] for a path.
-    pub fn name_of(path: &Path) -> String {
-        let name = path.file_name().unwrap_or_default();
-        name.to_string_lossy().into_owned()
-    }
-}
 
 /// Returns the root of the repository or submodule containing `directory`.
 pub fn repository_top(directory: &Path) -> Option<PathBuf> {
@@ -34,95 +15,6 @@ pub fn repository_top(directory: &Path) -> Option<PathBuf> {
         .ancestors()
         .find(|above| above.join(".git").exists())
         .map(Path::to_owned)
-}
-
-/// Converts paths relative to the working directory into repository-relative paths.
-#[derive(Clone, Debug, Default)]
-pub struct RepoPaths {
-    /// The repository root, or `None` outside a repository.
-    pub top: Option<PathBuf>,
-    /// In CI, the base URL for browsing the commit's files on the code host. Ends with `/`.
-    pub address: Option<String>,
-}
-
-impl RepoPaths {
-    /// Finds the repository containing the working directory. Avoids running git, which rejects
-    /// repositories owned by other users.
-    pub fn here(environment: &Environment) -> Self {
-        Self {
-            top: repository_top(Path::new("")),
-            address: github_address(environment).or_else(|| gitlab_address(environment)),
-        }
-    }
-
-    /// Returns the `/`-separated path relative to the repository root. Paths outside the repository
-    /// are unchanged. Returns `None` for stdin, registries and [embedded](Origin::Embedded) schemas.
-    pub fn path(&self, origin: &Origin) -> Option<String> {
-        if origin.is_in_git() {
-            return Some(origin.path().to_owned());
-        }
-        let Origin::Path(path) = origin else {
-            return None;
-        };
-
-        let path = Path::new(path);
-        if let Some(top) = &self.top
-            && let Some(absolute) = absolute_path(path)
-            && let Ok(inside) = absolute.strip_prefix(top)
-        {
-            return Some(with_slashes(inside));
-        }
-        Some(with_slashes(path).trim_start_matches("./").to_owned())
-    }
-}
-
-fn github_address(environment: &Environment) -> Option<String> {
-    let server = environment.get("GITHUB_SERVER_URL")?;
-    let repository = environment.get("GITHUB_REPOSITORY")?;
-    let commit = environment.get("GITHUB_SHA")?;
-    Some(format!("{server}/{repository}/blob/{commit}/"))
-}
-
-fn gitlab_address(environment: &Environment) -> Option<String> {
-    let project = environment.get("CI_PROJECT_URL")?;
-    let commit = environment.get("CI_COMMIT_SHA")?;
-    Some(format!("{project}/-/blob/{commit}/"))
-}
-
-/// Selects files by their paths.
-pub type FileFilter = fn(&Path) -> bool;
-
-/// The file types that the caller supports.
-#[derive(Clone, Copy, Debug)]
-pub struct FileTypes {
-    /// The suffixes of schema sources, each with its dot.
-    pub schema_suffixes: &'static [&'static str],
-    /// Selects the *inputs*: schema sources, and all other files that can contain a schema, such as
-    /// descriptor sets.
-    pub is_input: FileFilter,
-}
-
-impl FileTypes {
-    pub fn is_schema(self, path: &Path) -> bool {
-        self.schema_suffixes
-            .iter()
-            .any(|suffix| is_file_of_type(path, suffix))
-    }
-}
-
-/// Whether `path` ends with `suffix`, ignoring ASCII case, and is not [macOS metadata](is_macos_metadata).
-/// This runs for every file of a repository, and is much faster than [`Path::extension`].
-pub fn is_file_of_type(path: &Path, suffix: &str) -> bool {
-    let bytes = path.as_os_str().as_encoded_bytes();
-    bytes[bytes.len().saturating_sub(suffix.len())..].eq_ignore_ascii_case(suffix.as_bytes())
-        && !is_macos_metadata(path)
-}
-
-/// Whether a file is named like `._order.proto`, in which macOS keeps the extended attributes of
-/// `order.proto` if a file system or an archive cannot. Such files get committed by accident.
-pub fn is_macos_metadata(path: &Path) -> bool {
-    path.file_name()
-        .is_some_and(|name| name.as_encoded_bytes().starts_with(b"._"))
 }
 
 /// Whether `path` is inside a `.git` directory, whose config may contain passwords.
@@ -273,31 +165,5 @@ mod tests {
                 "{path}"
             );
         }
-    }
-
-    #[test]
-    fn paths_from_the_top() {
-        let here = env::current_dir().expect("a working directory");
-        let name = here.file_name().expect("a name").display();
-        let paths = RepoPaths {
-            top: here.parent().map(Path::to_owned),
-            address: None,
-        };
-        let from_top = |paths: &RepoPaths, path: &str| paths.path(&Origin::Path(path.to_owned()));
-        for (path, expected) in [
-            ("a.proto", &*format!("{name}/a.proto")),
-            ("./x/../a.proto", &format!("{name}/a.proto")),
-            (
-                &here.join("a.proto").to_string_lossy(),
-                &format!("{name}/a.proto"),
-            ),
-            ("../a.proto", "a.proto"),
-        ] {
-            assert_eq!(from_top(&paths, path).as_deref(), Some(expected), "{path}");
-        }
-        assert_eq!(
-            from_top(&RepoPaths::default(), "./x/a.proto").as_deref(),
-            Some("x/a.proto")
-        );
     }
 }

@@ -89,21 +89,21 @@ impl VersionOrder {
     }
 
     /// Returns the numbers without trailing zeros: `[2]` for `2.0.0-rc1`.
-    pub(super) fn numbers(&self) -> &[u64] {
+    pub fn numbers(&self) -> &[u64] {
         &self.numbers
     }
 
     /// Whether several numbers were written, including trailing zeros: true for `2.0`, false for `2`.
-    pub(super) fn has_several_numbers(&self) -> bool {
+    pub fn has_several_numbers(&self) -> bool {
         self.precision > 1
     }
 
     /// Whether this only counts as a pre-release because it has a suffix, as `1.2-hotfix` does.
-    pub(super) fn has_unknown_stage(&self) -> bool {
+    pub fn has_unknown_stage(&self) -> bool {
         matches!(&self.stage, Stage::Prerelease(label) if find_prerelease(label).is_empty())
     }
 
-    pub(super) fn is_prerelease(&self) -> bool {
+    pub fn is_prerelease(&self) -> bool {
         self.stage != Stage::Final
     }
 }

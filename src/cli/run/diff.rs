@@ -14,8 +14,9 @@ use crate::lang::{Mode, is_schema};
 use crate::model::{CheckReport, ErrorKind, InputError, OldNew, Result};
 use crate::settings::Settings;
 use crate::shell::CommandLine;
+use crate::source::name_or_head;
 use crate::source::{BranchChanges, Inputs, NameResolver, Source, holds_histories, place_of};
-use crate::vfs::{Revision, absolute_path, name_or_head, path_below};
+use crate::vfs::{Revision, absolute_path, path_below};
 
 /// Compares the two given versions.
 ///

@@ -7,7 +7,8 @@ use crate::cli::args::{CheckArgs, Command};
 use crate::model::InputError;
 use crate::shell::CommandLine;
 use crate::source::NameResolver;
-use crate::vfs::{Revision, name_or_head};
+use crate::source::name_or_head;
+use crate::vfs::Revision;
 
 /// Converts each path argument that names a git revision to a git source. Fails if a name is
 /// ambiguous.

@@ -11,7 +11,8 @@ use super::inputs::Inputs;
 use super::source::Source;
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::shell::CommandLine;
-use crate::vfs::{Repository, Revision, Snapshot, Workspace, name_or_head};
+use crate::source::baseline::name_or_head;
+use crate::vfs::{Repository, Revision, Snapshot, Workspace};
 
 /// Looks up names on disk and in the repository of the proposed schemas.
 pub struct NameResolver<'a> {

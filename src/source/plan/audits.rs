@@ -21,8 +21,9 @@ use crate::lang::is_schema;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, OldNew, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, LoadOptions, Source};
+use crate::source::baseline::NamedCommits;
 use crate::source::context::LoadContext;
-use crate::vfs::{NamedCommits, TrackedPath, TreeDiff, TreePath};
+use crate::vfs::{TrackedPath, TreeDiff, TreePath};
 use crate::wording;
 
 /// Plans one job per history in a directory, one for the commits of a single file, or otherwise one in

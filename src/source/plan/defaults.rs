@@ -10,10 +10,11 @@ use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{NameResolver, Source};
+use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
 use crate::vfs::{
-    BaseCommit, CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace,
-    absolute_path, repository_top,
+    CheckedRevision, GitPath, LocatedPath, Revision, Snapshot, Workspace, absolute_path,
+    repository_top,
 };
 
 /// The sources of a check, with all defaults filled in.

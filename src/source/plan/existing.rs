@@ -15,12 +15,10 @@ use crate::model::rules::not_compared;
 use crate::model::{Cause, Diagnostic, ErrorKind, FileViolation, GitBaseline, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{LoadOptions, NameResolver, Source};
+use crate::source::baseline::{BaseCommit, CheckedPath, name_or_head};
 use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
-use crate::vfs::{
-    BaseCommit, CheckedPath, CheckedRevision, GitPath, Revision, Snapshot, TrackedPath, TreePath,
-    name_or_head,
-};
+use crate::vfs::{CheckedRevision, GitPath, Revision, Snapshot, TrackedPath, TreePath};
 
 /// Adds the existing versions to a job.
 pub(super) struct BaselinePlanner<'a> {

@@ -17,8 +17,9 @@ use crate::model::{
 };
 use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
+use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
-use crate::vfs::{BaseCommit, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
+use crate::vfs::{MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use crate::model::{ErrorKind, Exclusions, Result};
 use crate::source::arguments::{Inputs, Source};
+use crate::source::baseline::{CheckedPath, NamedCommits};
 use crate::source::plan::old_paths;
-use crate::vfs::{CheckedPath, CheckedRevision, NamedCommits, Snapshot, relative_to_here};
+use crate::vfs::{CheckedRevision, Snapshot, relative_to_here};
 
 /// Returns the commit where the branch of `directory` started, and the last commit of each whole revision in `against`. The
 /// check reports a revision that is missing.

@@ -17,9 +17,10 @@ use crate::model::{
 };
 use crate::shell::CommandLine;
 use crate::source::arguments::{Inputs, Source, is_input_name, place_of};
+use crate::source::baseline::{BaseCommit, CheckedPath, NamedCommits};
 use crate::vfs::{
-    BaseCommit, CheckedPath, FileChange, GitPath, MaxSize, NamedCommits, Repository, Revision,
-    Snapshot, TrackedPath, TreeDiff, TreePath, is_macos_metadata, repository_top,
+    FileChange, GitPath, MaxSize, Repository, Revision, Snapshot, TrackedPath, TreeDiff, TreePath,
+    is_macos_metadata, repository_top,
 };
 use crate::wording;
 

@@ -15,7 +15,8 @@ use crate::shell::CommandLine;
 use crate::vfs::cache::{Cache, cached};
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
-use crate::vfs::paths::{FileTypes, absolute_path, is_in_git_directory, origin_of, repository_top};
+use crate::vfs::file_names::FileTypes;
+use crate::vfs::paths::{absolute_path, is_in_git_directory, origin_of, repository_top};
 use crate::vfs::revision::GitPath;
 use crate::wording::NAME_A_BASELINE;
 

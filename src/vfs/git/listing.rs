@@ -155,7 +155,7 @@ impl Repository {
     }
 
     /// Starts [`Self::work_tree_files`] in the background.
-    pub(in crate::vfs) fn prefetch_work_tree_files(&self) {
+    pub fn prefetch_work_tree_files(&self) {
         self.start_in_background(&self.work_tree_listing_args());
     }
 

@@ -177,12 +177,7 @@ impl Repository {
 
     /// Lists the commits in `range` that changed `paths`. Unless `options` include `--first-parent`, a
     /// merge is listed once for each parent that it differs from.
-    pub(in crate::vfs) fn log(
-        &self,
-        options: &[&str],
-        range: &str,
-        paths: &[&str],
-    ) -> Result<Vec<LoggedCommit>> {
+    pub fn log(&self, options: &[&str], range: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         Ok(parse_log(&self.output(&log_args(options, range, paths))?))
     }
 

@@ -17,6 +17,7 @@
 //! | `snapshot`, `listing` | access the files in a commit, the index or the working tree |
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
+//! | `branches` | finds merge bases and fork points |
 //! | `log` | reads file history and per-commit changes |
 //! | `reflog` | tells which refs were fetched together with a commit |
 
@@ -30,9 +31,11 @@ mod snapshot;
 mod listing;
 mod changes;
 mod missing_revisions;
+mod branches;
 mod log;
 mod reflog;
 
+pub use branches::{BranchTip, CheckedRevision, OtherBranches};
 pub use changes::{ChangedPath, RenamedFile};
 pub use discovery::{LocatedPath, Repositories};
 pub use listing::Listing;

@@ -116,14 +116,14 @@ impl Repository {
     ///
     /// `git rev-parse` is not strict enough: if `refs/tags/v1` is missing, it accepts a branch with
     /// that name, `refs/heads/refs/tags/v1`.
-    pub(in crate::vfs) fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
+    pub fn ref_target(&self, full_name: &str) -> Result<Option<String>> {
         let refs = self.refs()?;
         let found = refs.iter().find(|listed| listed.name == full_name);
         Ok(found.map(|listed| listed.id.to_owned()))
     }
 
     /// Lists `HEAD` and all refs. One listing serves the whole run, so all subjects see the same commits.
-    pub(in crate::vfs) fn refs(&self) -> Result<Refs> {
+    pub fn refs(&self) -> Result<Refs> {
         let args = ["show-ref", "--head", "--dereference"];
         // Skipping a broken ref could select another default branch or release.
         let help = "repair or delete the broken ref; `git fsck` lists them all";
@@ -138,7 +138,7 @@ impl Repository {
     }
 
     /// Whether the current branch has no commits yet. Fails if `HEAD` is corrupt.
-    pub(in crate::vfs) fn is_unborn(&self) -> Result<bool> {
+    pub fn is_unborn(&self) -> Result<bool> {
         if self.commit_id("HEAD")?.is_some() {
             return Ok(false);
         }

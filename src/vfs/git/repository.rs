@@ -23,8 +23,9 @@ use crate::shell::CommandLine;
 use crate::vfs::cache::{Cache, cached};
 use crate::vfs::disk;
 use crate::vfs::environment::Environment;
+use crate::vfs::file_names::FileTypes;
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::{FileTypes, origin_of, path_below, relative_to_here};
+use crate::vfs::paths::{origin_of, path_below, relative_to_here};
 
 /// Lists the index with modes and IDs. `-z` stops git from quoting unusual paths.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
@@ -43,7 +44,7 @@ pub struct Repository {
     /// The git directory, usually `.git`.
     pub git_dir: PathBuf,
     pub environment: Environment,
-    pub(in crate::vfs) file_types: FileTypes,
+    pub file_types: FileTypes,
     /// The files that a sparse checkout omits.
     pub(super) left_out: OnceLock<BTreeSet<PathBuf>>,
     /// Whether the program was started in this repository, so that the inherited [`HOOK_VARIABLES`]
@@ -149,7 +150,7 @@ impl Repository {
 
     /// Returns the IDs of the commits that are being merged into `HEAD`. If they are read from
     /// `MERGE_HEAD`, an octopus merge only yields the first one.
-    pub(in crate::vfs) fn commits_being_merged(&self) -> Result<Vec<String>> {
+    pub fn commits_being_merged(&self) -> Result<Vec<String>> {
         // In a `pre-merge-commit` hook, `MERGE_HEAD` does not exist yet.
         let mut names: Vec<_> = self.environment.merged_commits().collect();
         if names.is_empty() && disk::exists(&self.git_dir.join("MERGE_HEAD"))? {
@@ -369,7 +370,7 @@ impl Repository {
     }
 
     /// Runs git and returns its stdout. Fails if git fails or warns that its output is incomplete.
-    pub(in crate::vfs) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
+    pub fn output(&self, args: &[&str]) -> Result<Arc<str>> {
         let reply = self.commands.run(self.command(args))?;
         let subcommand = args
             .iter()
@@ -401,7 +402,7 @@ impl Repository {
     ///
     /// Returns `None` if there is no match or a partial clone would need to fetch. Any other
     /// failure is an error.
-    pub(in crate::vfs) fn query(&self, args: &[&str]) -> Result<Option<String>> {
+    pub fn query(&self, args: &[&str]) -> Result<Option<String>> {
         let reply = self.commands.run(self.command(args))?;
         let found_nothing = match reply.status.code() {
             Some(EXIT_NOT_FOUND) => {

@@ -12,8 +12,9 @@ use super::objects::{Directory, EntryKind, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::vfs::disk;
+use crate::vfs::file_names::Child;
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::{Child, MAX_SYMLINKS};
+use crate::vfs::paths::MAX_SYMLINKS;
 
 /// The maximum length of a symlink target. Symlinks with longer targets are treated as broken, as
 /// on Linux.
@@ -64,12 +65,7 @@ struct ResolvedEntry {
 
 impl Snapshot {
     /// Creates a snapshot from the IDs of a commit and its tree. `name` appears in diagnostics.
-    pub(in crate::vfs) fn of_commit(
-        repository: &Arc<Repository>,
-        name: &str,
-        commit: &str,
-        tree: &str,
-    ) -> Self {
+    pub fn of_commit(repository: &Arc<Repository>, name: &str, commit: &str, tree: &str) -> Self {
         Self {
             repository: Arc::clone(repository),
             name: name.into(),

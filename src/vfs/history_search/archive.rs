@@ -10,7 +10,7 @@ use itertools::Itertools;
 use crate::model::{
     ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
 };
-use crate::vfs::baseline::{CheckedRevision, OtherBranches};
+use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
 /// The number of bytes that may be read for each [`ReadPurpose`].
@@ -146,14 +146,6 @@ impl Archive {
         Ok(parent.flatten())
     }
 
-    /// Returns the diverged branches that the change will be merged with.
-    pub fn other_branches(&self) -> Result<OtherBranches> {
-        if self.is_saved {
-            return Ok(OtherBranches::default());
-        }
-        OtherBranches::find(&self.repository, self.checked(), &self.base)
-    }
-
     /// Returns the IDs of some other branches that have the first commit of the checked one, as in a stack of branches.
     pub fn related_branches(&self) -> Result<Vec<String>> {
         let checked = self.checked_commit()?;
@@ -182,7 +174,7 @@ impl Archive {
         self.repository.fork_point_with(&self.base, self.checked())
     }
 
-    fn checked(&self) -> CheckedRevision<'_> {
+    pub fn checked(&self) -> CheckedRevision<'_> {
         self.checked
             .as_deref()
             .map_or(CheckedRevision::WorkTree, CheckedRevision::Named)

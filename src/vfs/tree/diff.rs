@@ -11,13 +11,11 @@ use foldhash::{HashMap, HashSet};
 use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
-use crate::model::{ErrorKind, OldNew, Result, with_lf};
-use crate::vfs::baseline::{BaseCommit, CheckedRevision};
-use crate::vfs::cache::cached;
+use crate::model::{OldNew, Result, with_lf};
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
+use crate::vfs::file_names::FileFilter;
 use crate::vfs::git::Snapshot;
 use crate::vfs::max_size::MaxSize;
-use crate::vfs::paths::FileFilter;
 
 /// The changes between two directories or two states of a repository. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -176,23 +174,6 @@ impl TreePath {
 }
 
 impl TrackedPath {
-    /// Returns the commit since which the changes in this working tree or index are the branch's own.
-    pub fn branch_start(&self) -> Result<Option<Snapshot>> {
-        match self.bases(CheckedRevision::WorkTree)?.into_iter().next() {
-            // The commits since the previous release are already merged, so only uncommitted edits count.
-            Some(base) if base.is_for_release => self.repository.snapshot("HEAD").map(Some),
-            base => Ok(base.and_then(|base| base.snapshot)),
-        }
-    }
-
-    /// Like [`Self::branch_start`], for a check that can do without that commit. Only a failure of git is an error.
-    pub fn branch_start_if_known(&self) -> Result<Option<Snapshot>> {
-        match self.branch_start() {
-            Err(error) if error.kind != ErrorKind::Git => Ok(None),
-            start => start,
-        }
-    }
-
     /// Compares the whole repository with `old`.
     pub fn diff_since(&self, old: &Snapshot) -> Result<TreeDiff> {
         let mut files = self.tree.workspace().changes(old, &self.tree)?;
@@ -210,33 +191,5 @@ impl TrackedPath {
             new: self.top(),
         };
         Ok(TreeDiff { roots, files })
-    }
-
-    /// Returns the commits of this tree's default baseline. `checked` is the revision that this tree was
-    /// read from. See [`BaseCommit::find`].
-    pub fn bases(&self, checked: CheckedRevision<'_>) -> Result<Vec<BaseCommit>> {
-        let is_input = self.tree.repositories().file_types.is_input;
-        // A release tag at `HEAD` is only a baseline if the checked files come after that release. They do if
-        // they differ from `HEAD`, and always in a commit hook, which checks a child of `HEAD`.
-        let is_newer_than = |head: &Snapshot| {
-            let diff = self.diff_since(head)?;
-            // Inputs other than schema sources only count if they were edited. A new `.json` file is more
-            // likely a generated report than a schema.
-            let mut edited = diff
-                .files
-                .all()
-                .filter(|(_, change)| *change == FileChange::Edited);
-            Ok(self.repository.environment.is_commit_hook()
-                || diff.changes_schemas()
-                || edited.any(|(file, _)| is_input(file) && diff.differs(file)))
-        };
-
-        let key = (
-            self.tree.0.storage.clone(),
-            self.repository.git_dir.join(checked.name()),
-        );
-        cached(&self.tree.workspace().0.bases, &key, || {
-            BaseCommit::find(&self.repository, checked, &is_newer_than)
-        })
     }
 }

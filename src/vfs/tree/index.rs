@@ -12,7 +12,7 @@ use super::{FileTree, TreePath};
 use crate::model::{Result, with_slashes};
 use crate::vfs::cache::cached;
 use crate::vfs::file_index::FileIndex;
-use crate::vfs::paths::FileFilter;
+use crate::vfs::file_names::FileFilter;
 
 /// The files among which the imports of a directory are searched.
 #[derive(Clone)]

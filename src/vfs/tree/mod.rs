@@ -20,20 +20,17 @@ pub use diff::TreeDiff;
 pub use index::{DirectoryFile, TreeIndex};
 pub use walk::walk_files;
 
-use super::baseline::BaseCommit;
 use super::cache::Cache;
 use super::changed_files::ChangedFiles;
 use super::disk;
 use super::environment::Environment;
 use super::file_index::FileIndex;
+use super::file_names::{Child, FileFilter, FileTypes};
 use super::file_system::FileSystem;
 use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::memory::MemoryFiles;
-use super::paths::{
-    Child, FileFilter, FileTypes, absolute_path, path_below, relative_to, repository_top,
-    without_dots,
-};
+use super::paths::{absolute_path, path_below, relative_to, repository_top, without_dots};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::memoized;
 
@@ -47,9 +44,6 @@ pub struct Workspace(Arc<WorkspaceState>);
 #[derive(Debug)]
 struct WorkspaceState {
     file_system: FileSystem,
-    /// The default baselines. Keyed by the checked tree, and by the repository's git directory joined with
-    /// the name of the checked revision.
-    bases: Cache<(Storage, PathBuf), Vec<BaseCommit>>,
     /// Keyed by the tree and its indexed directory.
     indexes: Cache<(Storage, PathBuf), Arc<FileIndex>>,
     /// Keyed by the old and the new state of a repository.
@@ -64,7 +58,6 @@ impl Workspace {
     pub fn new(environment: &Environment, file_types: FileTypes) -> Self {
         Self(Arc::new(WorkspaceState {
             file_system: FileSystem::new(Repositories::new(environment, file_types)),
-            bases: Cache::default(),
             indexes: Cache::default(),
             changes: Cache::default(),
             facts: Cache::default(),
@@ -502,7 +495,7 @@ impl TreePath {
         locations
     }
 
-    /// Returns what a language knows about this directory, which is computed once for all subjects. Its type is its key.
+    /// Returns what a later layer knows about this directory, which is computed once for all subjects. Its type is its key.
     pub fn fact<T: Any + Send + Sync>(&self, compute: impl Fn() -> T) -> Arc<T> {
         let key = (
             self.tree.0.storage.clone(),

@@ -6,8 +6,9 @@ use super::FileTree;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::parallel;
 use crate::vfs::disk;
+use crate::vfs::file_names::{Child, FileFilter};
 use crate::vfs::linked_files::is_in_node_modules;
-use crate::vfs::paths::{Child, FileFilter, is_in_git_directory};
+use crate::vfs::paths::is_in_git_directory;
 
 /// The maximum directory depth of one walk.
 const MAX_DEPTH: usize = 64;

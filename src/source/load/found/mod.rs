@@ -46,10 +46,11 @@ use crate::model::{
     ErrorKind, InputError, MissingData, Origin, Result, ScannedFile, Version, with_slashes,
 };
 use crate::source::arguments::Extent;
+use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
 use crate::source::plan::{ChangeScope, Job, VersionSource};
-use crate::vfs::{BaseCommit, LoggedCommit, Snapshot, TreePath};
+use crate::vfs::{LoggedCommit, Snapshot, TreePath};
 use crate::wording;
 
 /// The maximum number of commits to load.

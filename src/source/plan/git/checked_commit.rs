@@ -12,11 +12,10 @@ use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, InputError, OldNew, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
+use crate::source::baseline::{BaseCommit, CheckedPath, NamedCommits};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Against;
-use crate::vfs::{
-    BaseCommit, CheckedPath, FileChange, NamedCommits, Revision, Snapshot, TrackedPath, TreePath,
-};
+use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, TreePath};
 
 /// The path at which the commits of a named baseline are read.
 pub struct BaselinePath<'a> {

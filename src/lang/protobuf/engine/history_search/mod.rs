@@ -110,7 +110,7 @@ impl Search<'_, '_> {
         let tracked = track(types, |file| archive.path_of(origin_of(old, file)?));
         if !tracked.is_empty() {
             // Search the branch tips first, because a long history can exhaust the search limits.
-            let branches = archive.other_branches()?;
+            let branches = self.options.other_branches(&archive)?;
             for tip in &branches.tips {
                 let on_branch = search_branch(&mut archive, tip, &tracked)?;
                 result.earlier.extend(on_branch);
@@ -181,7 +181,10 @@ impl Search<'_, '_> {
             return sets::before_baseline(&mut archive, &path, old, &addresses, Presence::Absent);
         }
 
-        let (base, tips) = (Arc::clone(&archive.base), archive.other_branches()?.tips);
+        let (base, tips) = (
+            Arc::clone(&archive.base),
+            self.options.other_branches(&archive)?.tips,
+        );
         let on_branches = tips.iter().map(|tip| {
             let occasion = Occasion::BeforeTip(tip.name.as_str().into());
             (CommitRange::between(&base, &tip.id), Some(occasion))

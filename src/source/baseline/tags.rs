@@ -15,7 +15,7 @@ use super::release::Release;
 use super::reused_clone::may_be_left_over;
 use crate::model::{InputError, Result};
 use crate::shell::CommandLine;
-use crate::vfs::git::{FetchDepth, Repository, Snapshot};
+use crate::vfs::{FetchDepth, Repository, Snapshot};
 use crate::wording;
 
 /// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.

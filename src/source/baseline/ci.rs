@@ -8,9 +8,7 @@ use std::fs;
 use serde_json::Value;
 
 use crate::model::Result;
-use crate::vfs::ci_variables::CiFact;
-use crate::vfs::environment::Environment;
-use crate::vfs::git::{Repository, is_commit_id};
+use crate::vfs::{CiFact, Environment, Repository, is_commit_id};
 
 /// Returns the tag being built, if any.
 pub(super) fn built_tag(environment: &Environment) -> Option<&str> {

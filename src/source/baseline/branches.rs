@@ -6,35 +6,13 @@ use itertools::Itertools;
 
 use super::ci::{CiBuild, built_tag};
 use crate::model::Result;
-use crate::vfs::git::{Repository, Snapshot};
-use crate::vfs::revision::Revision;
+use crate::vfs::{BranchTip, Repository, Revision, Snapshot};
 
 /// The conventional name for the repository that `origin` was forked from.
 const UPSTREAM: &str = "upstream";
 
 /// The guesses for a default branch that neither the clone nor CI names.
 const USUAL_DEFAULTS: [&str; 2] = ["main", "master"];
-
-/// The revision containing the proposed schemas.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum CheckedRevision<'a> {
-    /// The working tree or index, on top of `HEAD`.
-    WorkTree,
-    /// A commit specified by the user.
-    Named(&'a str),
-    /// The last commit that the pre-commit framework checks, during `git push` or with `--to-ref`.
-    PreCommitRangeEnd(&'a str),
-}
-
-impl<'a> CheckedRevision<'a> {
-    /// Returns the git name of the latest checked commit.
-    pub fn name(self) -> &'a str {
-        match self {
-            Self::WorkTree => "HEAD",
-            Self::Named(name) | Self::PreCommitRangeEnd(name) => name,
-        }
-    }
-}
 
 impl Repository {
     /// Returns a baseline to suggest for pull requests, such as `origin/main...`. The clone may lack that
@@ -70,41 +48,6 @@ impl Repository {
         tip.map(|tip| self.snapshot_of_id(&tip.name, &tip.id))
             .transpose()
     }
-
-    /// Returns the merge base of `other` and `head`, the tip of the `checked` revision.
-    pub(super) fn merge_base(
-        &self,
-        other: &str,
-        head: &str,
-        checked: CheckedRevision<'_>,
-    ) -> Result<Option<String>> {
-        // During a merge, the working tree already contains the changes of the merged branches. Given
-        // extra commits, `git merge-base` acts as if they had been merged into `head`.
-        let merged = if checked == CheckedRevision::WorkTree {
-            self.commits_being_merged()?
-        } else {
-            Vec::new()
-        };
-        if other == head {
-            return Ok(Some(head.to_owned()));
-        }
-        let mut args = vec!["merge-base", "--end-of-options", other, head];
-        args.extend(merged.iter().map(String::as_str));
-        self.query(&args)
-    }
-
-    /// Whether `descendant` is `ancestor` or contains it. Both are full IDs.
-    pub(super) fn is_ancestor(&self, ancestor: &str, descendant: &str) -> Result<bool> {
-        let base = self.merge_base(ancestor, descendant, CheckedRevision::Named(descendant))?;
-        Ok(base.as_deref() == Some(ancestor))
-    }
-}
-
-/// The latest commit on a branch.
-pub struct BranchTip {
-    /// The display name, such as `origin/main`.
-    pub name: String,
-    pub id: String,
 }
 
 /// The branches of one remote, or the local branches.

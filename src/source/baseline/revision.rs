@@ -11,11 +11,10 @@ use crate::model::{
     with_slashes,
 };
 use crate::shell::CommandLine;
-use crate::vfs::git::{
-    ChangedFile, FetchDepth, LoggedCommit, RemoteRefs, Repository, Snapshot, fetch_branch_command,
-    short_id,
+use crate::vfs::{
+    ChangedFile, FetchDepth, LoggedCommit, RemoteRefs, Repository, Revision, Snapshot,
+    fetch_branch_command, short_id,
 };
-use crate::vfs::revision::Revision;
 
 /// The maximum number of commits that one revision can resolve to.
 const MAX_VERSIONS: usize = 10_000;

@@ -20,7 +20,7 @@
 
 use std::sync::Arc;
 
-use super::branches::{BranchTip, Branches, CheckedRevision};
+use super::branches::Branches;
 use super::ci::CiBuild;
 use super::release::Release;
 use super::reused_clone::{OutdatedBranch, may_be_left_over, outdated_tags, reject_if_outdated};
@@ -29,7 +29,10 @@ use crate::model::{
     ErrorKind, GitBaseline, Incomplete, IncompleteCause, InputError, MissingData, Result,
 };
 use crate::shell::CommandLine;
-use crate::vfs::git::{FetchDepth, Repository, Snapshot, fetch_branch_command, short_id};
+use crate::vfs::{
+    BranchTip, CheckedRevision, FetchDepth, OtherBranches, Repository, Snapshot,
+    fetch_branch_command, short_id,
+};
 
 /// A base, and the reason for choosing it.
 #[derive(Clone, Debug)]
@@ -121,15 +124,6 @@ impl BaseCommit {
             None => repository.incomplete_if_shallow(what),
         }
     }
-}
-
-/// Diverged branches that the change will eventually be merged with.
-#[derive(Default)]
-pub struct OtherBranches {
-    /// The target and default branches, if they are available and have diverged.
-    pub tips: Vec<BranchTip>,
-    /// Set if the target branch is missing from the clone, or possibly outdated.
-    pub incomplete: Option<Incomplete>,
 }
 
 impl OtherBranches {

@@ -12,7 +12,7 @@
 //! | `tags` | resolves tag patterns to releases |
 //! | `release` | finds the version in a tag |
 //! | `branches` | finds the default branch |
-//! | `fork` | finds the fork point (merge base) of two branches |
+//! | `start` | finds the default baseline of a path, and where its branch starts |
 //! | `ci` | reads CI build metadata |
 //! | `reused_clone` | detects a target branch or tags that date from an earlier build |
 
@@ -24,8 +24,8 @@ mod ancestry;
 mod tags;
 mod revision;
 mod choice;
-mod fork;
+mod start;
 
-pub use branches::{BranchTip, CheckedRevision};
-pub use choice::{BaseCommit, OtherBranches};
+pub use choice::BaseCommit;
 pub use revision::{CheckedPath, NamedCommits, name_or_head};
+pub use start::BRANCH_LOOKUP;

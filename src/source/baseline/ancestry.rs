@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use crate::model::Result;
-use crate::vfs::git::Repository;
+use crate::vfs::Repository;
 
 /// The commit of a release.
 pub(super) struct DatedCommit<'a> {

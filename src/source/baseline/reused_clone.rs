@@ -8,12 +8,11 @@
 //! `git fetch` included it, or the command that brought the checked commit did, or if the clone has never fetched,
 //! which means that it was just created.
 
-use super::branches::{BranchTip, Branches};
+use super::branches::Branches;
 use super::ci::CiBuild;
 use crate::model::{IncompleteCause, Result};
 use crate::shell::CommandLine;
-use crate::vfs::ci_variables::CiFact;
-use crate::vfs::git::{FetchDepth, RemoteRefs, Repository, fetch_branch_command};
+use crate::vfs::{BranchTip, CiFact, FetchDepth, RemoteRefs, Repository, fetch_branch_command};
 
 /// The clone's copy of a remote branch, when the branch may have advanced on the remote.
 pub(super) struct OutdatedBranch {
