@@ -2,6 +2,7 @@
 //! tests.
 
 use std::path::Path;
+use std::ptr;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -43,6 +44,16 @@ pub struct Suppressor<'a> {
 }
 
 type BreaksByElement<'a> = HashMap<&'a str, Vec<AcceptedIn<'a>>>;
+
+/// The new and the old file of a violation, as an accept file would name them.
+struct ViolationFiles<'f> {
+    accept_file: &'f AcceptFile,
+    /// The directory that the paths are relative to.
+    directory: &'f Path,
+    paths: Vec<String>,
+    /// Those of the `paths` that are in a saved baseline.
+    in_baselines: Vec<String>,
+}
 
 /// The result of applying all suppressions to a finding.
 pub struct SuppressionStatus<'g> {
@@ -242,13 +253,22 @@ impl<'a> Suppressor<'a> {
     ) -> Vec<AcceptedIn<'a>> {
         let node = &leveled.violation.node;
         let mut breaks = self.breaks_about(leveled, group);
-        breaks.retain(|(accept_file, accepted)| {
+        // A record that is inlined in 1,000 files has as many violations and accepted breaks. Locating the
+        // violation takes system calls, so that happens once for all breaks of an accept file.
+        let mut located: Option<ViolationFiles<'_>> = None;
+        breaks.retain(|&(accept_file, accepted)| {
+            if let Some(file) = &accepted.file {
+                located.take_if(|known| !ptr::eq(known.accept_file, accept_file));
+                let files = located.get_or_insert_with(|| self.files_of(leveled, accept_file));
+                if !self.is_same_copy(leveled, files, file) {
+                    return false;
+                }
+            }
             let mut rules = group.violations().map(|other| other.violation.rule);
             let mut changes = leveled.violation.changes.iter();
             rules.contains(&accepted.rule)
                 && changes
                     .all(|change| node.can_accept_separately(change) || accepted.covers(change))
-                && self.is_same_copy(leveled, accept_file, accepted)
                 && (!accepted.names_content()
                     || reviewed_content::of(self.history, leveled)
                         .is_none_or(|content| accepted.covers(&content)))
@@ -296,31 +316,43 @@ impl<'a> Suppressor<'a> {
         known.flatten().copied().collect()
     }
 
-    /// Whether a violation is in the file named by an accepted break. If several files declare the same
+    fn files_of<'f>(
+        &self,
+        leveled: LeveledViolation<'_>,
+        accept_file: &'f AcceptFile,
+    ) -> ViolationFiles<'f> {
+        let directory =
+            AcceptFile::directory_around(accept_file.file.parent().unwrap_or(Path::new("")));
+        let origins = [self.new_file(leveled), self.old_file(leveled)];
+        let relative = |origin| path_from_directory(directory, origin);
+        let paths = origins.iter().flatten().filter_map(relative).collect_vec();
+        ViolationFiles {
+            accept_file,
+            directory,
+            in_baselines: paths
+                .iter()
+                .filter(|path| is_in_baseline(path))
+                .cloned()
+                .collect(),
+            paths,
+        }
+    }
+
+    /// Whether a violation is in the `file` that an accepted break names. If several files declare the same
     /// name, accepting a break in one copy must not accept it in the others.
     ///
-    /// Also matches the old file, since the declaration can move before the next release. True if there is
-    /// no path to compare, because the accepted break names no file or the violation has none.
+    /// Also matches the old file, since the declaration can move before the next release. True if the violation has
+    /// no path.
     fn is_same_copy(
         &self,
         leveled: LeveledViolation<'_>,
-        accept_file: &AcceptFile,
-        accepted: &AcceptedBreak,
+        files: &ViolationFiles<'_>,
+        file: &str,
     ) -> bool {
-        let Some(file) = &accepted.file else {
-            return true;
-        };
-        let directory = accept_file.file.parent().unwrap_or(Path::new(""));
-        let directory = AcceptFile::directory_around(directory);
-
-        let origins = self
-            .new_file(leveled)
-            .into_iter()
-            .chain(self.old_file(leveled));
-        let paths: Vec<String> = origins
-            .filter_map(|origin| path_from_directory(directory, &origin))
-            .collect();
-        if paths.is_empty() || paths.contains(file) {
+        let ViolationFiles {
+            directory, paths, ..
+        } = files;
+        if paths.is_empty() || paths.iter().any(|path| path == file) {
             return true;
         }
 
@@ -328,15 +360,10 @@ impl<'a> Suppressor<'a> {
             existing, proposed, ..
         } = *leveled.result;
         // A plain check sees the same break again in a baseline that the branch has refreshed, such as `released/a.proto`.
-        // Other names of copies, such as `export`, can be those of live services.
-        let is_refreshed_copy = |path: &String| {
-            let is_baseline = |name| matches!(name, "released" | "baseline");
-            file_name(path) == file_name(file)
-                && path.split('/').any(is_baseline)
-                && !file.split('/').any(is_baseline)
-        };
-        if paths.iter().any(is_refreshed_copy)
-            || self.is_saved_copy(proposed, directory, &paths, file)
+        let is_refreshed_copy =
+            |path: &String| file_name(path) == file_name(file) && !is_in_baseline(file);
+        if files.in_baselines.iter().any(is_refreshed_copy)
+            || self.is_saved_copy(proposed, directory, paths, file)
         {
             return true;
         }
@@ -362,7 +389,7 @@ impl<'a> Suppressor<'a> {
         source: &str,
     ) -> bool {
         let loaded = &self.history.versions[index];
-        let Some(place) = loaded.place().filter(|_| loaded.version.number.is_some()) else {
+        let Some(place) = loaded.version.number.and_then(|_| loaded.place()) else {
             return false;
         };
         let source = Path::new(source);
@@ -602,6 +629,12 @@ fn unlisted_fields(violation: &AnyViolation, breaks: &[AcceptedIn<'_>]) -> Vec<C
     let mut fields = violation.node.switched_fields();
     fields.retain(|field| !is_listed(&field.new) && !is_listed(&field.old));
     fields.into_iter().map(|field| field.new).collect()
+}
+
+/// Other names of copies, such as `export`, can be those of live services.
+fn is_in_baseline(path: &str) -> bool {
+    path.split('/')
+        .any(|name| matches!(name, "released" | "baseline"))
 }
 
 fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {

@@ -328,6 +328,7 @@ impl LoadSelection {
 /// Per-language data shared across all versions read by a [`Loader`].
 #[derive(Default)]
 struct LanguageCaches {
+    protobuf: protobuf::ProtobufCache,
     avro: avro::AvroCache,
 }
 

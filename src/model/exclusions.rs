@@ -74,6 +74,8 @@ fn with_parents(path: &str) -> impl Iterator<Item = &str> {
 /// including nested ones.
 #[derive(Clone, Debug, Default)]
 pub struct Exclusions {
+    /// The patterns as they were written.
+    patterns: Vec<String>,
     paths: PathPatterns,
     /// The indices of the `paths` that exclude all of a named directory, and so only match relative to it.
     only_relative: Vec<usize>,
@@ -100,6 +102,33 @@ pub enum SavedCopy {
     Checked,
 }
 
+/// Equal exclusions exclude the same files. Each subject compiles its own, but most have the same patterns.
+impl PartialEq for Exclusions {
+    fn eq(&self, other: &Self) -> bool {
+        let Self {
+            patterns,
+            only_relative,
+            ignored,
+            project,
+            moved,
+            saved_copies,
+            share,
+            foreign_directories,
+            // These are compiled from the patterns.
+            paths: _,
+            namespaces: _,
+        } = self;
+        *patterns == other.patterns
+            && *only_relative == other.only_relative
+            && *ignored == other.ignored
+            && *project == other.project
+            && *moved == other.moved
+            && *saved_copies == other.saved_copies
+            && Arc::ptr_eq(share, &other.share)
+            && *foreign_directories == other.foreign_directories
+    }
+}
+
 impl Exclusions {
     /// Compiles the patterns. Fails if a path is not a valid glob.
     pub fn new(patterns: &[String], share: Arc<Share>) -> Result<Self, InvalidValue> {
@@ -115,6 +144,7 @@ impl Exclusions {
 
         let paths = PathPatterns::new(paths)?;
         Ok(Self {
+            patterns: patterns.to_vec(),
             paths,
             namespaces,
             foreign_directories: share.foreign_directories.clone(),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use ecow::EcoString;
 
 /// What a file declares and depends on. A best effort if the file is invalid.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct ScannedFile {
     /// The imported paths, as written.
     pub imports: Vec<String>,

@@ -1,5 +1,6 @@
 //! State shared by the steps that plan or load one subject.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -10,13 +11,17 @@ use crate::model::{
     ErrorKind, Exclusions, InputError, Origin, Result, is_test_or_third_party, with_slashes,
 };
 use crate::source::baseline::{CheckedPath, NamedCommits};
-use crate::vfs::{GitPath, TrackedPath, TreePath, Workspace};
+use crate::vfs::{Cache, ContentKey, GitPath, TrackedPath, TreePath, Workspace};
+
+type SharedNames = Arc<BTreeSet<String>>;
 
 #[derive(Clone)]
 pub struct LoadContext<'a> {
     pub inputs: &'a Inputs,
 
     pub loader: Loader,
+    /// Caches the movable names in each file from git. Planning a history asks for them at every step.
+    pub movable_names: Arc<Cache<ContentKey, SharedNames>>,
 }
 
 impl<'a> LoadContext<'a> {
@@ -40,6 +45,7 @@ impl<'a> LoadContext<'a> {
         Self {
             inputs,
             loader: Loader::new(options, inputs.workspace()),
+            movable_names: Arc::default(),
         }
     }
 

@@ -4,6 +4,8 @@
 //! therefore built in two phases: [`FieldBuilder::build`] uses only the descriptor, and
 //! [`FieldType::apply_to`] completes the field once its type is resolved.
 
+use std::sync::Arc;
+
 use ecow::EcoString;
 
 use super::error::ElementError;
@@ -138,7 +140,7 @@ fn check_field(
 
 /// Collects a field's JSON name, unsupported feature and options, or returns `None` if all are
 /// absent. The default value is added once the type is resolved.
-fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
+fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Arc<RareFacts>> {
     // Fast path: this runs for every field, and very few set features.
     let unsupported_feature = match field.features.as_bytes() {
         [] => None,
@@ -149,7 +151,7 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
     }
 
     let json_name = field.json_name.as_deref().map(|name| name.as_ref().into());
-    Some(Box::new(RareFacts {
+    Some(Arc::new(RareFacts {
         json_name,
         default: None,
         unresolved_default: None,
@@ -217,7 +219,7 @@ impl FieldType {
     /// import.
     pub(super) fn keep_default_as_written(&self, field: &mut Field) {
         if let Some(text) = &self.default {
-            field.rare.get_or_insert_default().unresolved_default = Some(text.clone());
+            field.rare_mut().unresolved_default = Some(text.clone());
         }
     }
 
@@ -242,7 +244,7 @@ impl FieldType {
         };
         // Zero defaults are implicit, which avoids allocating `rare` for most fields.
         if default.is_some() && default.as_ref() != DefaultValue::zero(kind) {
-            field.rare.get_or_insert_default().default = default;
+            field.rare_mut().default = default;
         }
 
         // The delimited encoding turns a message into a group, except in a map.

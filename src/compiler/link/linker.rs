@@ -208,7 +208,8 @@ fn build_pool(
 
         // Point each map entry back at its field.
         for map_field in file.map_fields {
-            pool.messages[map_field.entry.index()].map_field = map_field.position;
+            Arc::make_mut(&mut pool.messages[map_field.entry.index()]).map_field =
+                map_field.position;
         }
         for (extended, mut extension) in file.extensions {
             let parent = &mut extension.location.parent;
@@ -257,7 +258,7 @@ fn add_messages(
     for mut message in messages {
         message.file = file;
         message.parent = message.parent.map(|parent| offset.message(parent));
-        pool.messages.push(message);
+        pool.messages.push(message.into());
     }
 }
 
@@ -283,7 +284,7 @@ fn add_unknown_types(pool: &mut Pool, unknown_types: UnknownTypes) {
     });
 
     for name in names {
-        pool.messages.push(Box::new(Message {
+        pool.messages.push(Arc::new(Message {
             name: name.into(),
             file: nameless_file,
             ..Message::default()

@@ -309,7 +309,7 @@ pub struct Field {
     /// The field's position in declaration order.
     pub index: u32,
     /// Rarely used properties, or `None` if none are set.
-    pub rare: Option<Box<RareFacts>>,
+    pub rare: Option<Arc<RareFacts>>,
     pub is_deprecated: bool,
     /// The `google.api.field_behavior` option.
     pub behaviors: Behaviors,
@@ -331,6 +331,11 @@ pub struct RareFacts {
 }
 
 impl Field {
+    /// Returns the rarely used properties for editing. Other versions that share them are not affected.
+    pub fn rare_mut(&mut self) -> &mut RareFacts {
+        Arc::make_mut(self.rare.get_or_insert_default())
+    }
+
     /// The value that readers see if the field is not set. Messages and repeated fields have none.
     pub fn default_value(&self) -> Option<&DefaultValue> {
         if let Some(rare) = &self.rare

@@ -6,6 +6,7 @@
 //! 0, 2, 1, 3]` means `message_type[0].field[1].number`.
 
 use std::hash::{BuildHasher as _, Hasher as _};
+use std::ops::Deref;
 use std::sync::Arc;
 
 use foldhash::fast::FixedState;
@@ -132,7 +133,7 @@ impl Pool {
 
 /// Returns the path of a message in its file. `id` indexes `messages`, which can cover a single
 /// file or the whole pool.
-pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<u32> {
+pub fn message_path(messages: &[impl Deref<Target = Message>], id: MessageId) -> Vec<u32> {
     let message = &messages[id.index()];
     let Some(parent) = message.parent else {
         return vec![numbers::file::MESSAGE_TYPE, message.index];
@@ -142,7 +143,7 @@ pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<u32> {
 }
 
 /// Returns the path of an enum in its file. `messages` must include its enclosing messages.
-pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<u32> {
+pub fn enum_path(messages: &[impl Deref<Target = Message>], enumeration: &Enum) -> Vec<u32> {
     let index = enumeration.index;
     let Some(parent) = enumeration.parent else {
         return vec![numbers::file::ENUM_TYPE, index];

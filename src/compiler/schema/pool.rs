@@ -78,9 +78,9 @@ impl Schema {
 pub struct Pool {
     /// All files, ordered so that each file comes after its imports.
     pub files: Vec<File>,
-    /// All messages, ordered so that nested messages come after their parent.
-    #[expect(clippy::vec_box, reason = "linking need not copy them")]
-    pub messages: Vec<Box<Message>>,
+    /// All messages, ordered so that nested messages come after their parent. The versions of a history share those that are
+    /// equal.
+    pub messages: Vec<Arc<Message>>,
     pub enums: Vec<Enum>,
     pub services: Vec<Service>,
     /// A copy of each extended message, with its extension fields. Sorted by the original's id.

@@ -17,8 +17,8 @@
 //! The behavior was measured against Avro for Java, which Pulsar uses. In this module, "the
 //! contract" means `docs/contributing/avro-contract.md`, not the Protobuf contract.
 
-mod stack;
 mod compiler;
+mod stack;
 mod load;
 mod compare;
 mod readability;

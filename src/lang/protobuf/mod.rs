@@ -39,8 +39,8 @@ pub use load::files::{
     descriptor_set, image,
 };
 pub use load::{
-    ChosenFiles, ImportResolver, InputSources, affected_files, is_import_path, load_directory,
-    load_file, load_text,
+    ChosenFiles, ImportResolver, InputSources, ProtobufCache, affected_files, is_import_path,
+    load_directory, load_file, load_text,
 };
 pub use rules::violation::{
     Collector, FieldPair, MessagePair, ProtobufViolation, Reading, Renames, RuleOptions,

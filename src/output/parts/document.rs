@@ -50,15 +50,20 @@ impl<'a, T, S: Serialize, F: Fn(&'a T) -> S> Serialize for LazyArray<'a, T, F> {
 pub fn to_string(document: &impl Serialize) -> String {
     let json = serde_json::to_string_pretty(document).expect("all keys are strings");
 
-    escape_controls(&json) + "\n"
+    // The JSON of an audit can have 15 MB, so it is only copied if that changes it.
+    let escaped = if json.contains(needs_escape) {
+        escape_controls(&json)
+    } else {
+        json
+    };
+    escaped + "\n"
 }
 
 /// Replaces the control characters in a JSON or TOML document with Unicode escapes.
 pub fn escape_controls(document: &str) -> String {
     let mut escaped = String::with_capacity(document.len() + 1);
     for c in document.chars() {
-        // Newlines inside strings are already escaped, so any that remain are formatting.
-        if is_control(c) && c != '\n' {
+        if needs_escape(c) {
             let sequence = format!("\\u{:04x}", u32::from(c));
             escaped.push_str(&sequence);
         } else {
@@ -67,4 +72,9 @@ pub fn escape_controls(document: &str) -> String {
     }
 
     escaped
+}
+
+/// Newlines inside strings are already escaped, so any that remain are formatting.
+fn needs_escape(c: char) -> bool {
+    is_control(c) && c != '\n'
 }

@@ -25,6 +25,7 @@ use super::verdict::{Evaluation, RegistryVerdict};
 use super::{ComparedVersions, Registry};
 use crate::lang::{ComparisonResult, Engines, Mode};
 use crate::model::{Broker, OldNew, Origin, Strategy};
+use crate::parallel::lock;
 use crate::vfs::{Cache, memoized};
 
 /// A Confluent-compatible registry. Implementations differ, so a live response takes precedence
@@ -132,6 +133,14 @@ impl Registry for Confluent {
         let engines = versions.engines();
         let request = CheckRequest::new(Strategy::Full, Broker::default(), indices.new)
             .only_against(indices.old);
+
+        // As in `apply_rules`, the search of all versions can wait until there is something to reject.
+        if !lock(&self.known).contains_key(&indices.new) {
+            let rejections = self.rejections(versions, &request);
+            if rejections.iter().all(ComparisonResult::is_unchanged) {
+                return rejections;
+            }
+        }
         subjects::rejections(
             engines,
             &request,

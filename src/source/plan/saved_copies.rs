@@ -199,7 +199,9 @@ impl CopySearch<'_> {
     fn run(&self) -> Result<Vec<FoundCopy>> {
         let diff = &self.scope.diff;
         let candidates = self.candidates()?;
-        if candidates.is_empty() {
+        // Without evidence in its path, a file can only be taken for the copy of a type that was lost.
+        let is_unmarked = |(_, evidence): &(_, _)| *evidence == ReleaseEvidence::default();
+        if candidates.is_empty() || (candidates.iter().all(is_unmarked) && !self.loses_type()?) {
             return Ok(Vec::new());
         }
         let originals = self.originals()?;
@@ -217,7 +219,11 @@ impl CopySearch<'_> {
 
             let related = names.iter().filter_map(|name| originals.get(name));
             let mut may_be_stale = false;
-            for original in related.flatten() {
+            // The types of one file all get the same answer.
+            for original in related
+                .flatten()
+                .unique_by(|original| (original.file, original.is_lost))
+            {
                 let is_saved = if is_changed {
                     self.is_saved_anew(original, &file, evidence, &names)?
                 } else {
@@ -236,6 +242,18 @@ impl CopySearch<'_> {
             Ok(may_be_stale.then_some((file, None)))
         });
         copies.into_iter().flatten_ok().collect()
+    }
+
+    fn loses_type(&self) -> Result<bool> {
+        for file in &self.changed {
+            if !TypeFlow::scan(self.context, &self.scope.diff, file.as_ref())?
+                .lost
+                .is_empty()
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the files in histories and release directories, and those that may be exports. A symlink such as
@@ -345,7 +363,7 @@ impl CopySearch<'_> {
                 let names =
                     |top: &Path| movable_names(self.context, &roots.new.join(top.join(file.name)));
                 let [kept, copied] = [from, to].map(names);
-                if !kept?.is_disjoint(&copied?) {
+                if !kept?.is_disjoint(&*copied?) {
                     return Ok(true);
                 }
             }

@@ -114,7 +114,7 @@ fn known_options(files: &mut [FileDescriptor<'_>]) -> BTreeMap<String, Vec<Vec<S
 /// Resets the visibility of all types, because `protoc` omits the default from descriptors.
 fn without_visibility(mut pool: Pool) -> Pool {
     for message in &mut pool.messages {
-        message.visibility = Visibility::Exported;
+        std::sync::Arc::make_mut(message).visibility = Visibility::Exported;
     }
     for enumeration in &mut pool.enums {
         enumeration.visibility = Visibility::Exported;

@@ -22,6 +22,7 @@ use crate::vfs::max_size::MaxSize;
 const MAX_PATH_BYTES: usize = 16 << 20;
 
 /// A commit that changed at least one of the requested files.
+#[derive(Debug)]
 pub struct LoggedCommit {
     pub id: String,
     /// The ID of its root tree.
@@ -34,6 +35,7 @@ pub struct LoggedCommit {
 }
 
 /// A path that differs between two commits.
+#[derive(Clone, Debug)]
 pub struct ChangedFile {
     pub path: String,
     /// The blob ID on each side where the path is a regular file.

@@ -18,7 +18,7 @@
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `branches` | finds merge bases and fork points |
-//! | `log` | reads file history and per-commit changes |
+//! | `log`, `schema_log` | read file history and per-commit changes |
 //! | `reflog` | tells which refs were fetched together with a commit |
 
 mod processes;
@@ -33,6 +33,7 @@ mod changes;
 mod missing_revisions;
 mod branches;
 mod log;
+mod schema_log;
 mod reflog;
 
 pub use branches::{BranchTip, CheckedRevision, OtherBranches};

@@ -17,6 +17,7 @@ use super::command::{
 };
 use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
 use super::processes::CommandCache;
+use super::schema_log::SchemaLog;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel::lock;
 use crate::shell::CommandLine;
@@ -57,6 +58,10 @@ pub struct Repository {
     unfetched: OnceLock<HashSet<String>>,
     /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
     directories: Cache<Arc<str>, Arc<Directory>>,
+    /// How often [`Self::shared_log_of_files`] was asked for each range of commits.
+    pub(super) log_counts: Cache<String, usize>,
+    /// The logs that it shares, by range.
+    pub(super) schema_logs: Cache<String, Arc<SchemaLog>>,
 }
 
 impl Repository {
@@ -85,6 +90,8 @@ impl Repository {
             object_reader: Mutex::default(),
             unfetched: OnceLock::new(),
             directories: Cache::default(),
+            log_counts: Cache::default(),
+            schema_logs: Cache::default(),
         }
     }
 

@@ -200,7 +200,7 @@ impl Archive {
     /// Lists the first-parent commits that changed `paths`, from `start` backwards. Returns `None`
     /// if data is missing or a limit is reached.
     pub fn log(&mut self, start: &str, paths: &[&str]) -> Result<Option<Vec<LoggedCommit>>> {
-        self.run_log(|repository| repository.log_of_files(start, paths))
+        self.run_log(|repository| repository.shared_log_of_files(start, paths))
     }
 
     /// Like [`Self::log`], for the files with a `suffix` that are directly in one of `directories`.

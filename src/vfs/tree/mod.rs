@@ -204,6 +204,12 @@ impl FileTree {
         })
     }
 
+    /// Returns the [key](Self::content_key) of a file that is read from git. Many commits have the same one.
+    pub fn blob_key(&self, path: &Path) -> Option<ContentKey> {
+        self.snapshot()?;
+        self.content_key(path).ok().filter(|key| key.blob.is_some())
+    }
+
     /// Lists a directory, sorted by name.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
         if let Some(other) = self.overlaid(directory) {
@@ -496,7 +502,13 @@ impl TreePath {
     }
 
     /// Returns what a later layer knows about this directory, which is computed once for all subjects. Its type is its key.
+    ///
+    /// The workspace owns the fact, so a fact that held a tree would keep both alive forever.
     pub fn fact<T: Any + Send + Sync>(&self, compute: impl Fn() -> T) -> Arc<T> {
+        // Such a tree has other files than the commit that is its key.
+        if self.tree.0.listed.is_some() || !self.tree.0.overlays.is_empty() {
+            return Arc::new(compute());
+        }
         let key = (
             self.tree.0.storage.clone(),
             self.path.clone(),

@@ -12,7 +12,7 @@ mod walk;
 pub use mismatch::{AvroMismatch, AvroMismatchKind};
 
 use super::compiler::AvroSchema;
-use super::stack::on_large_stack;
+use super::stack::with_enough_stack;
 use crate::model::{Direction, OldNew};
 
 /// Returns every incompatibility in the given direction, or `None` if the schemas are too complex
@@ -21,5 +21,5 @@ pub fn incompatibilities(
     versions: OldNew<&AvroSchema>,
     direction: Direction,
 ) -> Option<Vec<AvroMismatch>> {
-    on_large_stack(|| walk::incompatibilities(versions, direction))?
+    with_enough_stack(versions, || walk::incompatibilities(versions, direction))?
 }

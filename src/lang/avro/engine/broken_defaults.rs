@@ -10,7 +10,7 @@ use foldhash::HashSet;
 use super::node::TopLevelSchema;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, DefaultChecker, DefaultCriterion};
 use crate::lang::avro::readability::refuses_default;
-use crate::lang::avro::stack::on_large_stack;
+use crate::lang::avro::stack::with_enough_stack;
 use crate::model::OldNew;
 
 /// Returns the versions of an untouched schema to compare, or `None` if no default became invalid. A
@@ -51,7 +51,10 @@ fn alias_breaks_default(versions: &OldNew<TopLevelSchema>, ignored: &HashSet<Str
         .clone()
         .map(|side| without_defaults(side, ignored).schema);
     // Without an answer, leave the decision to the full comparison.
-    on_large_stack(|| refuses_default(&old, &new) || refuses_default(&new, &old)).unwrap_or(true)
+    with_enough_stack(OldNew::from([&*old, &*new]), || {
+        refuses_default(&old, &new) || refuses_default(&new, &old)
+    })
+    .unwrap_or(true)
 }
 
 /// Returns the full names of the fields whose defaults do not meet `criterion`.

@@ -8,7 +8,7 @@ use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{AvroEncoding, AvroReading};
 use crate::lang::avro::rules::violation::{self, AvroCollector, AvroNode};
-use crate::lang::avro::stack::on_large_stack;
+use crate::lang::avro::stack::with_enough_stack;
 use crate::model::{Direction, OldNew, Rule, Violation};
 
 /// Options for a comparison.
@@ -34,7 +34,7 @@ pub fn compare(
     schemas: OldNew<&AvroSchema>,
     options: &AvroOptions<'_>,
 ) -> Vec<Violation<AvroNode>> {
-    let violations = on_large_stack(|| find_violations(schemas, options));
+    let violations = with_enough_stack(schemas, || find_violations(schemas, options));
     violations.unwrap_or_else(|| vec![violation::limit_exceeded(schemas.new, None)])
 }
 

@@ -289,7 +289,7 @@ fn may_be_same_field(pools: OldNew<&Pool>, fields: OldNew<&Field>) -> bool {
     let fields = fields.map(|field| {
         let mut field = field.clone();
         field.target = Target::Scalar;
-        let rare = field.rare.get_or_insert_default();
+        let rare = field.rare_mut();
         rare.options = WrittenOptions::NONE;
         // An unknown type is linked as a message. If it is really an enum, these properties differ from the
         // other side's although the sources are the same.
@@ -353,7 +353,7 @@ impl<'p> MessageWithoutIds<'p> {
         for field in &mut message.fields {
             target_names.push(pool.target_name(field.target));
             field.target = Target::Scalar;
-            field.rare.get_or_insert_default().options = WrittenOptions::NONE;
+            field.rare_mut().options = WrittenOptions::NONE;
         }
         Self {
             target_names,

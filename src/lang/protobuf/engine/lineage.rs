@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::ProtobufEngine;
 use crate::compiler::schema::{Pool, Target};
@@ -25,8 +26,8 @@ type FormerTypes = HashMap<Target, Vec<Target>>;
 
 type DeletedTypes = HashMap<Arc<str>, Target>;
 
-/// The types of a version, by [`ProtobufEngine::lookup_key`].
-type TypeIndex = HashMap<TypeAddress, Target>;
+/// The types of a version, sorted by name. An audit has hundreds of these, and a hash table takes ten times the memory.
+type TypeIndex = Vec<Target>;
 
 /// The indices of two versions that are consecutive among those that loaded, or of a found version and
 /// the proposed one.
@@ -100,7 +101,7 @@ impl ProtobufEngine {
             if current.is_none() {
                 // A type that was removed and later restored can only be found by name.
                 let address = last_seen.as_mut()?;
-                current = self.find_type(old, address.clone()).or_else(|| {
+                current = self.find_type(old, address).or_else(|| {
                     address.name = self.renamed_packages(step).former_name(&address.name);
                     self.deleted_types(step).get(&address.name).copied()
                 });
@@ -193,25 +194,26 @@ impl ProtobufEngine {
         versions.filter_map(|version| Some((version, self.pool(version)?)))
     }
 
-    pub(super) fn find_type(&self, version: usize, address: TypeAddress) -> Option<Target> {
+    pub(super) fn find_type(&self, version: usize, address: &TypeAddress) -> Option<Target> {
         let pool = self.pool(version)?;
+        let name_of = |target: &Target| pool.target_name(*target).unwrap_or_default();
         let types = memoized(&self.lineage.types, version, || {
-            let entry = |target| {
-                let address = TypeAddress::of(&pool, target)?;
-                Some((self.lookup_key(version, address), target))
-            };
-            Arc::new(pool.types().filter_map(entry).collect())
+            Arc::new(pool.types().sorted_by_key(name_of).collect())
         });
-        types.get(&self.lookup_key(version, address)).copied()
-    }
+        let first = types.partition_point(|target| name_of(target) < &*address.name);
+        let namesakes = types[first..]
+            .iter()
+            .take_while(|target| name_of(target) == &*address.name);
 
-    /// Drops the file from `address` unless the version is a directory or a descriptor set. Those need
-    /// the file to tell copies of a type apart, whereas a single file can have another name in each version.
-    fn lookup_key(&self, version: usize, mut address: TypeAddress) -> TypeAddress {
-        if !self.files(version).is_some_and(|files| files.is_tree) {
-            address.file = Arc::default();
-        }
-        address
+        // A directory or a descriptor set needs the file to tell copies of a type apart, whereas a single file can
+        // have another name in each version.
+        let is_tree = self.files(version).is_some_and(|files| files.is_tree);
+        let is_in_file =
+            |target: &Target| TypeAddress::of(&pool, *target).as_ref() == Some(address);
+        namesakes
+            .copied()
+            .filter(|target| !is_tree || is_in_file(target))
+            .last()
     }
 
     pub(super) fn predecessors(&self, step: Step) -> Arc<Predecessors> {

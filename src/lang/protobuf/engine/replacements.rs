@@ -52,7 +52,7 @@ impl ProtobufEngine {
     /// break would otherwise excuse a branch that reuses 3.
     fn still_has(&self, version: usize, pool: &Pool, id: ElementId) -> bool {
         let address = TypeAddress::of(pool, pool.owner(id));
-        let owner = address.and_then(|address| self.find_type(version, address));
+        let owner = address.and_then(|address| self.find_type(version, &address));
         let (Some(owner), Some(other)) = (owner, self.pool(version)) else {
             return false;
         };

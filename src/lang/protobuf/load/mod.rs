@@ -4,6 +4,7 @@
 //! files that a change can affect. The result is a [`FileSet`], from `files`.
 
 pub mod files;
+mod cache;
 mod tree;
 mod resolver;
 mod loader;
@@ -14,6 +15,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 pub use affected::{ChosenFiles, affected_files};
+pub use cache::ProtobufCache;
 use foldhash::HashMap;
 pub use loader::InputSources;
 use resolver::NamedFile;
@@ -123,8 +125,10 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         &resolver,
         &directory.version.origin,
     )?;
-    if let Some(chosen) = chosen {
-        files.resolutions.clone_from(&chosen.resolutions);
+    match chosen {
+        Some(chosen) => files.resolutions.clone_from(&chosen.resolutions),
+        // Files are only chosen for two versions, where sharing would take more time than it saves.
+        None => loader.caches.protobuf.share_messages(&mut files),
     }
     files.names_in_modules = names_in_modules;
     if let Some(selection) = directory.selection {

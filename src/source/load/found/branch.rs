@@ -7,6 +7,7 @@ use itertools::Itertools;
 use super::affected::BranchEdits;
 use super::declaration::Declaration;
 use super::index::{FileStates, RepositoryTypes};
+use super::scans::Scans;
 use super::trail::IsExcluded;
 use super::watch::Watch;
 use crate::lang::Language;
@@ -105,6 +106,7 @@ impl<'a> BranchFiles<'a> {
     /// target is scanned under its own path.
     fn scan(&self, top: &TreePath, index: &FileIndex, paths: &[String]) -> Result<FileStates> {
         let top = top.for_reading(paths.len())?;
+        let scans = Scans::of(self.context, &top);
         let mut files = FileStates::new();
         for path in paths {
             let language = Language::of_schema(path);
@@ -113,9 +115,9 @@ impl<'a> BranchFiles<'a> {
                 continue;
             }
             let is_regular = index.files().binary_search(path).is_ok();
-            let text = is_regular.then(|| top.join(path).read(self.context.inputs.max_size));
-            let scanned = match text.transpose() {
-                Ok(text) => text.map(|text| language.scan_file(path.as_ref(), &text)),
+            let read = || top.join(path).read(self.context.inputs.max_size);
+            let scanned = match is_regular.then(|| scans.get(path, None, read)).transpose() {
+                Ok(scan) => scan.map(|scan| scan.file),
                 Err(error) if error.kind == ErrorKind::Git => return Err(error),
                 // The comparison with the baseline reports this, if the file matters.
                 Err(_) => Some(ScannedFile::invalid()),

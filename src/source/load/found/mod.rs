@@ -16,6 +16,7 @@
 //! | `affected` | selects the types to follow |
 //! | `trail` | recognizes a type in the parent of a commit |
 //! | `watch` | tells whether the followed types differ from all later versions |
+//! | `scans` | shares the scanned files among subjects |
 //! | `branch` | scans the baseline and the branch, where the walk starts |
 //!
 //! A property test compares the findings with those of loading every commit in full. They differ in a few
@@ -27,6 +28,7 @@ mod index;
 mod affected;
 mod trail;
 mod watch;
+mod scans;
 mod branch;
 
 use std::collections::BTreeSet;
@@ -38,6 +40,7 @@ use declaration::RepoPath;
 use foldhash::HashSet;
 use index::FileStates;
 use itertools::Itertools;
+use scans::Scans;
 use watch::Watch;
 
 use crate::history::{History, HistoryGap, LoadedVersion};
@@ -82,6 +85,7 @@ pub fn find(
         context,
         extent,
         base,
+        scans: Scans::of(context, &changes.diff.roots.old),
         found: Vec::new(),
         skipped: Vec::new(),
         compared: HashSet::default(),
@@ -101,6 +105,7 @@ struct Search<'a> {
     context: &'a LoadContext<'a>,
     extent: Extent,
     base: &'a Snapshot,
+    scans: Scans,
     /// Newest first.
     found: Vec<LoadedVersion>,
     /// The names of the commits in which a followed type does not load.
@@ -254,15 +259,16 @@ impl Search<'_> {
     /// type is in it. Fails once the walk has scanned too much in total.
     fn scan(&mut self, path: &str, id: &str) -> Result<ScannedFile> {
         let max_size = self.context.inputs.max_size;
-        let text = match self.base.repository.content_within(id, max_size) {
+        let read = || self.base.repository.content_within(id, max_size);
+        let scan = match self.scans.get(path, Some(id), read) {
             Err(error) if error.kind == ErrorKind::TooLarge => return Ok(ScannedFile::invalid()),
-            text => text?,
+            scan => scan?,
         };
-        self.scanned_bytes += text.len() as u64;
+        self.scanned_bytes += scan.bytes;
         let origin = self.base.origin(path.as_ref());
         max_size.check(self.scanned_bytes / SCANS_PER_INPUT, &origin)?;
 
-        Ok(Language::of_schema(path).scan_file(path.as_ref(), &text))
+        Ok(scan.file)
     }
 
     /// Loads the files of the watched types. `needed` lists those files and their dependencies.

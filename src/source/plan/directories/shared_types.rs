@@ -8,6 +8,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -49,7 +50,7 @@ pub(super) fn find(
         for file in scope.files_in(&version.path).filter(|file| is_schema(file)) {
             let place = checked.join(&file);
             // A moved type belongs to the first version that has it.
-            let mut names = movable_names(context, &place)?;
+            let mut names = Arc::unwrap_or_clone(movable_names(context, &place)?);
             names.retain(|name| gone.remove(name));
 
             for name in type_names(context, &place) {

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -14,7 +15,7 @@ use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileChange, TreeDiff, TreePath};
+use crate::vfs::{FileChange, TreeDiff, TreePath, cached};
 use crate::wording::simple_name;
 
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
@@ -200,13 +201,13 @@ impl TypeFlow {
         let old = movable_names(context, &diff.roots.old.join(file))?;
         // If only the case of its path changed, a deleted file can still be read on macOS and Windows.
         let new = if diff.files.is_deleted(file) {
-            BTreeSet::new()
+            Arc::default()
         } else {
             movable_names(context, &diff.roots.new.join(file))?
         };
         Ok(Self {
-            gained: &new - &old,
-            lost: &old - &new,
+            gained: &*new - &*old,
+            lost: &*old - &*new,
         })
     }
 }
@@ -218,10 +219,16 @@ pub fn is_one_of(roots: &[String], name: &str) -> bool {
 }
 
 /// Returns the [names](Language::scan_movable_names) in a schema. Fails as [`read_for_scan`] does.
-pub fn movable_names(context: &LoadContext<'_>, file: &TreePath) -> Result<BTreeSet<String>> {
-    let text = read_for_scan(context, file)?;
-    let names = Language::of_schema(&file.path).scan_movable_names(&file.path, &text);
-    Ok(BTreeSet::from_iter(names))
+pub fn movable_names(context: &LoadContext<'_>, file: &TreePath) -> Result<Arc<BTreeSet<String>>> {
+    let scan = || {
+        let text = read_for_scan(context, file)?;
+        let names = Language::of_schema(&file.path).scan_movable_names(&file.path, &text);
+        Ok(Arc::new(BTreeSet::from_iter(names)))
+    };
+    match file.tree.blob_key(&file.path) {
+        Some(key) => cached(&context.movable_names, &key, scan),
+        None => scan(),
+    }
 }
 
 /// Reads a file, and only fails if git does. After another error, the text is empty: the file is missing, or

@@ -13,7 +13,7 @@ use crate::lang::avro::engine::node::SchemaPair;
 use crate::lang::avro::readability::{AvroEncoding, AvroReading, ProblemKind};
 use crate::lang::avro::rules::avro_value_not_readable;
 use crate::lang::avro::rules::violation::AvroNode;
-use crate::lang::avro::stack::on_large_stack;
+use crate::lang::avro::stack::with_enough_stack;
 use crate::lang::node::AnyViolation;
 use crate::model::rules::{name_reused, not_compared};
 use crate::model::{
@@ -260,7 +260,9 @@ impl ReusedNames {
         if parts.all(|part| part.logical_type().is_none()) {
             return None;
         }
-        let reading = on_large_stack(|| AvroReading::new(types, direction, AvroEncoding::Binary));
+        let reading = with_enough_stack(types, || {
+            AvroReading::new(types, direction, AvroEncoding::Binary)
+        });
         self.has_reached_limit |= reading.as_ref().is_none_or(|reading| reading.is_incomplete);
         let mut problems = reading?.problems.into_iter();
         let misread = problems.find(|problem| problem.kind == ProblemKind::Scale)?;

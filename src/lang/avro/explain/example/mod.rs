@@ -17,7 +17,7 @@ use std::sync::{Arc, OnceLock};
 use self::datum::SizeBudget;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind, ReadPlan, Trigger};
-use crate::lang::avro::stack::on_large_stack;
+use crate::lang::avro::stack::with_enough_stack;
 use crate::model::{Direction, Evidence, Example, ExampleText, Impact, OldNew, WriterReader};
 
 /// Two versions of a schema, plus the read plans shared by their examples.
@@ -58,7 +58,9 @@ impl ExampleSource {
             Direction::Forward => &self.forward,
         };
         cache.get_or_init(|| {
-            let plan = on_large_stack(|| ReadPlan::new(self.schemas(direction)));
+            let plan = with_enough_stack(self.schemas.as_ref().map(Arc::as_ref), || {
+                ReadPlan::new(self.schemas(direction))
+            });
             plan.flatten().unwrap_or_default()
         })
     }

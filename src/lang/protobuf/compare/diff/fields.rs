@@ -11,7 +11,16 @@ use crate::model::{Change, OldNew, Property};
 const LEGACY_CLOSED_ENUM: &str = "features.(pb.java).legacy_closed_enum";
 
 /// Returns all differences between two fields, except for their oneof and file.
-pub fn field_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
+pub(super) fn field_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
+    let mut changes = ChangeList(attribute_changes(matching, ids));
+    if let Some(OldNew { old, new }) = matching.pools.fields(ids) {
+        changes.compare_options(matching.pools, ids, old.options(), new.options());
+    }
+    changes.0
+}
+
+/// Like [`field_changes`], but without the options that must be parsed, which takes longer than all the rest.
+pub fn attribute_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
     let Some(fields) = matching.pools.fields(ids) else {
         return Vec::new();
     };
@@ -115,8 +124,8 @@ impl FieldComparison<'_> {
             json_name,
             default,
             unresolved_default,
-            options,
-            // Features are compared as options.
+            // Options are compared in `field_changes`, and features are options.
+            options: _,
             unsupported_feature: _,
         } = old;
 
@@ -132,10 +141,6 @@ impl FieldComparison<'_> {
         if is_unresolved || (*default != new.default && self.chooses_default()) {
             self.compare_defaults();
         }
-
-        let pools = self.matching.pools;
-        self.changes
-            .compare_options(pools, self.ids, options, &new.options);
     }
 
     /// Compares the labels of a map's key and value fields, which can inherit required presence in

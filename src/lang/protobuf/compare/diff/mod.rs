@@ -23,7 +23,7 @@ mod used_members;
 
 pub use build::changed_types;
 pub use edit::{Edit, LocatedChange, NodePair};
-pub use fields::field_changes;
+pub use fields::attribute_changes;
 pub use types::oneof_membership;
 pub use used_members::{
     BranchPrecedent, Earlier, FormerMember, MemberHistory, Occasion, UsedMembers,

@@ -9,6 +9,7 @@ use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::hash::Hash;
+use std::iter::zip;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
@@ -134,6 +135,33 @@ impl FileSet {
 
     pub fn pool(&self) -> &Arc<Pool> {
         &self.pool
+    }
+
+    /// Frees each message that `other` has too, and refers to that one. Does nothing once the pool is in use elsewhere.
+    pub fn share_messages_with(&mut self, other: &Pool) {
+        let Some(pool) = Arc::get_mut(&mut self.pool) else {
+            return;
+        };
+        let by_name = other
+            .messages
+            .iter()
+            .map(|message| (&*message.name, message));
+        let by_name: HashMap<_, _> = by_name.collect();
+        for message in &mut pool.messages {
+            let Some(&namesake) = by_name.get(&*message.name) else {
+                continue;
+            };
+            if namesake == message {
+                *message = Arc::clone(namesake);
+                continue;
+            }
+            // One new type changes the ids in all later messages that use others, but not their options.
+            for (field, other) in zip(&mut Arc::make_mut(message).fields, &namesake.fields) {
+                if field.rare == other.rare {
+                    field.rare.clone_from(&other.rare);
+                }
+            }
+        }
     }
 
     /// Hashes the types, unless that is done. It takes about as long as a diff, so it only pays for a set that is

@@ -16,4 +16,4 @@ pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
 pub use packages::{Package, PackageHistory, RenamedPackages};
 pub use shapes::{HASHER, Shapes};
 pub use source_info::SourceInfo;
-pub use source_text::SourceText;
+pub use source_text::{SourceText, TextContent};

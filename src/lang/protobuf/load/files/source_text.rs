@@ -15,6 +15,11 @@ pub struct SourceText {
     pub origin: Origin,
     /// Whether locations must omit the source line, because the file may be a secret.
     pub is_confidential: bool,
+    content: Arc<TextContent>,
+}
+
+/// A text without its origin. All commits in which a file is unchanged share it.
+pub struct TextContent {
     storage: TextStorage,
     /// The lazily built position index. Boxed because most files never need it.
     index: OnceLock<Box<PositionIndex>>,
@@ -23,7 +28,7 @@ pub struct SourceText {
 type ReadText = dyn Fn() -> Result<Vec<u8>> + Send + Sync;
 
 enum TextStorage {
-    Kept(Box<[u8]>),
+    Kept(Arc<[u8]>),
     /// A callback that rereads the text on every access.
     OnDemand(Box<ReadText>),
 }
@@ -35,14 +40,30 @@ struct PositionIndex {
     lines: Lines,
 }
 
+impl TextContent {
+    pub fn kept(bytes: Vec<u8>) -> Arc<Self> {
+        Self::new(TextStorage::Kept(bytes.into()))
+    }
+
+    fn new(storage: TextStorage) -> Arc<Self> {
+        Arc::new(Self {
+            storage,
+            index: OnceLock::new(),
+        })
+    }
+}
+
 impl SourceText {
     /// Creates a handle that keeps `bytes` in memory.
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
+        Self::with_content(origin, TextContent::kept(bytes))
+    }
+
+    pub fn with_content(origin: Origin, content: Arc<TextContent>) -> Self {
         Self {
             origin,
             is_confidential: false,
-            storage: TextStorage::Kept(bytes.into()),
-            index: OnceLock::new(),
+            content,
         }
     }
 
@@ -51,12 +72,10 @@ impl SourceText {
         origin: Origin,
         read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static,
     ) -> Self {
-        Self {
+        Self::with_content(
             origin,
-            is_confidential: false,
-            storage: TextStorage::OnDemand(Box::new(read)),
-            index: OnceLock::new(),
-        }
+            TextContent::new(TextStorage::OnDemand(Box::new(read))),
+        )
     }
 
     /// Returns the file's contents.
@@ -65,7 +84,7 @@ impl SourceText {
     ///
     /// Fails if an on-demand read fails.
     pub fn read(&self) -> Result<Cow<'_, [u8]>> {
-        match &self.storage {
+        match &self.content.storage {
             TextStorage::Kept(bytes) => Ok(Cow::Borrowed(bytes)),
             TextStorage::OnDemand(read) => read().map(Cow::Owned),
         }
@@ -114,7 +133,7 @@ impl SourceText {
 
     /// Returns the size of the text if it is kept in memory, and otherwise zero.
     pub fn kept_bytes(&self) -> usize {
-        match &self.storage {
+        match &self.content.storage {
             TextStorage::Kept(bytes) => bytes.len(),
             TextStorage::OnDemand(_) => 0,
         }
@@ -122,12 +141,15 @@ impl SourceText {
 
     /// Returns the position index, reading and parsing the file on first use.
     fn index(&self) -> &PositionIndex {
-        self.index.get_or_init(|| {
-            let text = self.read_again();
+        self.content.index.get_or_init(|| {
+            let text = match &self.content.storage {
+                TextStorage::Kept(bytes) => Arc::clone(bytes),
+                TextStorage::OnDemand(_) => self.read_again().into(),
+            };
             let outline = Outline::new(&text);
             let lines = Lines::new(&text);
             Box::new(PositionIndex {
-                text: text.into(),
+                text,
                 outline,
                 lines,
             })

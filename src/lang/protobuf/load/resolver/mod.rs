@@ -276,7 +276,12 @@ impl<'a> ImportResolver<'a> {
         let origin = tree.files.editable(&path);
 
         if !tree.files.is_read_from_disk(&path) {
-            return Ok(SourceText::new(origin, tree.files.read(&path, max_size)?));
+            let content = self
+                .loader
+                .caches
+                .protobuf
+                .read(&tree.files, &path, max_size)?;
+            return Ok(SourceText::with_content(origin, content));
         }
 
         let files = tree.files.clone();

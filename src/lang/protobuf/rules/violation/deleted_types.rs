@@ -252,7 +252,11 @@ fn types_used_by(pool: &Pool, id: ElementId) -> Vec<Target> {
     };
 
     // Nested messages directly follow their parent.
-    let later = pool.messages.iter().skip(id.index() + 1).map(Box::as_ref);
+    let later = pool
+        .messages
+        .iter()
+        .skip(id.index() + 1)
+        .map(|message| &**message);
     let nested = later.take_while(|message| message.parent >= Some(id));
     let messages = [&pool[id]].into_iter().chain(nested).take(MAX_FIELDS);
     let fields = messages.flat_map(|message| &message.fields);

@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use super::context::Context;
 use super::node::ProtobufViolation;
 use crate::compiler::schema::{Aspect, ElementId, Field, Message, MessageId, Pool};
-use crate::lang::protobuf::compare::diff::{NodePair, field_changes};
+use crate::lang::protobuf::compare::diff::{NodePair, attribute_changes};
 use crate::lang::protobuf::compare::impact::{ImpactDepth, Impacts};
 use crate::lang::protobuf::compare::matching::{Matching, Member, Members};
 use crate::lang::protobuf::explain::example::ProtobufEvidence;
@@ -110,7 +110,7 @@ impl<'a> Reading<'a> {
         }
     }
 
-    /// Returns the changes to `properties` between two fields, in the order of `properties`.
+    /// Returns the changes to `properties` between two fields, in the order of `properties`. They cannot be options.
     pub fn changes_of(&self, pair: &FieldPair<'_>, properties: &[Property]) -> Vec<Change> {
         let Some(ids) = self.node_of(pair, Aspect::Whole).declarations.both() else {
             return Vec::new();
@@ -121,7 +121,7 @@ impl<'a> Reading<'a> {
                 .position(|wanted| *wanted == change.property)
         };
 
-        let mut changes = field_changes(self.matching, ids);
+        let mut changes = attribute_changes(self.matching, ids);
         changes.retain(|change| rank(change).is_some());
         changes.sort_by_key(rank);
         changes

@@ -2,7 +2,7 @@
 //!
 //! `version_name` parses a name, `declared_types` scans the contents, and `entry` combines the two.
 //! `series` groups the entries into histories, and `argument_order` handles versions that are listed on
-//! the command line.
+//! the command line. `searches` keeps each subject from scanning the same entries again.
 //!
 //! All commands detect histories through [`Series::in_directory`], so they see the same versions in the
 //! same order.
@@ -11,6 +11,7 @@ mod version_name;
 mod declared_types;
 mod entry;
 mod series;
+mod searches;
 mod argument_order;
 
 use std::path::Path;

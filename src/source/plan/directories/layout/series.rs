@@ -7,7 +7,7 @@
 //! Packages that contain the version split a series. `shop.v1` in `v1/` and `shop.v2` in `v2/` are
 //! separate APIs, and comparing them would report every type as removed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use foldhash::{HashMap, HashSet};
@@ -15,6 +15,7 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
+use super::searches::{FruitlessSearches, SeriesSearch};
 use super::version_name::VersionName;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::shell::CommandLine;
@@ -66,17 +67,19 @@ impl Series {
         intent: Intent,
         is_wanted: impl Fn(&VersionEntry) -> bool,
     ) -> Result<Vec<Self>> {
-        let mut listed = VersionEntry::list(context, directory)?;
-        listed.retain(|entry| intent == Intent::Versions || !entry.is_chapter());
         let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for entry in listed {
+        for entry in VersionEntry::list(context, directory)? {
             let prefix = entry.name.prefix.clone();
             by_prefix.entry(prefix).or_default().push(entry);
         }
-        by_prefix.retain(|_, entries| entries.iter().any(&is_wanted));
 
         let mut found = Vec::new();
-        for entries in by_prefix.into_values() {
+        for (prefix, mut entries) in by_prefix {
+            entries.retain(|entry| intent == Intent::Versions || !entry.is_chapter());
+            if !entries.is_empty() && !entries.iter().any(&is_wanted) {
+                continue;
+            }
+            let first = found.len();
             let by_package = split_by_package(merge_forms(scan(context, entries, intent)?));
             for entries in by_package.into_iter().flat_map(split_by_suffix) {
                 found.push(Self {
@@ -84,6 +87,10 @@ impl Series {
                     directory: directory.clone(),
                     entries,
                 });
+            }
+            if !found[first..].iter().any(Self::is_related) {
+                let fruitless = directory.fact(FruitlessSearches::default);
+                fruitless.insert(SeriesSearch::new(context, &prefix, intent));
             }
         }
         Ok(found)
@@ -136,22 +143,39 @@ impl Series {
         intent: impl Fn(&Path) -> Option<Intent> + Sync,
     ) -> Vec<Result<(PathBuf, Self)>> {
         let numbered = numbered_ancestors(files);
-        let parents: BTreeSet<_> = numbered.iter().filter_map(|path| path.parent()).collect();
-        let results = parallel::map(Vec::from_iter(&parents), MANY_ENTRIES, |parent| {
-            let directory = root.join(parent);
-            let is_wanted = |entry: &VersionEntry| numbered.contains(&*parent.join(&entry.label));
-            match intent(parent) {
-                Some(intent) if directory.is_dir()? => {
-                    Self::in_directory(context, &directory, intent, is_wanted)
-                }
-                _ => Ok(Vec::new()),
+        let mut parents: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (path, name) in &numbered {
+            if let Some(parent) = path.parent() {
+                parents.entry(parent).or_default().push(&*name.prefix);
             }
-        });
+        }
+        let results = parallel::map(
+            Vec::from_iter(&parents),
+            MANY_ENTRIES,
+            |(parent, prefixes)| {
+                let directory = root.join(parent);
+                let fruitless = directory.fact(FruitlessSearches::default);
+                let is_open = |intent| {
+                    let mut searches = prefixes
+                        .iter()
+                        .map(|prefix| SeriesSearch::new(context, prefix, intent));
+                    searches.any(|search| !fruitless.contains(&search))
+                };
+                let is_wanted =
+                    |entry: &VersionEntry| numbered.contains_key(&*parent.join(&entry.label));
+                match intent(parent) {
+                    Some(intent) if is_open(intent) && directory.is_dir()? => {
+                        Self::in_directory(context, &directory, intent, is_wanted)
+                    }
+                    _ => Ok(Vec::new()),
+                }
+            },
+        );
 
         // If `7/0` and `7/1` are versions of an outer history, `7` holds none of its own.
         let mut claimed = HashSet::default();
         let mut histories = Vec::new();
-        for (parent, found) in parents.into_iter().zip(results) {
+        for (parent, found) in parents.into_keys().zip(results) {
             if claimed.contains(parent) {
                 continue;
             }
@@ -249,7 +273,7 @@ pub fn is_within(path: &Path, directories: &HashSet<PathBuf>) -> bool {
 }
 
 /// Returns those of `files` and their directories that have a version in their name.
-fn numbered_ancestors<'f>(files: impl Iterator<Item = &'f Path>) -> HashSet<&'f Path> {
+fn numbered_ancestors<'f>(files: impl Iterator<Item = &'f Path>) -> HashMap<&'f Path, VersionName> {
     // This rules out most names without parsing them.
     let has_digit = |path: &&Path| {
         let name = path.file_name().unwrap_or_default();
@@ -259,7 +283,7 @@ fn numbered_ancestors<'f>(files: impl Iterator<Item = &'f Path>) -> HashSet<&'f 
         .flat_map(Path::ancestors)
         .filter(has_digit)
         .dedup()
-        .filter(|path| VersionName::of_path(path).is_some())
+        .filter_map(|path| Some((path, VersionName::of_path(path)?)))
         .collect()
 }
 
