@@ -55,7 +55,10 @@ fn section(command: &str, summary: &str, of_check: &[Parameter]) -> String {
     let mut shared = Vec::new();
     for parameter in parameters(&help) {
         if command != "check" && of_check.contains(&parameter) {
-            let name = parameter.usage.split(' ').find(|it| it.starts_with("--"));
+            let name = parameter
+                .usage
+                .split(' ')
+                .find(|word| word.starts_with("--"));
             shared.push(format!("`{}`", name.unwrap_or(&parameter.usage)));
         } else {
             let summary = parameter.summary.trim().trim_end_matches('.');
