@@ -1,9 +1,9 @@
 //! The environment variables of a run, used to detect CI systems and git hooks.
 
 use std::ffi::{OsStr, OsString};
-use std::fmt;
 use std::path::Path;
 use std::sync::Arc;
+use std::{fmt, fs};
 
 use foldhash::HashMap;
 
@@ -34,6 +34,12 @@ impl Environment {
         self.variables
             .get(OsStr::new(name))
             .map(OsString::as_os_str)
+    }
+
+    /// Reads the file that a variable names. Errors are ignored, because a container may inherit the variable without
+    /// the file.
+    pub(crate) fn read_file(&self, name: &str) -> Option<Vec<u8>> {
+        fs::read(self.get(name)?).ok()
     }
 
     /// Returns the values of the variables in which CI systems report `fact`.

@@ -3,8 +3,6 @@
 //! `ci_variables` lists their environment variables. This module only extracts branch, tag and commit
 //! names, without checking that they exist in the clone.
 
-use std::fs;
-
 use serde_json::Value;
 
 use crate::model::Result;
@@ -200,10 +198,7 @@ impl<'e> CiContext<'e> {
     }
 }
 
-/// Reads the GitHub event payload. Errors are ignored because a container may inherit the variable
-/// without the file.
 fn read_github_event(environment: &Environment) -> Option<Value> {
-    let path = environment.get("GITHUB_EVENT_PATH")?;
-    let json = fs::read(path).ok()?;
+    let json = environment.read_file("GITHUB_EVENT_PATH")?;
     serde_json::from_slice(&json).ok()
 }

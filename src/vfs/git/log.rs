@@ -11,51 +11,16 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::changes::ChangedPath;
+use super::logged::{ChangedFile, LoggedCommit};
 use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
-use crate::model::{OldNew, Result, file_name, with_slashes};
+use crate::model::{OldNew, Result, with_slashes};
 use crate::vfs::max_size::MaxSize;
 
 /// The maximum total length of the paths visited when comparing two commits. A malicious tree can
 /// contain billions of files.
 const MAX_PATH_BYTES: usize = 16 << 20;
-
-/// A commit that changed at least one of the requested files.
-#[derive(Debug)]
-pub struct LoggedCommit {
-    pub id: String,
-    /// The ID of its root tree.
-    pub tree: String,
-    /// The first parent's ID. Also `None` at the boundary of a shallow clone.
-    pub parent: Option<String>,
-    pub is_merge: bool,
-    /// Changes to the requested files, relative to the first parent.
-    pub files: Vec<ChangedFile>,
-}
-
-/// A path that differs between two commits.
-#[derive(Clone, Debug)]
-pub struct ChangedFile {
-    pub path: String,
-    /// The blob ID on each side where the path is a regular file.
-    pub ids: OldNew<Option<Arc<str>>>,
-}
-
-impl ChangedFile {
-    /// Whether the path is a symlink or a submodule on every side where it exists.
-    pub fn is_link(&self) -> bool {
-        self.ids.old.is_none() && self.ids.new.is_none()
-    }
-
-    /// Returns the file that this added one probably was: one of the same content or name that its commit deleted.
-    pub fn moved_from<'f>(&self, changed: &'f [Self]) -> Option<&'f Self> {
-        let id = self.ids.new.as_ref()?;
-        let deleted = || changed.iter().filter(|file| file.ids.new.is_none());
-        let identical = deleted().find(|file| file.ids.old.as_ref() == Some(id));
-        identical.or_else(|| deleted().find(|file| file_name(&file.path) == file_name(&self.path)))
-    }
-}
 
 impl LoggedCommit {
     pub fn snapshot(&self, repository: &Arc<Repository>) -> Snapshot {
@@ -78,6 +43,20 @@ impl From<ChangedPath> for ChangedFile {
 }
 
 impl Repository {
+    /// Like [`Self::log_of_files`], but filters a shared log once a `range` is asked for often. None of the `files` may
+    /// be a directory.
+    pub fn shared_log_of_files(&self, range: &str, files: &[&str]) -> Result<Vec<LoggedCommit>> {
+        let is_schema = |file: &&str| self.file_types.is_schema(file.as_ref());
+        let log_all = || self.log_of_suffixes(range, self.file_types.schema_suffixes);
+        if !files.is_empty()
+            && files.iter().all(is_schema)
+            && let Some(commits) = self.shared_logs.of_files(range, files, log_all)
+        {
+            return Ok(commits);
+        }
+        self.log_of_files(range, files)
+    }
+
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         // Treat a merge as a single change to its first parent.

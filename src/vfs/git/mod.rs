@@ -18,12 +18,13 @@
 //! | `changes` | computes diffs |
 //! | `missing_revisions` | turns revisions into snapshots, and suggests commands to fetch missing commits |
 //! | `branches` | finds merge bases and fork points |
-//! | `log`, `schema_log` | read file history and per-commit changes |
+//! | `logged`, `log` | read file history and per-commit changes |
 //! | `reflog` | tells which refs were fetched together with a commit |
 
 mod processes;
 mod command;
 mod objects;
+mod logged;
 mod repository;
 mod refs;
 mod discovery;
@@ -33,14 +34,13 @@ mod changes;
 mod missing_revisions;
 mod branches;
 mod log;
-mod schema_log;
 mod reflog;
 
 pub use branches::{BranchTip, CheckedRevision, OtherBranches};
 pub use changes::{ChangedPath, RenamedFile};
 pub use discovery::{LocatedPath, Repositories};
 pub use listing::Listing;
-pub use log::{ChangedFile, LoggedCommit};
+pub use logged::{ChangedFile, LoggedCommit};
 pub use missing_revisions::{FetchDepth, fetch_branch_command};
 pub use objects::short_id;
 pub use reflog::RemoteRefs;

@@ -15,9 +15,9 @@ use itertools::Itertools;
 use super::command::{
     HOOK_VARIABLES, failure_reason, git_command, incomplete_list_warning, needed_unfetched_object,
 };
+use super::logged::SharedLogs;
 use super::objects::{Directory, INDEX_ID, ObjectReader, parse_index, parse_tree};
 use super::processes::CommandCache;
-use super::schema_log::SchemaLog;
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
 use crate::parallel::lock;
 use crate::shell::CommandLine;
@@ -58,10 +58,7 @@ pub struct Repository {
     unfetched: OnceLock<HashSet<String>>,
     /// Cached directories, keyed by tree ID, or by `:PATH` for the index.
     directories: Cache<Arc<str>, Arc<Directory>>,
-    /// How often [`Self::shared_log_of_files`] was asked for each range of commits.
-    pub(super) log_counts: Cache<String, usize>,
-    /// The logs that it shares, by range.
-    pub(super) schema_logs: Cache<String, Arc<SchemaLog>>,
+    pub(super) shared_logs: SharedLogs,
 }
 
 impl Repository {
@@ -90,8 +87,7 @@ impl Repository {
             object_reader: Mutex::default(),
             unfetched: OnceLock::new(),
             directories: Cache::default(),
-            log_counts: Cache::default(),
-            schema_logs: Cache::default(),
+            shared_logs: SharedLogs::default(),
         }
     }
 
