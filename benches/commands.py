@@ -5,7 +5,8 @@
     python3 benches/commands.py [--only TEXT] [--program FILE] [--write]
 
 Prints the CPU time of each, including that of git. A format only renders a report, so one that takes much longer than
-its neighbors has a slow spot. `--write` updates benches/commands.md. Needs Python 3.9 or later.
+its neighbors has a slow spot. `--write` also times the library, and updates benches/commands.md.
+Needs Python 3.9 or later.
 """
 
 import argparse
@@ -97,6 +98,13 @@ def milliseconds(program, command, directory):
     return 1000 * (usage.ru_utime + usage.ru_stime)
 
 
+def library_rows():
+    """Builds and runs benches/library.rs."""
+    command = ["cargo", "bench", "--quiet", "--locked", "--bench", "library"]
+    output = subprocess.run(command, cwd=measure.HERE, stdout=subprocess.PIPE, text=True, check=True).stdout
+    return [line.split("\t") for line in output.splitlines()]
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", default="", metavar="TEXT", help="only the commands that contain this")
@@ -117,6 +125,8 @@ def main():
     if options.write:
         text = f"{measure.circumstances(others, 'CPU time of one run, in milliseconds')}\n\n{measure.table(HEAD, rows)}"
         measure.keep("commands", text, PAGE)
+        library = measure.table(["entry point", *HEAD[1:]], library_rows())
+        measure.keep("library", f"Elapsed time of the fastest of three runs, in milliseconds.\n\n{library}", PAGE)
 
 
 if __name__ == "__main__":

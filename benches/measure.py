@@ -166,11 +166,11 @@ def table(head, rows):
     return "\n".join([line(head), "|" + "---|" * len(head), *map(line, rows)])
 
 
-def keep(name, text):
-    """Replaces the text between the markers of a name in docs/speed.md."""
+def keep(name, text, page=PAGE):
+    """Replaces the text between the markers of a name in a page."""
     text = "\n".join(line if line.startswith("|") else textwrap.fill(line, 128) for line in text.split("\n"))
     marks = re.compile(rf"(<!-- {name}: kept by [^>]* -->\n).*(<!-- end of {name} -->\n)", re.DOTALL)
-    wanted, found = marks.subn(lambda mark: f"{mark[1]}\n{text}\n\n{mark[2]}", PAGE.read_text())
+    wanted, found = marks.subn(lambda mark: f"{mark[1]}\n{text}\n\n{mark[2]}", page.read_text())
     if found != 1:
-        sys.exit(f"docs/speed.md needs exactly one pair of markers for {name}")
-    PAGE.write_text(wanted)
+        sys.exit(f"{page.name} needs exactly one pair of markers for {name}")
+    page.write_text(wanted)
