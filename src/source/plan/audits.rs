@@ -6,10 +6,12 @@ use std::path::PathBuf;
 use itertools::Itertools;
 
 use super::directories::entries::{
-    covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
+    compared_count, covered_histories, note_on_other_files, notes_on_unnumbered, other_entries,
+    plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionName, entries_of, in_version_order, is_hidden_or_document,
+    DeclaredTypes, Intent, Series, VersionName, entries_of, in_version_order,
+    is_hidden_or_document, is_named_like_version,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
@@ -50,14 +52,8 @@ pub(super) fn audit_jobs(
     }
 
     let series = in_version_order(sources);
-    let mut job = Job::default();
-    BaselinePlanner {
-        context,
-        proposed: None,
-        options,
-        job: &mut job,
-    }
-    .add(&Against::Named(series.as_deref().unwrap_or(sources).into()))?;
+    let versions = Against::Named(series.as_deref().unwrap_or(sources).into());
+    let mut job = BaselinePlanner::new(context, options, None).plan(&versions)?;
     if options.extent == Extent::Files {
         saved_copies::set_aside_in_each_step(context, &mut job)?;
     }
@@ -174,28 +170,26 @@ fn ensure_first_version(
     series: &[Series],
 ) -> Result<()> {
     series.iter().try_for_each(Series::ensure_ordered)?;
+    let origin = directory.origin();
+    let error = |message| InputError::new(ErrorKind::NothingToCompare, &origin, message);
     for alike in series.chunk_by(are_named_alike) {
-        if alike.len() > 1 || alike[0].entries.len() > 1 {
+        if entries_of(alike).count() > 1 {
             let message =
                 "contains no history: its numbered entries declare different types or packages";
             let help = format!("to compare them anyway, run `{}`", audit_of_entries(alike));
-            return Err(
-                InputError::new(ErrorKind::NothingToCompare, &directory.origin(), message)
-                    .help(help),
-            );
+            return Err(error(message).help(help));
         }
     }
     if is_first_version(context, directory, series)? {
         return Ok(());
     }
 
-    let origin = directory.origin();
     let message = "contains no history: no two entries are numbered versions of one schema";
     let help = format!(
         "list the files, oldest first, as in `protoward audit OLD NEW`, or name the releases, as in `{}`",
         CommandLine::protoward(["audit", &origin.at_releases()])
     );
-    Err(InputError::new(ErrorKind::NothingToCompare, &origin, message).help(help))
+    Err(error(message).help(help))
 }
 
 /// Whether a numbered version is the only schema in a directory, so that its history has just begun.
@@ -206,13 +200,10 @@ fn is_first_version(
 ) -> Result<bool> {
     let [only] = series else {
         let files = directory.tree.files_below(&directory.path)?;
-        return Ok(
-            matches!(&files[..], [file] if VersionName::of_path(file.name.as_ref()).is_some()),
-        );
+        return Ok(matches!(&files[..], [file] if is_named_like_version(file.name.as_ref())));
     };
     for other in other_entries(directory, only.latest().forms().map(|form| &form.place))? {
-        let types = DeclaredTypes::scan(context, &directory.tree.at(other.path))?;
-        if types.has_sources || !types.names.is_empty() {
+        if DeclaredTypes::scan(context, &directory.tree.at(other.path))?.is_schema() {
             return Ok(false);
         }
     }
@@ -252,7 +243,7 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     }
     .add(&commits.snapshots)?;
     if tracked.diff_since(latest)?.differs(&tracked.path) {
-        job.versions.push(PlannedVersion::at(&disk.at(path), None));
+        job.versions.push(PlannedVersion::at(&disk.at(path)));
     }
     named_versions::include(context, &mut job.versions);
     Ok(Some(job))
@@ -291,10 +282,7 @@ fn of_added_versions(
     let mut job_by_latest = BTreeMap::new();
     for (old, new) in directories.tuple_windows() {
         let top = new.location();
-        let scope = ChangeScope {
-            diff: TreeDiff::of_names(OldNew { old, new })?,
-            checked: PathBuf::new(),
-        };
+        let scope = ChangeScope::from(TreeDiff::of_names(OldNew { old, new })?);
         for added in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
             let earlier = &added.history.entries[..added.index];
             let (Some(previous), VersionChange::Added) = (earlier.last(), &added.change) else {
@@ -305,16 +293,10 @@ fn of_added_versions(
             }
 
             let location = previous.place.location();
-            let known = location
-                .strip_prefix(&top)
-                .ok()
-                .and_then(|path| job_by_latest.remove(path));
+            let path = location.strip_prefix(&top).ok();
+            let known = path.and_then(|path| job_by_latest.remove(path));
             let index = known.unwrap_or_else(|| {
-                let count = if options.is_transitive() {
-                    earlier.len()
-                } else {
-                    1
-                };
+                let count = compared_count(options, earlier);
                 let mut job = Job::of(earlier.iter().tail(count).map(plan_entry).collect());
                 job.provenance.title = Some(added.history.title());
                 jobs.push(job);

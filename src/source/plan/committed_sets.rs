@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::git::moves::namespace_of;
 use super::job::PlannedVersion;
 use crate::compiler::schema::File;
 use crate::lang::Language;
@@ -130,7 +131,7 @@ fn after_deletion(
 
 /// `None` if the file is missing or no set. Many other formats use `.bin` and `.pb`, too.
 fn read(context: &LoadContext<'_>, place: &TreePath) -> Option<FileSet> {
-    PlannedVersion::at(place, None).read_set(context)
+    PlannedVersion::at(place).read_set(context)
 }
 
 /// Finds the directory below `top` that has the source of a set's `file`. A fixture is none, and neither is a
@@ -140,10 +141,7 @@ fn find_source_root(context: &LoadContext<'_>, top: &TreePath, file: &File) -> O
     let mut roots = index.files.import_roots(&file.name).map(PathBuf::from);
     roots.find(|root| {
         let path = root.join(&*file.name);
-        let text = top
-            .join(&path)
-            .read(context.inputs.max_size)
-            .unwrap_or_default();
-        !is_for_tests(&path) && Language::Protobuf.scan_namespace(&path, &text) == *file.package
+        !is_for_tests(&path)
+            && namespace_of(&top.join(&path), context.inputs.max_size) == *file.package
     })
 }

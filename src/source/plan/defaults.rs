@@ -135,10 +135,8 @@ impl Operands {
         if !self.against.is_empty() || matches!(source, Source::Memory { .. }) {
             return Ok(vec![Against::Named(self.against[..].into())]);
         }
-        Ok(default_bases(context, source)?
-            .into_iter()
-            .map(Against::Base)
-            .collect())
+        let bases = default_bases(context, source)?;
+        Ok(bases.into_iter().map(Against::Base).collect())
     }
 }
 
@@ -221,7 +219,11 @@ fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
         }
     }
 
-    let directory = directory_in_repository(context);
+    // The working directory is preferred, since several repositories can share settings.
+    let mut directory = PathBuf::from(".");
+    if repository_top(&directory).is_none() {
+        directory.push(&context.inputs.project_directory);
+    }
     let repository = context.workspace().repositories().open(&directory)?;
     let Some(top) = repository.display_path(Path::new("")) else {
         return Err(bare_repository_error(&Source::Path(directory)));
@@ -260,22 +262,11 @@ fn ensure_working_directory_is_not_ignored(context: &LoadContext<'_>) -> Result<
     Err(InputError::new(ErrorKind::NothingToCompare, &here.into(), message).help(help))
 }
 
-/// Returns a directory in the repository to check. Prefers the working directory, since several
-/// repositories can share settings.
-fn directory_in_repository(context: &LoadContext<'_>) -> PathBuf {
-    let here = PathBuf::from(".");
-    if repository_top(&here).is_some() {
-        here
-    } else {
-        here.join(&context.inputs.project_directory)
-    }
-}
-
 fn bare_repository_error(source: &Source) -> InputError {
     let help = "specify the schemas to check: `protoward check git:REF:PATH --against git:REF`";
     usage(source, "a bare repository has no working tree").help(help)
 }
 
-fn usage(source: &Source, message: impl Into<String>) -> InputError {
+pub(super) fn usage(source: &Source, message: impl Into<String>) -> InputError {
     InputError::new(ErrorKind::Usage, &source.origin(), message)
 }

@@ -20,21 +20,38 @@ use crate::source::context::LoadContext;
 use crate::source::formats::is_saved_response;
 use crate::vfs::{CheckedRevision, GitPath, Revision, Snapshot, TrackedPath, TreePath};
 
-/// Adds the existing versions to a job.
+/// Starts a job with its existing versions.
 pub(super) struct BaselinePlanner<'a> {
-    pub(super) context: &'a LoadContext<'a>,
+    context: &'a LoadContext<'a>,
+    options: LoadOptions<'a>,
     /// The source of the proposed schema. `None` in an audit.
-    pub(super) proposed: Option<&'a Source>,
-    pub(super) options: LoadOptions<'a>,
-    pub(super) job: &'a mut Job,
+    proposed: Option<&'a Source>,
+    pub(super) job: Job,
 }
 
 impl<'a> BaselinePlanner<'a> {
-    pub(super) fn add(mut self, against: &Against<'_>) -> Result<()> {
-        let sources = match against {
-            Against::Base(base) => return self.add_base(base),
-            Against::Named(sources) => &sources[..],
-        };
+    pub(super) fn new(
+        context: &'a LoadContext<'a>,
+        options: LoadOptions<'a>,
+        proposed: Option<&'a Source>,
+    ) -> Self {
+        Self {
+            context,
+            options,
+            proposed,
+            job: Job::default(),
+        }
+    }
+
+    pub(super) fn plan(mut self, against: &Against<'_>) -> Result<Job> {
+        match against {
+            Against::Base(base) => self.add_base(base)?,
+            Against::Named(sources) => self.add_named(sources),
+        }
+        Ok(self.job)
+    }
+
+    fn add_named(&mut self, sources: &[Source]) {
         self.job.provenance.kind = HistoryKind::Explicit;
         // `sources` is also empty if a glob starts at the proposed version, which must remain an error.
         if self.context.inputs.against.is_empty() {
@@ -51,15 +68,13 @@ impl<'a> BaselinePlanner<'a> {
             self.job.provenance.base = None;
             let first = self.job.versions.len();
             if let Err(error) = self.add_source(source) {
-                self.job
-                    .versions
-                    .push(PlannedVersion::unavailable(source.origin(), error));
+                let version = PlannedVersion::unavailable(source.origin(), error);
+                self.job.versions.push(version);
             }
             if !keeps_exclusions && source.bare_revision().is_none() {
                 named_versions::include(self.context, &mut self.job.versions[first..]);
             }
         }
-        Ok(())
     }
 
     fn add_base(&mut self, base: &BaseCommit) -> Result<()> {
@@ -86,9 +101,8 @@ impl<'a> BaselinePlanner<'a> {
             }
             _ => {}
         }
-        self.job
-            .versions
-            .push(PlannedVersion::of_source(self.context, source));
+        let version = PlannedVersion::of_source(self.context, source);
+        self.job.versions.push(version);
         Ok(())
     }
 
@@ -111,7 +125,7 @@ impl<'a> BaselinePlanner<'a> {
             proposed,
             proposed_set: LazyCell::new(&read_set),
         }
-        .add_versions(self.job)
+        .add_versions(&mut self.job)
     }
 
     fn add_revision(
@@ -192,15 +206,12 @@ impl<'a> BaselinePlanner<'a> {
             tracked,
             is_checked_path: self.at(tracked).is_checked_path(),
             roots: self.options.roots,
-            job: self.job,
+            job: &mut self.job,
         };
         planner.add(snapshots)
     }
 
-    fn at<'t>(&self, tracked: &'t TrackedPath) -> BaselinePath<'t>
-    where
-        'a: 't,
-    {
+    fn at<'t>(&'t self, tracked: &'t TrackedPath) -> BaselinePath<'t> {
         BaselinePath {
             context: self.context,
             proposed: self.proposed,
@@ -324,13 +335,9 @@ impl<'a> BaselinePlanner<'a> {
         } else {
             tracked.bases(CheckedRevision::WorkTree)
         };
+        let against = |base| baseline.against(base, named);
         match bases {
-            Ok(bases) => {
-                let bases = bases.into_iter();
-                Ok(bases
-                    .filter_map(|base| baseline.against(base, named))
-                    .collect())
-            }
+            Ok(bases) => Ok(bases.into_iter().filter_map(against).collect()),
             Err(error) if error.kind == ErrorKind::NoRevision => {
                 violations.push(baseline.no_baseline(named, error)?);
                 Ok(Vec::new())

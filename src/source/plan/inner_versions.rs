@@ -11,12 +11,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::{DeclaredTypes, VersionName};
+use super::directories::layout::{DeclaredTypes, is_named_like_version};
 use super::git::moves::TypeFlow;
-use super::job::{ChangeScope, PlannedVersion, VersionSource};
+use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use super::named_versions::SchemaPaths;
 use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, OldNew, Result};
+use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
 use crate::vfs::{FileTree, TreePath};
 
@@ -27,8 +28,17 @@ struct VersionBelow {
     name: PathBuf,
 }
 
-/// Sets [`PlannedVersion::inner_files`] for the `versions` of a job. Fails as [`files_to_omit`] does.
-pub(super) fn omit(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -> Result<()> {
+/// Sets [`PlannedVersion::inner_files`] in each of the `jobs`. Fails as [`files_to_omit`] does.
+pub(super) fn omit(context: &LoadContext<'_>, jobs: &mut [Job]) -> Result<()> {
+    // A revision without a path only yields an earlier state of the checked path.
+    if Source::are_bare_revisions(&context.inputs.against) {
+        return Ok(());
+    }
+    jobs.iter_mut()
+        .try_for_each(|job| omit_in(context, &mut job.versions))
+}
+
+fn omit_in(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -> Result<()> {
     let by_directory = group_by_ancestor(versions);
     for outer in versions {
         // A deployment of `history/v2/order.proto` is compared with all of `history`, including `v2`.
@@ -174,7 +184,7 @@ fn overlap_error(context: &LoadContext<'_>, outer: &TreePath, name: &Path) -> In
     let entry = Path::new(name.iter().next().unwrap_or_default());
     let remedy = if context.inputs.invocation.is_proposed_by_settings {
         "name one version on each side in `proposed` and `against`"
-    } else if is_schema(name) || VersionName::of_path(entry).is_some() {
+    } else if is_schema(name) || is_named_like_version(entry) {
         "name one version on each side"
     } else {
         "name only the directory of the sources"

@@ -19,7 +19,7 @@ use crate::registry::Locator;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
-use crate::vfs::{MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
+use crate::vfs::{DirectoryFile, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -76,12 +76,13 @@ pub struct Rival {
 }
 
 impl Rival {
+    pub fn new(premise: Premise, job: Job) -> Self {
+        Self { premise, job }
+    }
+
     /// Compares two `versions` that the planner's guess about a layout keeps apart.
     pub fn of_layout(evidence: Evidence, versions: Vec<PlannedVersion>) -> Self {
-        Self {
-            premise: Premise::Layout(evidence),
-            job: Job::of(versions),
-        }
+        Self::new(Premise::Layout(evidence), Job::of(versions))
     }
 }
 
@@ -199,6 +200,14 @@ pub struct ChangeScope {
     pub checked: PathBuf,
 }
 
+/// Checks everything in the compared directories.
+impl From<TreeDiff> for ChangeScope {
+    fn from(diff: TreeDiff) -> Self {
+        let checked = PathBuf::new();
+        Self { diff, checked }
+    }
+}
+
 impl ChangeScope {
     /// Returns the changes to the whole repository, if the old path is in a commit of the new one's repository.
     pub fn between(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
@@ -280,10 +289,7 @@ impl Job {
     /// Returns the changed files, if the job compares a path with its git history, or two directories.
     pub fn changes(&self) -> Option<ChangeScope> {
         match &self.directory_diff {
-            Some(diff) => Some(ChangeScope {
-                diff: diff.clone(),
-                checked: PathBuf::new(),
-            }),
+            Some(diff) => Some(diff.clone().into()),
             None => self.proposed()?.changes.clone(),
         }
     }
@@ -375,17 +381,14 @@ impl PlannedVersion {
             let error = InputError::new(ErrorKind::Usage, &place.origin(), "no such directory");
             return Self::unavailable(place.origin(), error);
         }
-        Self::at(place, None)
+        Self::at(place)
     }
 
-    /// Plans a file or directory. `number` is the version in its name, if any.
-    pub fn at(place: &TreePath, number: Option<u64>) -> Self {
-        let source = VersionSource::find(place)
-            .unwrap_or_else(|error| VersionSource::Unavailable(Box::new(error)));
-        let origin = source.place().unwrap_or(place).origin();
-        Self {
-            version: Arc::new(Version::new(origin.clone(), number)),
-            ..Self::new(origin, source)
+    /// Plans a file or directory.
+    pub fn at(place: &TreePath) -> Self {
+        match VersionSource::find(place) {
+            Ok(source) => Self::new(source.place().unwrap_or(place).origin(), source),
+            Err(error) => Self::unavailable(place.origin(), error),
         }
     }
 
@@ -439,26 +442,20 @@ impl VersionSource {
             return Ok(Self::File(place.clone()));
         }
 
+        let is_avro =
+            |file: &DirectoryFile| is_json_avro(&place.join(&file.name), MaxSize::default());
         match &tree.files_below(path)?[..] {
             files if files.iter().any(|file| is_schema(file.name.as_ref())) => {
                 Ok(Self::Directory(place.clone()))
             }
             [] => Err(no_sources(&place.origin())),
             [only] => Ok(Self::File(tree.at(path.join(&only.name)))),
-            files
-                if files
-                    .iter()
-                    .all(|file| is_json_avro(&place.join(&file.name), MaxSize::default())) =>
-            {
-                Ok(Self::Directory(place.clone()))
-            }
+            files if files.iter().all(is_avro) => Ok(Self::Directory(place.clone())),
             files => {
                 let names = wording::list(files.iter().map(|file| &file.name));
-                let message = format!("specify one of its schemas: {names}");
-                Err(InputError::new(
-                    ErrorKind::InvalidInput,
-                    &place.origin(),
-                    message,
+                Err(invalid(
+                    place,
+                    format!("specify one of its schemas: {names}"),
                 ))
             }
         }
@@ -477,6 +474,11 @@ impl VersionSource {
             Self::Stdin | Self::Registry(_) | Self::Unavailable(_) => None,
         }
     }
+}
+
+/// Returns the error for a `directory` that cannot be read as a version or a history.
+pub fn invalid(directory: &TreePath, message: impl Into<String>) -> InputError {
+    InputError::new(ErrorKind::InvalidInput, &directory.origin(), message)
 }
 
 fn has_only_json(directory: &TreePath) -> bool {

@@ -14,30 +14,29 @@
 //! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
 //! leave out no changed file.
 
-use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use itertools::Itertools;
 
 use super::audits::audit_jobs;
-use super::defaults::Operands;
+use super::defaults::{Operands, usage};
 use super::directories::histories::HistoryPlanner;
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
 use super::job::{
-    Against, ChangeScope, Job, Parts, PlannedVersion, Rival, SkipReason, VersionRole, VersionSource,
+    Against, ChangeScope, Job, Parts, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, separate_files,
     unedited_baseline, uploads, version_roots,
 };
-use crate::history::{HistoryKind, Premise};
+use crate::history::HistoryKind;
 use crate::lang::avro::{JsonSchemas, may_hold_avro};
-use crate::lang::{SearchScope, is_schema};
+use crate::lang::is_schema;
 use crate::model::{
-    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Origin, Result, with_slashes,
+    Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Result, with_slashes,
 };
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source, place_of};
@@ -93,8 +92,8 @@ impl SubjectPlan {
             for source in &context.inputs.against {
                 planner.skip(source, SkipReason::IsBaseline);
             }
-            planner.ensure_registered_versions(&operands)?;
-            planner.ensure_tracked(&operands)
+            planner.ensure_registered_versions(&operands.proposed[0])?;
+            planner.ensure_tracked(&operands.proposed[0])
         })
     }
 
@@ -121,8 +120,8 @@ impl SubjectPlan {
         })
     }
 
-    /// Creates a plan and lets `fill` add the jobs. If `fill` fails, all proposed sources are marked as
-    /// skipped, so that their changed files are not reported in addition to the error.
+    /// Creates a plan and lets `fill` add the jobs. A failure drops all jobs, so that `--fix` and `accept` write nothing
+    /// for this subject. It also skips all proposed sources, so that their changed files are not reported as well.
     fn build(
         mut inputs: Inputs,
         fill: impl FnOnce(&LoadContext<'_>, &mut Self) -> Result<()>,
@@ -133,9 +132,10 @@ impl SubjectPlan {
             plan.exclusions = Arc::clone(context.exclusions());
             ensure_one_stdin(context.inputs)?;
             fill(&context, &mut plan)?;
-            plan.omit_inner_versions(&context)
+            inner_versions::omit(&context, &mut plan.jobs)
         });
         if let Err(error) = result {
+            plan.jobs.clear();
             plan.diagnostics.push(error);
             for place in inputs.proposed.iter().filter_map(place_of) {
                 let skipped = absolute_path(&place).map(|path| (path, SkipReason::InputError));
@@ -150,21 +150,6 @@ impl SubjectPlan {
         }
         Self { inputs, ..plan }
     }
-
-    /// Keeps [inner versions](inner_versions) out of the directories around them. If that fails, drops all
-    /// jobs, so that `--fix` and `accept` write nothing for this subject.
-    fn omit_inner_versions(&mut self, context: &LoadContext<'_>) -> Result<()> {
-        // A revision without a path only yields an earlier state of the checked path.
-        if Source::are_bare_revisions(&context.inputs.against) {
-            return Ok(());
-        }
-        let mut jobs = mem::take(&mut self.jobs);
-        for job in &mut jobs {
-            inner_versions::omit(context, &mut job.versions)?;
-        }
-        self.jobs = jobs;
-        Ok(())
-    }
 }
 
 struct Planner<'a> {
@@ -176,8 +161,7 @@ struct Planner<'a> {
 impl Planner<'_> {
     /// Plans the comparison of `source` with each of its baselines.
     fn add_source(&mut self, source: &Source, operands: &Operands) -> Result<()> {
-        if let Some(histories) = self.plan_saved_histories(source)? {
-            self.add_only_histories(source, histories);
+        if self.add_only_histories(source, self.saved_histories(source)?) {
             return Ok(());
         }
 
@@ -185,12 +169,7 @@ impl Planner<'_> {
             Ok(baselines) => baselines,
             Err(error) => return self.add_without_baseline(source, error),
         };
-        let trial = BaselinePlanner {
-            context: self.context,
-            proposed: Some(source),
-            options: self.options,
-            job: &mut Job::default(),
-        };
+        let trial = BaselinePlanner::new(self.context, self.options, Some(source));
         let defaults = trial.defaults_if_checked_commit(&mut self.plan.violations)?;
         // A path cannot differ from itself, whereas an input need not be built from the baseline's sources.
         if let ([Against::Base(_), ..], [_]) = (&defaults[..], &self.context.inputs.against[..]) {
@@ -206,10 +185,10 @@ impl Planner<'_> {
     }
 
     /// Plans the histories in a wholly excluded argument, as in `check history` with `exclude = ["history/"]`,
-    /// or in one that is the configured baseline. Returns `None` for any other source, and if a baseline applies.
+    /// or in one that is the configured baseline. Plans nothing for any other source, and if a baseline applies.
     ///
     /// The directory is not compared with git, so its other files stay excluded.
-    fn plan_saved_histories(&self, source: &Source) -> Result<Option<Parts>> {
+    fn saved_histories(&self, source: &Source) -> Result<Parts> {
         let inputs = self.context.inputs;
         let is_argument = !inputs.proposed.is_empty() && !inputs.invocation.is_proposed_by_settings;
         let is_saved = inputs.invocation.replaces_baseline
@@ -222,9 +201,9 @@ impl Planner<'_> {
             for job in &mut histories.jobs {
                 named_versions::include(self.context, &mut job.versions);
             }
-            return Ok((!histories.jobs.is_empty()).then_some(histories));
+            return Ok(histories);
         }
-        Ok(None)
+        Ok(Parts::default())
     }
 
     /// Handles a `source` for which git has no baseline. History directories are still checked, because
@@ -237,8 +216,7 @@ impl Planner<'_> {
             _ => return Err(error),
         }
 
-        let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
-        if histories.jobs.is_empty() {
+        if !self.add_only_histories(source, self.own_histories(source)?) {
             // The usual help suggests `check .`, in case the directory is a history.
             let is_plain_directory = |path: &Path| path.is_dir() && repository_top(path).is_none();
             if self.context.inputs.against.is_empty()
@@ -249,7 +227,6 @@ impl Planner<'_> {
             }
             return Err(error);
         }
-        self.add_only_histories(source, histories);
         if error.kind == ErrorKind::NoRevision {
             let note = format!("not compared with git: {}", error.message);
             self.plan.diagnostics.note(note);
@@ -283,11 +260,21 @@ impl Planner<'_> {
         Ok(scopes)
     }
 
-    /// Adds the `histories` in `source`, and skips its other files, which have no earlier version.
-    fn add_only_histories(&mut self, source: &Source, histories: Parts) {
+    /// Plans the histories in a `source` that git has no earlier state of.
+    fn own_histories(&self, source: &Source) -> Result<Parts> {
+        HistoryPlanner::new(self.context, self.options, source)?.plan_all()
+    }
+
+    /// Adds the `histories` in `source`, and skips its other files, which have no earlier version. Returns `false`, and
+    /// does neither, if there are none.
+    fn add_only_histories(&mut self, source: &Source, histories: Parts) -> bool {
+        if histories.jobs.is_empty() {
+            return false;
+        }
         self.plan.jobs.extend(histories.jobs);
         self.plan.diagnostics.extend(histories.notes);
         self.skip(source, SkipReason::NoEarlierVersion);
+        true
     }
 
     /// Plans the comparison with one baseline. Usually, that is one job for the whole of `source`.
@@ -300,8 +287,7 @@ impl Planner<'_> {
             self.plan.jobs.push(job);
             // Like an ignored directory, a history in a submodule has its own earlier versions.
             if !self.context.inputs.invocation.covers_branch {
-                let histories =
-                    HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
+                let histories = self.own_histories(source)?;
                 self.plan.jobs.extend(histories.jobs);
                 self.plan.diagnostics.extend(histories.notes);
             }
@@ -322,24 +308,17 @@ impl Planner<'_> {
         self.plan.base.clone_from(&whole.provenance.base);
         let unedited =
             unedited_baseline::plan(self.context, self.options, source, against, &whole)?;
-        whole.rivals.extend(unedited.map(|job| Rival {
-            premise: Premise::UneditedBaseline,
-            job,
-        }));
+        whole.rivals.extend(unedited);
         let changes = whole.changes();
         self.plan.changes.extend(changes.clone());
         if let Some(directories) = &whole.directory_diff {
-            self.plan.uploads.push(ChangeScope {
-                diff: TreeDiff::of_matching(directories.roots.clone(), uploads::may_be_upload)?,
-                checked: PathBuf::new(),
-            });
+            let diff = TreeDiff::of_matching(directories.roots.clone(), uploads::may_be_upload)?;
+            self.plan.uploads.push(diff.into());
         }
-        if is_unknown_to_git(&whole, changes.as_ref()) {
-            let histories = HistoryPlanner::new(self.context, self.options, source)?.plan_all()?;
-            if !histories.jobs.is_empty() {
-                self.add_only_histories(source, histories);
-                return Ok(());
-            }
+        if is_unknown_to_git(&whole, changes.as_ref())
+            && self.add_only_histories(source, self.own_histories(source)?)
+        {
+            return Ok(());
         }
 
         let mut parts = self.changed_histories(source, changes.as_ref())?;
@@ -418,22 +397,11 @@ impl Planner<'_> {
         followed: Option<&FollowedPath>,
     ) -> Result<Job> {
         let (context, extent) = (self.context, self.options.extent);
-        let mut job = Job::default();
+        let mut planner = BaselinePlanner::new(context, self.options, Some(source));
         if let Some(followed) = followed {
-            job.json_schemas = followed.json_schemas(context)?;
-            job.adds_or_deletes_sources = followed.adds_or_deletes_sources();
-            if extent == Extent::Files {
-                job.scope = SearchScope::Repository;
-                job.move_candidates = followed.move_candidates(context, &job.json_schemas)?;
-            }
+            followed.prepare(context, &mut planner.job, extent)?;
         }
-        BaselinePlanner {
-            context,
-            proposed: Some(source),
-            options: self.options,
-            job: &mut job,
-        }
-        .add(against)?;
+        let mut job = planner.plan(against)?;
 
         let proposed = match followed {
             Some(followed) => followed.proposed(context, source, &job, extent)?,
@@ -559,48 +527,41 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// Fails, and drops all jobs, if the subject needs a registry's verdict (it has a live registry, or an
-    /// option such as `--as`), but its versions come from git.
-    fn ensure_registered_versions(&mut self, operands: &Operands) -> Result<()> {
-        let jobs = &mut self.plan.jobs;
-        let has_kind = |kind| jobs.iter().any(|job| job.provenance.kind == kind);
-        let usage =
-            |message| InputError::new(ErrorKind::Usage, &operands.proposed[0].origin(), message);
-
-        let error = if self.context.inputs.live().is_some() && has_kind(HistoryKind::Commits) {
-            usage("cannot combine a live registry with commits or tags".to_owned())
-                .help("compare with them in a separate check")
-        } else if let Some(options) = self.options.options_for_registry
+    /// Fails if the subject needs a registry's verdict (it has a live registry, or an option such as `--as`), but its
+    /// versions come from git.
+    fn ensure_registered_versions(&self, source: &Source) -> Result<()> {
+        let has_kind = |kind| self.plan.jobs.iter().any(|job| job.provenance.kind == kind);
+        if self.context.inputs.live().is_some() && has_kind(HistoryKind::Commits) {
+            let message = "cannot combine a live registry with commits or tags";
+            return Err(usage(source, message).help("compare with them in a separate check"));
+        }
+        if let Some(options) = self.options.options_for_registry
             && !has_kind(HistoryKind::Explicit)
         {
+            let message = format!(
+                "a check with {options} needs the registered versions, which git does not know"
+            );
             // With `--against 'git:v*'`, a deployed release would be compared with its own tag.
             let help = format!(
                 "use `--against pulsar:TOPIC`, or else `--profile pulsar` without {options}, and \
                  without `--against`"
             );
-            usage(format!(
-                "a check with {options} needs the registered versions, which git does not know"
-            ))
-            .help(help)
-        } else {
-            return Ok(());
-        };
-        jobs.clear();
-        Err(error)
+            return Err(usage(source, message).help(help));
+        }
+        Ok(())
     }
 
-    /// Fails, and drops all jobs, if every job is [always new](Job::is_always_new), as in
-    /// `check image.binpb --against main`. With a tracked path or a history directory, the check can fail.
-    fn ensure_tracked(&mut self, operands: &Operands) -> Result<()> {
-        let jobs = &mut self.plan.jobs;
+    /// Fails if every job is [always new](Job::is_always_new), as in `check image.binpb --against main`. With a tracked
+    /// path or a history directory, the check can fail.
+    fn ensure_tracked(&self, source: &Source) -> Result<()> {
+        let jobs = &self.plan.jobs;
         let can_fail =
             self.plan.diagnostics.has_errors() || jobs.iter().any(|job| !job.is_always_new);
         let is_requested = !self.context.inputs.invocation.is_outside_subjects;
         if can_fail || jobs.is_empty() || self.options.is_changelog || !is_requested {
             return Ok(());
         }
-        jobs.clear();
-        Err(untracked_error(self.context, &operands.proposed[0])?)
+        Err(untracked_error(self.context, source)?)
     }
 
     /// Records why the changed files in `source` need no job.
@@ -656,7 +617,7 @@ fn ensure_one_stdin(inputs: &Inputs) -> Result<()> {
     let sources = inputs.proposed.iter().chain(&inputs.against);
     if sources.filter(|source| **source == Source::Stdin).count() > 1 {
         let message = "`-` can be used for one input only";
-        return Err(InputError::new(ErrorKind::Usage, &Origin::Stdin, message));
+        return Err(usage(&Source::Stdin, message));
     }
     Ok(())
 }

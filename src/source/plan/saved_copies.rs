@@ -129,10 +129,7 @@ fn with_stale_copies(job: &Job, mut stale: Vec<String>) -> Rival {
     ));
     job.saved_copies
         .extend(stale.into_iter().map(|file| (file, SavedCopy::Checked)));
-    Rival {
-        premise: Premise::StaleCopies,
-        job,
-    }
+    Rival::new(Premise::StaleCopies, job)
 }
 
 /// A file with a type of a changed one. It has no state if nothing suggests that it was saved.
@@ -149,8 +146,8 @@ fn find(
     move_candidates: &[PathBuf],
 ) -> Result<Vec<FoundCopy>> {
     let TreeDiff { roots, files } = &scope.diff;
-    let import_paths = context.inputs.proto_paths.iter();
-    let imported = import_paths.filter_map(|path| path_below(&roots.new.location(), path));
+    let in_repository = |path: &PathBuf| path_below(&roots.new.location(), path);
+    let imported = context.inputs.proto_paths.iter().filter_map(in_repository);
     let mut paths = move_candidates.to_vec();
     paths.extend(imported.chain([scope.checked.clone()]));
 
@@ -160,7 +157,6 @@ fn find(
     let changed = changed.map(|(file, _)| with_slashes(file)).unique();
     let regular = changed.filter(|file| index.files().binary_search(file).is_ok());
 
-    let in_repository = |path: &PathBuf| path_below(&roots.new.location(), path);
     let releases = context.inputs.saved_releases.iter();
     let releases: HashSet<_> = releases.filter_map(in_repository).collect();
     let workspaces = roots.clone().map(BufWorkspaces::below);
@@ -246,10 +242,8 @@ impl CopySearch<'_> {
 
     fn loses_type(&self) -> Result<bool> {
         for file in &self.changed {
-            if !TypeFlow::scan(self.context, &self.scope.diff, file.as_ref())?
-                .lost
-                .is_empty()
-            {
+            let flow = TypeFlow::scan(self.context, &self.scope.diff, file.as_ref())?;
+            if !flow.lost.is_empty() {
                 return Ok(true);
             }
         }
@@ -334,10 +328,8 @@ impl CopySearch<'_> {
         }
         let TreeDiff { roots, files } = &self.scope.diff;
         let (source, copy) = (Path::new(original.file), Path::new(copy));
-        if !files
-            .below(copy)
-            .any(|(_, change)| change == FileChange::Added)
-        {
+        let mut changes = files.below(copy);
+        if !changes.any(|(_, change)| change == FileChange::Added) {
             let OldNew { old, new } = self.workspaces;
             let is_built = old.around(copy).or_else(|| new.around(copy)).is_some();
             return Ok(!is_built && old.around(source).is_some());
@@ -377,15 +369,11 @@ impl CopySearch<'_> {
     /// Finding every history means looking into each `v1/` of a large repository. If all types stay in their
     /// files, no copy can stand in for one, so it is enough to find the histories that have these files.
     fn endings_of_copies(&self) -> Result<Option<Vec<&str>>> {
-        if self.changed.len() > MANY_CHANGES {
+        if self.changed.len() > MANY_CHANGES || self.loses_type()? {
             return Ok(None);
         }
         let mut endings = Vec::new();
         for file in &self.changed {
-            let flow = TypeFlow::scan(self.context, &self.scope.diff, file.as_ref())?;
-            if !flow.lost.is_empty() {
-                return Ok(None);
-            }
             let text = read_for_scan(self.context, &self.scope.diff.roots.old.join(file))?;
             let root = import_root(file, &self.language.scan_namespace(file.as_ref(), &text));
             endings.push(root.map_or(file_name(file), |root| &file[root.len()..]));
@@ -466,16 +454,15 @@ struct ChangedImports<'a> {
 impl<'a> ChangedImports<'a> {
     fn find(context: &LoadContext<'_>, scope: &'a ChangeScope) -> Result<Self> {
         let ChangeScope { diff, checked } = scope;
-        let changed = || {
-            diff.files
-                .all()
-                .filter(|(file, _)| Language::Protobuf.owns(file))
-        };
+        let files = diff.files.all().map(|(file, _)| file);
+        let changed = files
+            .filter(|file| Language::Protobuf.owns(file))
+            .collect_vec();
         let mut paths = HashSet::default();
         // Moving a type breaks nobody, although a release without its imports then stops compiling.
         let flow = flow_in(context, scope)?;
         if flow.lost.is_empty() || !flow.gone().is_empty() {
-            for (file, _) in changed() {
+            for file in &changed {
                 paths.extend(trailing_paths(&with_slashes(file)).map(str::to_owned));
             }
         }
@@ -483,7 +470,7 @@ impl<'a> ChangedImports<'a> {
             diff,
             index: diff.roots.new.tree.index(&diff.roots.new.path)?.files,
             paths,
-            has_unchecked_file: changed().any(|(file, _)| !file.starts_with(checked)),
+            has_unchecked_file: changed.iter().any(|file| !file.starts_with(checked)),
         })
     }
 

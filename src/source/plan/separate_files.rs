@@ -65,9 +65,9 @@ pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts:
 fn moved_schema(whole: &Job, diff: &TreeDiff, old: &Path, new: &Path) -> Job {
     let old = PlannedVersion {
         commit: whole.provenance.base.clone(),
-        ..PlannedVersion::at(&diff.roots.old.join(old), None)
+        ..PlannedVersion::at(&diff.roots.old.join(old))
     };
-    let new = PlannedVersion::at(&diff.roots.new.join(new), None);
+    let new = PlannedVersion::at(&diff.roots.new.join(new));
     let mut job = Job::of(vec![old, new.with_role(VersionRole::Proposed)]);
     job.provenance.kind = HistoryKind::Commits;
     job

@@ -13,7 +13,7 @@ use itertools::Itertools;
 
 use super::committed_sets::{self, may_be_set};
 use super::directories::layout::is_within;
-use super::git::moves::movable_names;
+use super::git::moves::{movable_names, namespace_of};
 use super::job::{ChangeScope, Job, SkipReason, VersionSource};
 use super::planner::SubjectPlan;
 use super::uploads::{self, is_upload_at, may_be_upload};
@@ -81,8 +81,7 @@ pub struct PlannedFile<'p> {
 impl Plan {
     /// Returns each changed schema file once. Reads files to tell whether they really changed.
     pub fn files(&self) -> Vec<PlannedFile<'_>> {
-        let claims = Claims::new(self);
-        claims.describe(self.candidates())
+        Claims::new(self).describe(self.candidates())
     }
 
     /// Returns the violations that belong to no job, such as edited settings. Each changed file without a status
@@ -266,16 +265,13 @@ impl<'p> ChangedSchema<'p> {
 
     /// Whether the file is a schema by its name, or by its contents in either version.
     fn is_schema(&self) -> bool {
-        let is_avro = |file: &TreePath| is_json_avro(file, MaxSize::default());
-        is_schema(self.path)
-            || self
-                .sides()
-                .iter()
-                .any(|file| is_avro(file) || is_upload_at(file))
+        let has_schema =
+            |file: &TreePath| is_json_avro(file, MaxSize::default()) || is_upload_at(file);
+        is_schema(self.path) || self.sides().iter().any(has_schema)
     }
 
     fn sides(&self) -> [TreePath; 2] {
-        [&self.diff.roots.new, &self.diff.roots.old].map(|root| root.join(self.path))
+        [&self.diff.roots.old, &self.diff.roots.new].map(|root| root.join(self.path))
     }
 
     fn report_as_upload(&self) -> FileViolation {
@@ -319,10 +315,7 @@ impl<'p> ChangedSchema<'p> {
         let name = with_slashes(self.location.strip_prefix(project).unwrap_or(self.path));
         is_test_or_third_party(&name, "")
             && is_test_or_third_party(&name, self.namespace())
-            && !is_enforced_by_buf(
-                self.diff.roots.as_ref().map(|root| root.join(self.path)),
-                self.namespace(),
-            )
+            && !is_enforced_by_buf(self.sides().into(), self.namespace())
     }
 
     /// Returns the namespace of an added file, or else the old one. Empty if the file cannot be read.
@@ -331,11 +324,8 @@ impl<'p> ChangedSchema<'p> {
             FileChange::Added => &self.diff.roots.new,
             FileChange::Edited | FileChange::Deleted => &self.diff.roots.old,
         };
-        let scan = || {
-            let text = root.join(self.path).read(MaxSize::default()).ok()?;
-            Some(Language::of_schema(self.path).scan_namespace(self.path, &text))
-        };
-        self.namespace.get_or_init(|| scan().unwrap_or_default())
+        self.namespace
+            .get_or_init(|| namespace_of(&root.join(self.path), MaxSize::default()))
     }
 }
 
@@ -358,13 +348,10 @@ struct Claims<'p> {
 impl<'p> Claims<'p> {
     fn new(plan: &'p Plan) -> Self {
         let skipped = plan.subjects.iter().flat_map(|subject| &subject.skipped);
-        let skipped = skipped
-            .map(|(path, reason)| (path.as_path(), *reason))
-            .collect();
         let mut claims = Self {
             plan,
             by_location: HashMap::default(),
-            skipped,
+            skipped: skipped.map(|(path, reason)| (&**path, *reason)).collect(),
         };
         for subject in &plan.subjects {
             for job in &subject.jobs {

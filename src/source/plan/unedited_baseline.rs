@@ -5,11 +5,11 @@
 
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::VersionName;
+use super::directories::layout::is_named_like_version;
 use super::existing::BaselinePlanner;
 use super::git::checked_commit::BaselinePath;
-use super::job::{Against, Job, PlannedVersion, VersionRole, VersionSource};
-use crate::history::{FormerState, HistoryKind, Notes};
+use super::job::{Against, Job, PlannedVersion, Rival, VersionRole, VersionSource};
+use crate::history::{FormerState, HistoryKind, Notes, Premise};
 use crate::lang::avro::may_hold_avro;
 use crate::model::Result;
 use crate::source::arguments::{LoadOptions, Source, is_input_name};
@@ -24,7 +24,7 @@ pub(super) fn plan(
     source: &Source,
     against: &Against<'_>,
     job: &Job,
-) -> Result<Option<Job>> {
+) -> Result<Option<Rival>> {
     let (Against::Named(baselines), false) = (against, options.is_changelog) else {
         return Ok(None);
     };
@@ -58,14 +58,8 @@ pub(super) fn plan(
         return Ok(None);
     }
 
-    let mut former = Job::default();
-    let planner = BaselinePlanner {
-        context,
-        proposed: Some(source),
-        options,
-        job: &mut former,
-    };
-    planner.add(&Against::Named(sources.into()))?;
+    let planner = BaselinePlanner::new(context, options, Some(source));
+    let mut former = planner.plan(&Against::Named(sources.into()))?;
     former.versions.push(proposed.clone());
     former.former_state = former_state.map(FormerState::Unedited);
     // A registry may have the new baseline by now, so its rules can be waived for the old one.
@@ -76,7 +70,7 @@ pub(super) fn plan(
     for version in &mut former.versions {
         version.commit = None;
     }
-    Ok(Some(former))
+    Ok(Some(Rival::new(Premise::UneditedBaseline, former)))
 }
 
 /// What a branch has changed. Paths are relative to the repository.
@@ -115,8 +109,8 @@ impl Branch {
                 sources.push(baseline.clone());
                 continue;
             };
-            let is_new_version = VersionName::of_path(&saved.path).is_some()
-                && self.start.contains(&saved.path) == Ok(false);
+            let is_new_version =
+                is_named_like_version(&saved.path) && self.start.contains(&saved.path) == Ok(false);
             let path = if baselines.len() > 1 || is_new_version {
                 with_deleted_siblings(&self.diff, &saved.path)
             } else {
@@ -136,7 +130,7 @@ impl Branch {
     }
 
     fn checked_at_start(&self) -> Option<PlannedVersion> {
-        let version = PlannedVersion::at(&self.diff.roots.old.join(self.checked.as_ref()?), None);
+        let version = PlannedVersion::at(&self.diff.roots.old.join(self.checked.as_ref()?));
         let exists = !matches!(version.source, VersionSource::Unavailable(_));
         exists.then(|| version.with_role(VersionRole::Searched))
     }

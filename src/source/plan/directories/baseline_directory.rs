@@ -19,11 +19,11 @@ use crate::compiler::schema::FileId;
 use crate::history::Evidence;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{SetContents, is_schema};
-use crate::model::{ErrorKind, InputError, Origin, Result, is_test_or_third_party};
+use crate::model::{InputError, Origin, Result, is_test_or_third_party};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
-use crate::source::plan::job::{Job, PlannedVersion, Rival};
+use crate::source::plan::job::{Job, PlannedVersion, Rival, invalid};
 use crate::vfs::{Child, DirectoryFile, TreePath, trailing_paths};
 use crate::wording;
 
@@ -47,9 +47,7 @@ pub struct BaselineDirectory<'a> {
 impl BaselineDirectory<'_> {
     /// Adds the versions that precede the proposed schema. Returns `false` if the directory is one version.
     pub fn add_versions(&self, job: &mut Job) -> Result<bool> {
-        let Self {
-            context, directory, ..
-        } = *self;
+        let (context, directory) = (self.context, self.directory);
         let children = directory.tree.list(&directory.path)?;
         if children.iter().all(is_hidden_or_document) {
             let note = format!("`{}` contains no versions yet", directory.origin());
@@ -127,8 +125,7 @@ impl BaselineDirectory<'_> {
                     .overlaps(types.as_ref().map_err(Clone::clone)?)
             {
                 let sources = if is_file { &place } else { self.directory };
-                let mut rival =
-                    Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(sources, None)]);
+                let mut rival = Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(sources)]);
                 if !is_file {
                     let versions = files.in_versions.iter().map(|file| (&file.name).into());
                     rival.job.omitted.old = versions.collect();
@@ -220,16 +217,9 @@ impl BaselineDirectory<'_> {
             let types = DeclaredTypes::of_protobuf(others.map(|(_, name)| name).collect());
             series.iter().find(|series| series.overlaps(&types))
         };
-        let messages = set
-            .pool()
-            .messages
-            .iter()
-            .map(|each| (each.file, &*each.name));
-        let services = set
-            .pool()
-            .services
-            .iter()
-            .map(|each| (each.file, &*each.name));
+        let pool = set.pool();
+        let messages = pool.messages.iter().map(|each| (each.file, &*each.name));
+        let services = pool.services.iter().map(|each| (each.file, &*each.name));
 
         // `v1/money.proto` and `v2/money.proto` look like releases, but can be two versions of a library. It
         // takes both signs to show that: the set imports one of them, and its own `shop/` is beside them.
@@ -290,7 +280,7 @@ impl BaselineDirectory<'_> {
         lacking.retain(|name| !sources.has_full_name(name));
 
         for place in files.iter().map(|file| self.directory.join(&file.name)) {
-            if let Some(saved) = PlannedVersion::at(&place, None).read_set(self.context)
+            if let Some(saved) = PlannedVersion::at(&place).read_set(self.context)
                 && !lacking.is_disjoint(&HashSet::from_iter(saved.declared_names()))
             {
                 let origin = self.directory.origin();
@@ -300,7 +290,7 @@ impl BaselineDirectory<'_> {
                     CommandLine::argument(place.origin().operand()),
                     CommandLine::argument(format!("tree:{}", origin.argument()))
                 );
-                return Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help));
+                return Err(invalid(self.directory, message).help(help));
             }
         }
         Ok(())
@@ -345,7 +335,7 @@ impl BaselineDirectory<'_> {
             CommandLine::argument(format!("tree:{}", self.source)),
             CommandLine::argument(&version)
         );
-        Err(InputError::new(ErrorKind::InvalidInput, &origin, message).help(help))
+        Err(invalid(self.directory, message).help(help))
     }
 
     /// Finds the series that the proposed schema belongs to or continues. Fails if there are several.
@@ -401,7 +391,7 @@ impl BaselineDirectory<'_> {
         let message = format!("contains several histories: {titles}");
         let versions = CommandLine::arguments(first.operands());
         let help = format!("list the versions of one: `{versions}`");
-        Err(InputError::new(ErrorKind::InvalidInput, &self.directory.origin(), message).help(help))
+        Err(invalid(self.directory, message).help(help))
     }
 
     fn contains_proposed(&self) -> bool {

@@ -15,7 +15,7 @@ use crate::model::rules::not_compared;
 use crate::model::{
     Cause, Diagnostic, FileViolation, Result, Version, is_test_or_third_party, with_slashes,
 };
-use crate::source::arguments::{Inputs, Source, is_input_name};
+use crate::source::arguments::{Inputs, LoadOptions, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::PlannedVersion;
 use crate::source::plan::named_versions::{context_within, is_wholly_excluded};
@@ -25,12 +25,21 @@ use crate::wording;
 /// Plans an entry as a version. If its version is not a single number, it is identified by its label, such
 /// as `7/1`.
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
-    let mut planned = PlannedVersion::at(&entry.place, entry.number());
+    let mut planned = PlannedVersion::at(&entry.place);
     planned.is_history_directory = entry.is_dir;
-    if planned.version.number.is_none() {
-        Arc::make_mut(&mut planned.version).entry = Some(entry.label.clone());
-    }
+    let version = Arc::make_mut(&mut planned.version);
+    version.number = entry.number();
+    version.entry = version.number.is_none().then(|| entry.label.clone());
     planned
+}
+
+/// Returns how many of the `neighbors` on one side of a version the strategy compares it with.
+pub fn compared_count(options: LoadOptions<'_>, neighbors: &[VersionEntry]) -> usize {
+    if options.is_transitive() {
+        neighbors.len()
+    } else {
+        1
+    }
 }
 
 /// Reports the entries that are named like versions of `history`, but cannot be read, such as `v2.binpb.gz`. An

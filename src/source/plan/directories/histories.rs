@@ -8,7 +8,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{
-    covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry, unread_versions,
+    compared_count, covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry,
+    unread_versions,
 };
 use super::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, declare_same_name, entries_of, forms_of,
@@ -217,11 +218,7 @@ impl<'a> HistoryPlanner<'a> {
 
         // If the branch inserts `v3` between `v2` and `v4`, also compare `v3` with `v4`. The breaks that
         // `v4` already had against `v2` are old.
-        let count = if self.options.is_transitive() {
-            later.len()
-        } else {
-            1
-        };
+        let count = compared_count(self.options, later);
         for following in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
             self.planned.jobs.push(Job {
                 versions: vec![plan_entry(new.entry()), plan_entry(following)],
@@ -234,7 +231,7 @@ impl<'a> HistoryPlanner<'a> {
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
         let before = PlannedVersion {
             is_history_directory: new.entry().is_dir,
-            ..PlannedVersion::at(&scope.diff.roots.old.join(old), None)
+            ..PlannedVersion::at(&scope.diff.roots.old.join(old))
         };
         if old != new.path {
             // The version both moved and changed. All versions declare the same types, so only the version
@@ -288,8 +285,7 @@ impl<'a> HistoryPlanner<'a> {
             .map_or(index, |position| position + 1);
         for (age, entry) in earlier[..end].iter().chain([latest]).rev().enumerate() {
             let role = match age {
-                _ if needs_all => VersionRole::Required,
-                0 | 1 => VersionRole::Required,
+                _ if needs_all || age < 2 => VersionRole::Required,
                 2..=MAX_SEARCHED_VERSIONS => VersionRole::Searched,
                 _ if index + 1 == history.entries.len() => VersionRole::Searched,
                 _ => break,

@@ -81,7 +81,7 @@ impl Namesakes {
         for old in earlier {
             if DeclaredTypes::scan(context, &old.place)?.overlaps(&types) {
                 // Git compares a deleted file with whatever replaces it.
-                let versions = [&old.place, file].map(|side| PlannedVersion::at(side, None));
+                let versions = [&old.place, file].map(|side| PlannedVersion::at(side));
                 return Ok(
                     (!old.is_deleted).then(|| Rival::of_layout(Evidence::Weak, versions.into()))
                 );

@@ -172,7 +172,7 @@ fn families(
     let mut families = Vec::new();
     for entries in by_name.into_values() {
         let mut family = VersionEntry::scan_all(context, VersionEntry::expand(entries)?)?;
-        family.retain(|entry| entry.is_schema() && !entry.is_excluded(context.exclusions()));
+        family.retain(|entry| entry.types.is_schema() && !entry.is_excluded(context.exclusions()));
         families.push(family);
     }
     Ok(families)

@@ -81,13 +81,8 @@ impl<'a> VersionChanges<'a> {
         };
         let is_input = |file: &&Path| is_input_name(file) || context.inputs.input_type.is_some();
         let histories_around = |root, files: Vec<&Path>| -> Result<Vec<_>> {
-            let found = Series::around(
-                context,
-                root,
-                files.into_iter().filter(is_input),
-                intent_for,
-            )
-            .into_iter();
+            let inputs = files.into_iter().filter(is_input);
+            let found = Series::around(context, root, inputs, intent_for).into_iter();
             found.filter_ok(|(_, series)| series.is_history()).collect()
         };
 

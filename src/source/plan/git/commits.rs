@@ -53,9 +53,8 @@ impl CommitPlanner<'_> {
         for (snapshot, path) in snapshots.iter().zip(&paths) {
             // Even if the path is missing, its types may have been declared elsewhere.
             if snapshot.contains(path) == Ok(false) && self.job.move_candidates.is_empty() {
-                self.job
-                    .notes
-                    .skipped(snapshot.origin(path).argument(), "does not exist there");
+                let argument = snapshot.origin(path).argument();
+                self.job.notes.skipped(argument, "does not exist there");
                 without_path.push(snapshot);
                 continue;
             }
@@ -173,7 +172,7 @@ impl CommitPlanner<'_> {
             } else if self.follows_renames() {
                 self.job.provenance.why_new = Some(NewSchema::NotInGit);
                 self.job.notes.skipped(origin.argument(), "has no schemas");
-                let proposed = || PlannedVersion::at(&self.tracked.place(), None);
+                let proposed = || PlannedVersion::at(&self.tracked.place());
                 if role == VersionRole::LatestCommit
                     && proposed().missing_error(self.context).is_none()
                 {
@@ -311,7 +310,7 @@ pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result
         return Ok(Vec::new());
     }
 
-    let planned = PlannedVersion::at(&checked.place(), None);
+    let planned = PlannedVersion::at(&checked.place());
     let reader = Reader::new(context, checked.tree.clone(), None, None);
     let loaded = match planned.source {
         VersionSource::File(file) => reader.file(&file.path, &planned.version),

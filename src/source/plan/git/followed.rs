@@ -10,11 +10,10 @@ use itertools::Itertools;
 use super::checked_commit::BaselinePath;
 use super::moves::{crossing_files, rival_imports};
 use crate::lang::avro::JsonSchemas;
-use crate::lang::{Language, is_schema};
+use crate::lang::{Language, SearchScope, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::shell::CommandLine;
-use crate::source::arguments::is_set_name;
-use crate::source::arguments::{Extent, InputType, Source, is_input_name};
+use crate::source::arguments::{Extent, InputType, Source, is_input_name, is_set_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::vfs::{FileChange, Snapshot, TrackedPath, TreePath};
@@ -60,14 +59,11 @@ impl FollowedPath {
             }
         }
 
-        let diff = snapshots
-            .last()
-            .map(|latest| new.diff_since(latest))
-            .transpose()?;
-        let changes = diff.map(|diff| ChangeScope {
-            diff,
-            checked: new.path.clone(),
-        });
+        let mut changes = None;
+        if let Some(latest) = snapshots.last() {
+            let (diff, checked) = (new.diff_since(latest)?, new.path.clone());
+            changes = Some(ChangeScope { diff, checked });
+        }
         Ok(Some(Self {
             new,
             snapshots,
@@ -75,20 +71,25 @@ impl FollowedPath {
         }))
     }
 
-    pub fn adds_or_deletes_sources(&self) -> bool {
-        let mut files = self
-            .changes
-            .iter()
-            .flat_map(|scope| scope.diff.files.below(&scope.checked));
-        files.any(|(file, change)| change != FileChange::Edited && is_schema(file))
+    /// Records in `job` what decides how its versions are read. This precedes planning any of them.
+    pub fn prepare(&self, context: &LoadContext<'_>, job: &mut Job, extent: Extent) -> Result<()> {
+        if let Some(scope) = &self.changes {
+            let mut files = scope.diff.files.below(&scope.checked);
+            job.adds_or_deletes_sources =
+                files.any(|(file, change)| change != FileChange::Edited && is_schema(file));
+            job.json_schemas = self.json_schemas(context, scope)?;
+        }
+        if extent == Extent::Files {
+            job.scope = SearchScope::Repository;
+            job.move_candidates = self.move_candidates(context, &job.json_schemas)?;
+        }
+        Ok(())
     }
 
     /// Finds the Avro schemas among the changed `.json` and `.avro` files. A directory without source files is
     /// searched as a whole, since a project can keep all of its schemas in such files.
-    pub fn json_schemas(&self, context: &LoadContext<'_>) -> Result<JsonSchemas> {
-        let Some(ChangeScope { diff, checked }) = &self.changes else {
-            return Ok(JsonSchemas::default());
-        };
+    fn json_schemas(&self, context: &LoadContext<'_>, scope: &ChangeScope) -> Result<JsonSchemas> {
+        let ChangeScope { diff, checked } = scope;
         let listing = self.new.all_files()?;
         let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
         let has_sources = |TreePath { tree, path }: &TreePath| -> Result<bool> {
@@ -100,16 +101,13 @@ impl FollowedPath {
         {
             files.extend(listing.below(checked).map(Path::new));
         }
-        Ok(JsonSchemas::among(
-            files.into_iter(),
-            diff,
-            context.inputs.max_size,
-        ))
+        let max_size = context.inputs.max_size;
+        Ok(JsonSchemas::among(files.into_iter(), diff, max_size))
     }
 
     /// Returns the changed files outside this path that its types may have moved to or from, and those that
     /// an import could confuse (see [`rival_imports`]).
-    pub fn move_candidates(
+    fn move_candidates(
         &self,
         context: &LoadContext<'_>,
         json: &JsonSchemas,
@@ -133,12 +131,9 @@ impl FollowedPath {
                     let mut outside = context.inputs.outside_modules.iter();
                     diff.files.is_deleted(file) || !outside.any(|path| location.starts_with(path))
                 };
-                let crossing = crossing_files(context, &diff, path, json)?;
-                files.extend(
-                    crossing
-                        .into_iter()
-                        .filter(|file| Language::Avro.owns(file) || is_built(file)),
-                );
+                let mut crossing = crossing_files(context, &diff, path, json)?;
+                crossing.retain(|file| Language::Avro.owns(file) || is_built(file));
+                files.extend(crossing);
             }
             let mut rivals = rival_imports(&diff, path);
             if !rivals.is_empty() {
@@ -191,10 +186,8 @@ impl FollowedPath {
                 let origin = self.new.repository.origin_on_disk(&self.new.path);
                 let message = format!("`{origin}` differs in case from the path in git");
                 let error = InputError::new(ErrorKind::NotFound, &origin, message);
-                return Err(error.help(format!(
-                    "use `{}`",
-                    CommandLine::argument(tracked.operand())
-                )));
+                let help = format!("use `{}`", CommandLine::argument(tracked.operand()));
+                return Err(error.help(help));
             }
         }
         Ok(())

@@ -15,7 +15,7 @@ use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
-use crate::vfs::{FileChange, TreeDiff, TreePath, cached};
+use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, cached};
 use crate::wording::simple_name;
 
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
@@ -93,20 +93,15 @@ pub fn classify_move(
         return Ok(PathMove::Partial { needs_own_job });
     }
 
-    let is_in = |file: &Path, path| is_schema(file) && file.starts_with(path);
-    let gained = TypeFlow::total(context, diff, |file| is_in(file, paths.new))?.gained;
-    let lost = TypeFlow::total(context, diff, |file| {
-        is_in(file, paths.old) && !is_in(file, paths.new)
-    })?
-    .lost;
-    let is_elsewhere =
-        |file: &Path| is_schema(file) && !is_in(file, paths.old) && !is_in(file, paths.new);
-    let deleted = TypeFlow::total(context, diff, is_elsewhere)?.gone();
-
-    let gained_outside = TypeFlow::total(context, diff, |file| {
-        is_schema(file) && !is_in(file, paths.new)
-    })?
-    .gained;
+    let is_old = |file: &Path| file.starts_with(paths.old);
+    let is_new = |file: &Path| file.starts_with(paths.new);
+    let flow = |is_counted: &dyn Fn(&Path) -> bool| {
+        TypeFlow::total(context, diff, |file| is_schema(file) && is_counted(file))
+    };
+    let gained = flow(&is_new)?.gained;
+    let lost = flow(&|file| is_old(file) && !is_new(file))?.lost;
+    let deleted = flow(&|file| !is_old(file) && !is_new(file))?.gone();
+    let gained_outside = flow(&|file| !is_new(file))?.gained;
 
     // A merge: `a/` and `b/` each had a copy of a type, and `c/` replaces both. A split: some files of
     // `a/` moved to `c/`, and others stayed or moved to `d/`. In both cases, `a/` is not simply the old version of `c/`.
@@ -229,6 +224,12 @@ pub fn movable_names(context: &LoadContext<'_>, file: &TreePath) -> Result<Arc<B
         Some(key) => cached(&context.movable_names, &key, scan),
         None => scan(),
     }
+}
+
+/// Returns the package or namespace of a source file. An unreadable file has none.
+pub fn namespace_of(file: &TreePath, max_size: MaxSize) -> String {
+    let text = file.read(max_size).unwrap_or_default();
+    Language::of_schema(&file.path).scan_namespace(&file.path, &text)
 }
 
 /// Reads a file, and only fails if git does. After another error, the text is empty: the file is missing, or

@@ -50,7 +50,6 @@ pub fn former_home(
     roots: &[String],
     json: &JsonSchemas,
 ) -> Result<Option<PathBuf>> {
-    let is_root = |name: &String| is_one_of(roots, name);
     let mut gained = BTreeSet::new();
     let mut lost = Vec::new();
     for (file, _) in diff.files.all() {
@@ -58,22 +57,19 @@ pub fn former_home(
             continue;
         }
         let flow = TypeFlow::scan(context, diff, file)?;
-        lost.extend(
-            flow.lost
-                .into_iter()
-                .filter(is_root)
-                .map(|name| (name, file)),
-        );
+        lost.extend(flow.lost.into_iter().map(|name| (name, file)));
         if file.starts_with(checked) {
-            gained.extend(flow.gained.into_iter().filter(is_root));
+            gained.extend(
+                flow.gained
+                    .into_iter()
+                    .filter(|name| is_one_of(roots, name)),
+            );
         }
     }
 
     // A root that only moved within the checked path has not come from elsewhere.
-    for (name, file) in &lost {
-        if file.starts_with(checked) {
-            gained.remove(name);
-        }
+    for (name, _) in lost.iter().filter(|(_, file)| file.starts_with(checked)) {
+        gained.remove(name);
     }
 
     let mut homes = Vec::new();

@@ -6,7 +6,6 @@
 use std::sync::Arc;
 
 use super::followed::FollowedPath;
-use crate::history::Provenance;
 use crate::model::Result;
 use crate::source::arguments::{Extent, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
@@ -44,7 +43,7 @@ pub fn job(
 
     // With a root, the schemas must still be loaded to find that type, although nothing is compared.
     let source = match options.extent {
-        Extent::Roots => PlannedVersion::at(&place, None).source,
+        Extent::Roots => PlannedVersion::at(&place).source,
         Extent::Files => VersionSource::Emptied(place.clone()),
     };
     let baseline = PlannedVersion::new(base.origin(&new.path), source.clone());
@@ -56,19 +55,12 @@ pub fn job(
         }),
         ..PlannedVersion::new(place.origin(), source)
     };
-    let compared_with = match against {
-        Against::Base(base) => Some(base.description.clone()),
-        Against::Named(_) => None,
-    };
-    Ok(Some(Job {
-        versions: vec![baseline, proposed],
-        provenance: Provenance {
-            base: Some(base.clone()),
-            compared_with,
-            ..Provenance::default()
-        },
-        ..Job::default()
-    }))
+    let mut job = Job::of(vec![baseline, proposed]);
+    job.provenance.base = Some(base.clone());
+    if let Against::Base(base) = against {
+        job.provenance.compared_with = Some(base.description.clone());
+    }
+    Ok(Some(job))
 }
 
 /// Finds a tracked symlink in the path of `source` that leads out of its repository.

@@ -11,7 +11,6 @@ use crate::source::context::LoadContext;
 use crate::source::formats::{Reader, is_upload};
 use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
-use crate::wording;
 use crate::wording::simple_name;
 
 /// The full name of a type.
@@ -81,6 +80,11 @@ impl DeclaredTypes {
         }
     }
 
+    /// Whether there is a source file or a type, unlike in sample data.
+    pub fn is_schema(&self) -> bool {
+        self.has_sources || !self.names.is_empty()
+    }
+
     /// Whether both declare some full name.
     pub fn overlaps(&self, other: &Self) -> bool {
         !self.names.is_disjoint(&other.names)
@@ -88,11 +92,8 @@ impl DeclaredTypes {
 
     /// Whether both declare a type with the same simple name, in any package.
     pub fn shares_simple_name(&self, other: &Self) -> bool {
-        let [ours, theirs] = [self, other].map(|types| {
-            let names = types.names.iter().map(|declared| &*declared.name);
-            names.map(wording::simple_name).collect::<BTreeSet<_>>()
-        });
-        !ours.is_disjoint(&theirs)
+        let ours: BTreeSet<_> = self.simple_names().collect();
+        other.simple_names().any(|name| ours.contains(name))
     }
 
     pub fn count_shared(&self, other: &Self) -> usize {
@@ -110,10 +111,6 @@ impl DeclaredTypes {
     pub fn matches_roots(&self, roots: &[String]) -> bool {
         let is_root = |declared: &TypeName| is_one_of(roots, &declared.name);
         roots.is_empty() || self.names.iter().any(is_root)
-    }
-
-    pub fn packages(&self) -> Vec<String> {
-        self.namespaces().dedup().map(str::to_owned).collect()
     }
 
     pub fn simple_names(&self) -> impl Iterator<Item = &str> {
@@ -143,14 +140,11 @@ fn without_version(name: String, directory: &str) -> String {
 }
 
 fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> bool {
-    let language = match Language::of(path) {
-        Some(language) if !tree.is_pipe(path) => language,
-        _ => return false,
-    };
-    match tree.read(path, context.inputs.max_size) {
+    let is_unnamed = |language: Language| match tree.read(path, context.inputs.max_size) {
         Ok(text) => language.may_be_unnamed_schema(path, &text),
         Err(_) => true,
-    }
+    };
+    !tree.is_pipe(path) && Language::of(path).is_some_and(is_unnamed)
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {

@@ -7,12 +7,13 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::version_name::{self, VersionName};
+use crate::lang::is_schema;
 use crate::lang::protobuf::image::holds_image;
-use crate::lang::{Language, is_schema};
 use crate::model::{Exclusions, Result};
 use crate::parallel;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
+use crate::source::plan::git::moves::namespace_of;
 use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_stage};
 
 /// The minimum number of entries to scan in parallel.
@@ -66,12 +67,11 @@ impl VersionEntry {
             };
             // An unreadable file stays in the list, so that loading reports it.
             let is_other_data = || may_be_other_data(&child.path) && is_image() == Some(false);
-            let may_be_schema =
-                child.is_dir || context.inputs.input_type.is_some() || is_input_name(&child.path);
-            if may_be_schema
+            let needs_no_extension = child.is_dir || context.inputs.input_type.is_some();
+            if (needs_no_extension || is_input_name(&child.path))
                 && !is_hidden_or_document(&child)
                 && let Some(name) = VersionName::of_path(&child.path)
-                && (child.is_dir || context.inputs.input_type.is_some() || !is_other_data())
+                && (needs_no_extension || !is_other_data())
             {
                 entries.push(Self::new(directory, child, name));
             } else if is_file_of_type(&child.path, ".yaml")
@@ -100,11 +100,6 @@ impl VersionEntry {
         scanned.into_iter().collect()
     }
 
-    /// Whether a scanned entry has a source file or a type, unlike sample data.
-    pub fn is_schema(&self) -> bool {
-        self.types.has_sources || !self.types.names.is_empty()
-    }
-
     /// Expands a directory like `7/` to its children if they are all numeric directories like `0/` and
     /// `1/`, which cannot be package names. Hidden entries, documents and other symlinks are ignored.
     pub fn with_minor_versions(self) -> Result<Vec<Self>> {
@@ -128,11 +123,10 @@ impl VersionEntry {
             }
         }
         minors.sort_by_cached_key(|entry| entry.name.order());
-        Ok(if minors.is_empty() {
-            vec![self]
-        } else {
-            minors
-        })
+        if minors.is_empty() {
+            minors.push(self);
+        }
+        Ok(minors)
     }
 
     /// For a version 2, returns the entry that has the same name without the number: `order.avsc` for
@@ -175,9 +169,7 @@ impl VersionEntry {
     /// `shop.v1`. After an error, it counts as none, and is then scanned like any other entry.
     pub fn is_package_dir(&self, context: &LoadContext<'_>) -> bool {
         let is_in_package = |file: &DirectoryFile| {
-            let text = self.place.join(&file.name).read(context.inputs.max_size);
-            let language = Language::of_schema(&file.name);
-            let package = language.scan_namespace(file.name.as_ref(), &text.unwrap_or_default());
+            let package = namespace_of(&self.place.join(&file.name), context.inputs.max_size);
             package.split('.').any(|part| part == self.label)
         };
         self.is_dir
@@ -226,13 +218,9 @@ impl VersionEntry {
     /// Whether a package that `old` lacks has the entry's major version anywhere in its name, as `shop_v2` and
     /// `shopv2pb` do for `v2/`.
     pub fn adds_versioned_package(&self, old: &DeclaredTypes) -> bool {
-        let added = self
-            .types
-            .namespaces()
-            .dedup()
-            .filter(|package| !old.namespaces().contains(package));
-        let mut numbers =
-            added.flat_map(|package| package.split(|letter: char| !letter.is_ascii_digit()));
+        let packages = self.types.namespaces().dedup();
+        let added = packages.filter(|package| !old.namespaces().contains(package));
+        let mut numbers = added.flat_map(|package| package.split(|c: char| !c.is_ascii_digit()));
         numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
     }
 

@@ -15,10 +15,9 @@ use crate::source::arguments::InputType;
 use crate::source::context::LoadContext;
 use crate::vfs::MaxSize;
 
-/// A search of one directory for the histories with one prefix, with all settings that affect its result.
+/// The settings that affect which histories a search of a directory finds.
 #[derive(PartialEq)]
 pub(super) struct SeriesSearch {
-    prefix: String,
     intent: Intent,
     input_type: Option<InputType>,
     max_size: MaxSize,
@@ -27,9 +26,8 @@ pub(super) struct SeriesSearch {
 }
 
 impl SeriesSearch {
-    pub(super) fn new(context: &LoadContext<'_>, prefix: &str, intent: Intent) -> Self {
+    pub(super) fn new(context: &LoadContext<'_>, intent: Intent) -> Self {
         Self {
-            prefix: prefix.to_owned(),
             intent,
             input_type: context.inputs.input_type,
             max_size: context.inputs.max_size,
@@ -39,21 +37,20 @@ impl SeriesSearch {
     }
 }
 
-/// The searches of a directory that found nothing. This is a [fact](crate::vfs::TreePath::fact) about it.
+/// The searches of a directory that found nothing for a prefix. This is a [fact](crate::vfs::TreePath::fact) about it.
 #[derive(Default)]
 pub(super) struct FruitlessSearches(Mutex<HashMap<String, Vec<SeriesSearch>>>);
 
 impl FruitlessSearches {
-    pub(super) fn contains(&self, search: &SeriesSearch) -> bool {
+    pub(super) fn covers(&self, prefixes: &[&str], search: &SeriesSearch) -> bool {
         let by_prefix = lock(&self.0);
-        by_prefix
-            .get(&search.prefix)
-            .is_some_and(|known| known.contains(search))
+        let mut known = prefixes.iter().map(|prefix| by_prefix.get(*prefix));
+        known.all(|known| known.is_some_and(|known| known.contains(search)))
     }
 
-    pub(super) fn insert(&self, search: SeriesSearch) {
+    pub(super) fn insert(&self, prefix: String, search: SeriesSearch) {
         let mut by_prefix = lock(&self.0);
-        let known = by_prefix.entry(search.prefix.clone()).or_default();
+        let known = by_prefix.entry(prefix).or_default();
         if !known.contains(&search) {
             known.push(search);
         }

@@ -17,10 +17,11 @@ use super::declared_types::DeclaredTypes;
 use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
 use super::searches::{FruitlessSearches, SeriesSearch};
 use super::version_name::VersionName;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{InputError, Result};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Inputs, Source};
 use crate::source::context::LoadContext;
+use crate::source::plan::job::invalid;
 use crate::source::plan::named_versions::exclusions_within;
 use crate::vfs::{TreePath, walk_files};
 use crate::{parallel, wording};
@@ -90,7 +91,7 @@ impl Series {
             }
             if !found[first..].iter().any(Self::is_related) {
                 let fruitless = directory.fact(FruitlessSearches::default);
-                fruitless.insert(SeriesSearch::new(context, &prefix, intent));
+                fruitless.insert(prefix, SeriesSearch::new(context, intent));
             }
         }
         Ok(found)
@@ -149,28 +150,20 @@ impl Series {
                 parents.entry(parent).or_default().push(&*name.prefix);
             }
         }
-        let results = parallel::map(
-            Vec::from_iter(&parents),
-            MANY_ENTRIES,
-            |(parent, prefixes)| {
-                let directory = root.join(parent);
-                let fruitless = directory.fact(FruitlessSearches::default);
-                let is_open = |intent| {
-                    let mut searches = prefixes
-                        .iter()
-                        .map(|prefix| SeriesSearch::new(context, prefix, intent));
-                    searches.any(|search| !fruitless.contains(&search))
-                };
-                let is_wanted =
-                    |entry: &VersionEntry| numbered.contains_key(&*parent.join(&entry.label));
-                match intent(parent) {
-                    Some(intent) if is_open(intent) && directory.is_dir()? => {
-                        Self::in_directory(context, &directory, intent, is_wanted)
-                    }
-                    _ => Ok(Vec::new()),
+        let search = |(parent, prefixes): (&&Path, &Vec<&str>)| {
+            let directory = root.join(parent);
+            let fruitless = directory.fact(FruitlessSearches::default);
+            let is_open = |intent| !fruitless.covers(prefixes, &SeriesSearch::new(context, intent));
+            let is_wanted =
+                |entry: &VersionEntry| numbered.contains_key(&*parent.join(&entry.label));
+            match intent(parent) {
+                Some(intent) if is_open(intent) && directory.is_dir()? => {
+                    Self::in_directory(context, &directory, intent, is_wanted)
                 }
-            },
-        );
+                _ => Ok(Vec::new()),
+            }
+        };
+        let results = parallel::map(Vec::from_iter(&parents), MANY_ENTRIES, search);
 
         // If `7/0` and `7/1` are versions of an outer history, `7` holds none of its own.
         let mut claimed = HashSet::default();
@@ -309,10 +302,8 @@ fn scan(
         return Ok(Vec::new());
     }
 
-    Ok(only_schemas(
-        VersionEntry::scan_all(context, entries)?,
-        intent,
-    ))
+    let scanned = VersionEntry::scan_all(context, entries)?;
+    Ok(only_schemas(scanned, intent))
 }
 
 fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent: Intent) -> bool {
@@ -364,7 +355,7 @@ fn merge_forms(entries: Vec<VersionEntry>) -> Vec<VersionEntry> {
             .or_default();
         let is_form = |other: &VersionEntry| {
             // A damaged `v2.binpb.gz` beside `v2.proto` must not start a second series, which would end the history.
-            let is_damaged = |form: &VersionEntry| !form.is_dir && !form.is_schema();
+            let is_damaged = |form: &VersionEntry| !form.is_dir && !form.types.is_schema();
             other.extension() != entry.extension()
                 && (other.types.overlaps(&entry.types) || is_damaged(other) || is_damaged(&entry))
         };
@@ -400,7 +391,12 @@ fn split_by_package(entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     let mut seen_versioned_packages = HashSet::default();
     let mut group_by_package = HashMap::default();
     for entry in entries {
-        let packages = entry.types.packages();
+        let packages = entry
+            .types
+            .namespaces()
+            .dedup()
+            .map(str::to_owned)
+            .collect_vec();
         let mut own_versioned_packages = packages.clone();
         own_versioned_packages.retain(|package| entry.shares_version_with(package));
         let previous = groups.last().and_then(|group| group.last());
@@ -535,10 +531,9 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
 
 /// Returns an error about a directory whose entries are not named like versions.
 pub fn naming_error(directory: &TreePath, message: impl Into<String>) -> InputError {
-    let origin = directory.origin();
     let help = format!(
         "{NAMING_HELP}; if the directory is a single version, use `{}`",
-        CommandLine::argument(format!("tree:{}", origin.argument()))
+        CommandLine::argument(format!("tree:{}", directory.origin().argument()))
     );
-    InputError::new(ErrorKind::InvalidInput, &origin, message).help(help)
+    invalid(directory, message).help(help)
 }
