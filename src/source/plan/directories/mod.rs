@@ -4,7 +4,7 @@
 //! `layout` recognizes these directories, and `baseline_directory` expands one that is passed to
 //! `--against`. For a checked path, `version_changes` finds the versions that a branch adds, edits or
 //! deletes, and `histories` plans their comparisons. `shared_types` finds the types in new versions that
-//! must also be compared with git. `successors` and `namesakes` find what else a new entry may succeed.
+//! must also be compared with git. `successors` and `namesakes` find what else a new entry or file may succeed.
 //! `entries` has the helpers that checks and audits share.
 
 pub mod layout;

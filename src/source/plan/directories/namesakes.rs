@@ -8,101 +8,135 @@ use std::path::{Path, PathBuf};
 
 use foldhash::HashMap;
 
-use super::layout::{DeclaredTypes, VersionName, schemas_below, words_of};
+use super::layout::{
+    DeclaredTypes, VersionEntry, VersionName, is_named_like_version, schemas_below, words_of,
+};
 use crate::history::Evidence;
 use crate::model::Result;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
-use crate::vfs::TreePath;
 
-/// The sources below a directory before the branch, by the [words](words_of) in their names.
-pub(super) struct Namesakes(HashMap<Vec<String>, Vec<OldFile>>);
+/// The sources below a directory before the branch. All paths are relative to the roots of the diff.
+pub(super) struct Namesakes<'a> {
+    context: &'a LoadContext<'a>,
+    scope: &'a ChangeScope,
+    /// By the joined [words](words_of) of their names, so that `OrderPlaced` equals `order_placed`. The latest
+    /// comes first, and among equals, the one that is nearest to the directory.
+    files: HashMap<String, Vec<OldFile>>,
+}
 
 struct OldFile {
-    /// As the branch found it. Its new contents can be later than a version that saves the old ones.
-    place: TreePath,
-    is_deleted: bool,
+    path: PathBuf,
     /// The innermost version in its path below the directory.
     version: Option<VersionName>,
     /// Whether that path starts with a version, unlike `sdk/v1/order.avsc`.
     is_in_entry: bool,
 }
 
-impl Namesakes {
-    /// Lists the `directory`, which is relative to the roots of the diff.
+impl<'a> Namesakes<'a> {
     pub(super) fn below(
-        context: &LoadContext<'_>,
-        scope: &ChangeScope,
+        context: &'a LoadContext<'a>,
+        scope: &'a ChangeScope,
         directory: &Path,
     ) -> Result<Self> {
-        let before = scope.diff.roots.old.join(directory);
-        let mut by_words: HashMap<_, Vec<_>> = HashMap::default();
-        for file in schemas_below(&before)? {
-            let name = PathBuf::from(file.name);
-            let path = directory.join(&name);
-            if !context.is_exempt(&path, &scope.checked) {
-                by_words.entry(words_of(&name)).or_default().push(OldFile {
-                    place: before.join(&name),
-                    is_deleted: scope.diff.files.is_deleted(&path),
-                    version: name.ancestors().find_map(VersionName::of_path),
-                    is_in_entry: name
-                        .iter()
-                        .take(1)
-                        .any(|entry| VersionName::of_path(entry.as_ref()).is_some()),
-                });
+        let mut files: HashMap<_, Vec<_>> = HashMap::default();
+        for file in schemas_below(&scope.diff.roots.old.join(directory))? {
+            let name = Path::new(&file.name);
+            let old = OldFile {
+                path: directory.join(name),
+                version: name.ancestors().find_map(VersionName::of_path),
+                is_in_entry: is_named_like_version(name.iter().next().unwrap_or_default().as_ref()),
+            };
+            if !context.is_exempt(&old.path, &scope.checked) {
+                files.entry(words_of(name).concat()).or_default().push(old);
             }
         }
-        for files in by_words.values_mut() {
-            files.sort_by_cached_key(|file| Reverse(file.version.as_ref().map(VersionName::order)));
+        for files in files.values_mut() {
+            files.sort_by_cached_key(|file| {
+                let order = file.version.as_ref().map(VersionName::order);
+                (Reverse(order), file.path.iter().count())
+            });
         }
-        Ok(Self(by_words))
+        Ok(Self {
+            context,
+            scope,
+            files,
+        })
     }
 
-    /// Compares a new `file`, which has this `version` in its path, with the latest namesake that declares one of
-    /// its types. A type for which `is_continued` holds needs none.
-    pub(super) fn rival(
+    /// Compares a new `file` with the namesakes that declare one of its types, unless one of the `predecessors` of its
+    /// numbered `entry` does. That entry is the file itself, or a directory around it.
+    pub(super) fn rivals(
         &self,
-        context: &LoadContext<'_>,
-        file: &TreePath,
-        version: Option<&VersionName>,
-        is_continued: impl Fn(&DeclaredTypes) -> bool,
-    ) -> Result<Option<Rival>> {
-        let mut earlier = self
-            .of(&file.path)
-            .filter(|old| old.may_precede(version))
-            .peekable();
-        if earlier.peek().is_none() {
-            return Ok(None);
+        file: &Path,
+        entry: Option<&VersionEntry>,
+        predecessors: &[&VersionEntry],
+    ) -> Result<Vec<Rival>> {
+        let diff = &self.scope.diff;
+        let version = entry.map(|entry| &entry.name);
+        let earlier = || self.of(file).filter(|old| old.may_precede(version));
+        if earlier().next().is_none() {
+            return Ok(Vec::new());
         }
-        let types = DeclaredTypes::scan(context, file)?;
-        if is_continued(&types) {
-            return Ok(None);
+        let new = diff.roots.new.join(file);
+        let types = DeclaredTypes::scan(self.context, &new)?;
+        if predecessors.iter().any(|old| old.types.overlaps(&types)) {
+            return Ok(Vec::new());
         }
-        for old in earlier {
-            if DeclaredTypes::scan(context, &old.place)?.overlaps(&types) {
-                // Git compares a deleted file with whatever replaces it.
-                let versions = [&old.place, file].map(|side| PlannedVersion::at(side));
-                return Ok(
-                    (!old.is_deleted).then(|| Rival::of_layout(Evidence::Weak, versions.into()))
-                );
+
+        // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest, so one of
+        // each kind counts.
+        let mut rivals = Vec::new();
+        for is_dated in [Some(false), Some(true), None] {
+            let is_of_kind =
+                |old: &&OldFile| old.version.as_ref().map(VersionName::is_dated) == is_dated;
+            for old in earlier().filter(is_of_kind) {
+                // Its new contents can be later than a version that saves the old ones.
+                let place = diff.roots.old.join(&old.path);
+                if DeclaredTypes::scan(self.context, &place)?.overlaps(&types) {
+                    // Git compares a deleted file with whatever replaces it.
+                    if !diff.files.is_deleted(&old.path) {
+                        let versions = [&place, &new].map(PlannedVersion::at);
+                        rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
+                    }
+                    break;
+                }
             }
         }
-        Ok(None)
+
+        // The API `shop.v2` is free to change its copy of a dependency. But if the package with the number is that of
+        // the file, as `com.b2b` can be, a namesake shows that this package is not new.
+        let is_dependency = |entry: &VersionEntry| {
+            entry.has_versioned_package(entry.types.namespaces())
+                && !entry.has_versioned_package(types.namespaces())
+        };
+        rivals.retain(|_| !entry.is_some_and(is_dependency));
+        Ok(rivals)
     }
 
-    /// Returns the namesakes of `file`, latest first. `order/v2.avsc` is also named after its directory.
+    /// Returns the namesakes of `file`. `order/v2.avsc` is also named after its directory, and `order_v2_add_note.avsc`
+    /// after the text before its version.
     fn of(&self, file: &Path) -> impl Iterator<Item = &OldFile> {
         let words = words_of(file);
-        let directory = file.parent().filter(|_| words.is_empty()).map(words_of);
-        let names = std::iter::once(words).chain(directory);
-        names.filter_map(|words| self.0.get(&words)).flatten()
+        let alias = match VersionName::of_path(file) {
+            _ if words.is_empty() => file.parent().map(words_of),
+            Some(name) if !name.prefix.is_empty() && !name.suffix.is_empty() => Some(name.family()),
+            _ => None,
+        };
+        let names = std::iter::once(words).chain(alias);
+        names
+            .filter_map(|words| self.files.get(&words.concat()))
+            .flatten()
     }
 }
 
 impl OldFile {
     fn may_precede(&self, new: Option<&VersionName>) -> bool {
         match (&self.version, new) {
-            (Some(old), Some(new)) => old.order() < new.order(),
+            // The year of `archive/2024/` is no later than a `v2`.
+            (Some(old), Some(new)) => {
+                old.order() < new.order() || (old.is_dated() && !new.is_dated())
+            }
             // A version 1 is more likely an old copy of this file.
             (None, Some(new)) => matches!(new.version[..], [(2..), ..] | [1, (1..), ..]),
             (_, None) => self.is_in_entry,

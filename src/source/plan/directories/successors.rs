@@ -13,8 +13,7 @@ use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
 use super::layout::{
-    DeclaredTypes, VersionEntry, are_ordered, is_named_like_version, is_within, schemas_below,
-    words_of,
+    VersionEntry, VersionName, are_ordered, is_named_like_version, is_within, words_of,
 };
 use super::namesakes::Namesakes;
 use crate::history::Evidence;
@@ -31,7 +30,8 @@ const LESSONS: [&str; 14] = [
     "sample", "section", "step",
 ];
 
-/// Returns the comparisons for each such entry that the branch adds. The `continued` paths have a predecessor in a history.
+/// Returns the comparisons for each such entry that the branch adds, and for the new files that have a [namesake](Namesakes).
+/// The `continued` paths have a predecessor in a history.
 pub(super) fn find(
     context: &LoadContext<'_>,
     scope: &ChangeScope,
@@ -39,8 +39,9 @@ pub(super) fn find(
 ) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let mut rivals = unnumbered_successors(context, scope)?;
-    let paths = new_numbered_paths(scope)?;
-    let parents: BTreeSet<_> = paths.iter().filter_map(|path| path.parent()).collect();
+    let GrownPaths { added, extended } = grown_paths(scope)?;
+    let paths = added.iter().chain(&extended);
+    let parents: BTreeSet<_> = paths.filter_map(|path| path.parent()).collect();
     for parent in parents {
         // `order.avsc` can be continued as `order/v2.avsc`.
         let is_old = diff.roots.old.join(parent).is_dir()?;
@@ -54,9 +55,11 @@ pub(super) fn find(
             continue;
         }
 
-        let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &paths);
+        let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &added);
+        let has_grown =
+            |entry: &VersionEntry| is_new(entry) || extended.contains(&parent.join(&entry.label));
         let may_succeed = |entry: &VersionEntry| {
-            is_new(entry)
+            has_grown(entry)
                 && (is_old || !entry.is_dir)
                 && !is_lesson(entry, parent)
                 && !entry.is_package_dir(context)
@@ -67,44 +70,27 @@ pub(super) fn find(
         }
         let namesakes = Namesakes::below(context, scope, around)?;
         for family in &families {
-            let (added, existing): (Vec<_>, Vec<_>) =
-                family.iter().partition(|entry| is_new(entry));
-            for new in added {
+            for new in family.iter().filter(|entry| has_grown(entry)) {
                 if is_exempt(context, new, &diff.roots.new.join(checked)) {
                     continue;
                 }
-                let predecessors = predecessors(new, &existing);
-                rivals.extend(by_file(context, new, &predecessors, &namesakes)?);
-                if !is_within(&parent.join(&new.label), continued) {
+                let path = parent.join(&new.label);
+                let existing = family
+                    .iter()
+                    .filter(|old| !is_new(old) && old.label != new.label);
+                let predecessors = predecessors(new, &existing.collect_vec());
+                for (file, change) in diff.files.below(&path) {
+                    if change == FileChange::Added && (is_schema(file) || file == path) {
+                        rivals.extend(namesakes.rivals(file, Some(new), &predecessors)?);
+                    }
+                }
+                if is_new(new) && !is_within(&path, continued) {
                     rivals.extend(predecessors.iter().map(|old| as_successor(old, new)));
                 }
             }
         }
     }
     Ok(rivals)
-}
-
-/// Compares the files of `new` with their namesakes, unless one of its `predecessors` has their types.
-fn by_file(
-    context: &LoadContext<'_>,
-    new: &VersionEntry,
-    predecessors: &[&VersionEntry],
-    namesakes: &Namesakes,
-) -> Result<Vec<Rival>> {
-    if new.adds_versioned_package(&DeclaredTypes::default()) {
-        return Ok(Vec::new());
-    }
-    let mut files = vec![new.place.clone()];
-    if new.is_dir {
-        let below = schemas_below(&new.place)?.into_iter();
-        files = below.map(|file| new.place.join(file.name)).collect();
-    }
-    let is_continued =
-        |types: &DeclaredTypes| predecessors.iter().any(|old| old.types.overlaps(types));
-    let rivals = files
-        .iter()
-        .map(|file| namesakes.rival(context, file, Some(&new.name), is_continued));
-    rivals.flatten_ok().collect()
 }
 
 /// Compares a new `order.avsc` with the `order_v2.avsc` or `v2/order.avsc` beside it.
@@ -117,35 +103,47 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
             && !context.is_exempt(file, checked)
     });
     let mut rivals = Vec::new();
-    for (parent, files) in &added
-        .map(|(file, _)| file)
-        .chunk_by(|file| file.with_file_name(""))
-    {
+    for (parent, files) in &added.chunk_by(|(file, _)| file.with_file_name("")) {
         let before = diff.roots.old.join(&parent);
         if !before.is_dir()? || VersionEntry::list(context, &before)?.is_empty() {
             continue;
         }
         let namesakes = Namesakes::below(context, scope, &parent)?;
-        for file in files {
-            rivals.extend(namesakes.rival(context, &diff.roots.new.join(file), None, |_| false)?);
+        for (file, _) in files {
+            rivals.extend(namesakes.rivals(file, None, &[])?);
         }
     }
     Ok(rivals)
 }
 
-fn new_numbered_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<HashSet<PathBuf>> {
-    let mut paths = HashSet::default();
+/// The numbered paths at or around the inputs that the branch adds.
+struct GrownPaths {
+    added: HashSet<PathBuf>,
+    /// The old versions that gain a file.
+    extended: HashSet<PathBuf>,
+}
+
+fn grown_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<GrownPaths> {
+    let (mut added, mut extended) = (HashSet::default(), HashSet::default());
     for (file, change) in diff.files.below(checked) {
         if change != FileChange::Added || !is_input_name(file) || diff.files.is_mirrored(file) {
             continue;
         }
-        for path in file.ancestors().filter(|path| is_named_like_version(path)) {
-            if !paths.contains(path) && !diff.roots.old.join(path).exists()? {
-                paths.insert(path.to_owned());
+        for path in file.ancestors() {
+            let Some(name) = VersionName::of_path(path) else {
+                continue;
+            };
+            if !added.contains(path) && diff.roots.old.join(path).exists()? {
+                // A `v1/` has no predecessor, and each subject in a `shard7/` would scan all other shards.
+                if name.version != [1] && !name.is_ordinal && !is_within(file, &added) {
+                    extended.insert(path.to_owned());
+                }
+                break;
             }
+            added.insert(path.to_owned());
         }
     }
-    Ok(paths)
+    Ok(GrownPaths { added, extended })
 }
 
 /// Whether an `entry` of `directory` is named like `ch08/` or `examples/hello2/`.

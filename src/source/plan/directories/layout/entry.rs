@@ -215,13 +215,17 @@ impl VersionEntry {
         }
     }
 
-    /// Whether a package that `old` lacks has the entry's major version anywhere in its name, as `shop_v2` and
-    /// `shopv2pb` do for `v2/`.
+    /// Whether one of the `packages` has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do
+    /// for `v2/`.
+    pub fn has_versioned_package<'p>(&self, packages: impl Iterator<Item = &'p str>) -> bool {
+        let mut numbers = packages.flat_map(|package| package.split(|c: char| !c.is_ascii_digit()));
+        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+    }
+
+    /// Whether the entry has [such a package](Self::has_versioned_package) that `old` lacks.
     pub fn adds_versioned_package(&self, old: &DeclaredTypes) -> bool {
         let packages = self.types.namespaces().dedup();
-        let added = packages.filter(|package| !old.namespaces().contains(package));
-        let mut numbers = added.flat_map(|package| package.split(|c: char| !c.is_ascii_digit()));
-        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+        self.has_versioned_package(packages.filter(|package| !old.namespaces().contains(package)))
     }
 
     /// Whether the text after the version is the name of a type, as in `003_user_created` for `UserCreated`.

@@ -57,6 +57,11 @@ impl VersionName {
         self.prefix.is_empty() && self.suffix.is_empty()
     }
 
+    /// Whether the version starts with a year.
+    pub fn is_dated(&self) -> bool {
+        matches!(self.version[..], [first, ..] if is_year(&first.to_string()))
+    }
+
     /// Returns the words of the prefix that are no part of a date: `order` for `order-05-jan-2024`.
     pub fn family(&self) -> Vec<String> {
         words(&self.prefix)
@@ -201,35 +206,15 @@ fn notation(stem: &str) -> VersionNotation {
     let stem = without_build(stem);
     let parts = stem.split(|letter| !is_digit(letter));
     let numbers: Vec<&str> = parts.filter(|digits| !digits.is_empty()).collect();
-    if let [only] = numbers[..] {
-        return notation_of_one_number(only);
-    }
-    if ends_with_year(stem, &numbers) {
-        return VersionNotation::UnclearDate;
-    }
-
-    let has_year = numbers
-        .iter()
-        .any(|digits| is_year(digits) || is_compact_date(digits));
-    if has_year {
-        return notation_with_year(stem);
-    }
-    if ends_with_short_date(stem, &numbers) {
-        return VersionNotation::UnclearDate;
-    }
-    VersionNotation::Number
-}
-
-/// Distinguishes between `20240301`, `01032024`, `2024` and `7`.
-fn notation_of_one_number(digits: &str) -> VersionNotation {
-    if is_compact_date(digits) {
-        VersionNotation::Date
-    } else if digits.len() == 8 && is_year(&digits[4..]) {
-        VersionNotation::UnclearDate
-    } else if is_year(digits) {
-        VersionNotation::Year
-    } else {
-        VersionNotation::Number
+    let has_year = |digits: &&str| is_year(digits) || is_compact_date(digits);
+    match numbers[..] {
+        [only] if is_compact_date(only) => VersionNotation::Date,
+        [only] if only.len() == 8 && is_year(&only[4..]) => VersionNotation::UnclearDate,
+        [only] if is_year(only) => VersionNotation::Year,
+        _ if ends_with_year(stem, &numbers) => VersionNotation::UnclearDate,
+        _ if numbers.iter().any(has_year) => notation_with_year(stem),
+        _ if ends_with_short_date(stem, &numbers) => VersionNotation::UnclearDate,
+        _ => VersionNotation::Number,
     }
 }
 
