@@ -453,10 +453,8 @@ impl VersionSource {
             files if files.iter().all(is_avro) => Ok(Self::Directory(place.clone())),
             files => {
                 let names = wording::list(files.iter().map(|file| &file.name));
-                Err(invalid(
-                    place,
-                    format!("specify one of its schemas: {names}"),
-                ))
+                let message = format!("specify one of its schemas: {names}");
+                Err(invalid(place, message))
             }
         }
     }

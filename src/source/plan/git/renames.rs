@@ -59,13 +59,10 @@ pub fn former_home(
         let flow = TypeFlow::scan(context, diff, file)?;
         lost.extend(flow.lost.into_iter().map(|name| (name, file)));
         if file.starts_with(checked) {
-            gained.extend(
-                flow.gained
-                    .into_iter()
-                    .filter(|name| is_one_of(roots, name)),
-            );
+            gained.extend(flow.gained);
         }
     }
+    gained.retain(|name| is_one_of(roots, name));
 
     // A root that only moved within the checked path has not come from elsewhere.
     for (name, _) in lost.iter().filter(|(_, file)| file.starts_with(checked)) {
