@@ -50,7 +50,7 @@ fn hash_of(place: &TreePath) -> String {
     for file in files {
         let text = file.read(MaxSize::default()).unwrap_or_default();
         let declarations = match Language::of(&file.path) {
-            Some(language) => language.scan_fingerprint(&file.path, &text),
+            Some(_) => Language::scan_tokens(&text),
             None if file.path == place.path => text,
             None => continue,
         };

@@ -152,7 +152,14 @@ impl Language {
         }
     }
 
-    /// Returns bytes that are equal for two files which differ only in comments and formatting.
+    /// Returns the tokens of a schema. Unlike a [fingerprint](Self::scan_fingerprint), they are the same in every run.
+    pub fn scan_tokens(text: &[u8]) -> Vec<u8> {
+        // Avro's JSON and IDL have the same strings, comments and white space as Protobuf.
+        compiler::scan_tokens(text)
+    }
+
+    /// Returns bytes that are equal for two files which differ only in comments and formatting. They must not be stored,
+    /// because Avro's have a random key.
     pub fn scan_fingerprint(self, path: &Path, text: &[u8]) -> Vec<u8> {
         match self {
             Self::Protobuf => compiler::scan_tokens(text),
