@@ -92,8 +92,10 @@ impl Link {
         // name one of the files that could not be listed.
         let may_resolve = |import: &Dependency<'_>| {
             let path = import.path.map(Path::new);
+            let is_below = |path: &Path| path.iter().next() == self.path.file_name();
             path.is_none_or(|path| names.contains(path))
                 || (import.is_missing && !import.is_common_library && self.schemas.is_incomplete)
+                || (import.is_missing && self.schemas.is_outside && path.is_some_and(is_below))
         };
         let imports = schemas.contents().flat_map(SetContents::dependencies);
         imports.filter(may_resolve).collect()

@@ -163,6 +163,11 @@ impl<'a> ChangedLinks<'a> {
             return Some(undecided(link));
         }
 
+        // Most symlinks out of a repository lead to data or to the output of a build.
+        if !link.schemas.may_be_inside() && moved.is_empty() {
+            return None;
+        }
+
         let mut paths = link.paths(symlinks);
         paths.retain(|path| self.is_checked(path));
         if paths.is_empty() && !imports.is_empty() {

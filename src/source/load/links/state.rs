@@ -15,10 +15,16 @@ pub struct HeldSchemas {
     pub files: Vec<PathBuf>,
     /// Whether there may be more schemas than `files`, in a submodule that cannot be read.
     pub is_incomplete: bool,
+    /// Whether a symlink leads to a directory outside the repository, which is never read.
+    pub is_outside: bool,
 }
 
 impl HeldSchemas {
     pub fn may_exist(&self) -> bool {
+        self.is_outside || self.may_be_inside()
+    }
+
+    pub fn may_be_inside(&self) -> bool {
         self.is_incomplete || !self.files.is_empty()
     }
 }
@@ -87,6 +93,10 @@ impl RepositoryState {
             let files = target.tree.files_below(&target.path).unwrap_or_default();
             let files = files.iter().map(|file| below(&file.name));
             schemas.files.extend(files.filter(|file| is_schema(file)));
+        } else if let Some(text) = self.link_target(path)? {
+            let target = without_dots(&Path::new(path).with_file_name(text));
+            schemas.is_outside |=
+                !self.index.contains(path) && target.is_none_or(|target| target.has_root());
         }
         Ok(())
     }
