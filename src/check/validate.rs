@@ -7,7 +7,7 @@ use crate::lang::Mode;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, Origin, operand};
 use crate::registry::CheckRequest;
 use crate::shell::CommandLine;
-use crate::source::Source;
+use crate::source::{Source, is_named_like_version};
 use crate::vfs::repository_top;
 
 /// Maximum number of file errors reported per audited version.
@@ -144,6 +144,7 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     {
         let advice = match &context.version(0).origin {
             Origin::Registry(_) | Origin::Stdin => String::new(),
+            Origin::Path(path) if is_named_like_version(path.as_ref()) => String::new(),
             Origin::Path(path) if repository_top(path.as_ref()).is_none() => format!(
                 "; list the earlier ones, as in `{}`",
                 CommandLine::protoward(["audit", "OLD", &operand(path)])
