@@ -94,8 +94,11 @@ impl<'a> Namesakes<'a> {
                 // Its new contents can be later than a version that saves the old ones.
                 let place = diff.roots.old.join(&old.path);
                 if DeclaredTypes::scan(self.context, &place)?.overlaps(&types) {
-                    // Git compares a deleted file with whatever replaces it.
-                    if !diff.files.is_deleted(&old.path) {
+                    // If the types have left that file, they moved, and the comparison with git follows them.
+                    if !diff.files.is_deleted(&old.path)
+                        && DeclaredTypes::scan(self.context, &diff.roots.new.join(&old.path))?
+                            .overlaps(&types)
+                    {
                         let versions = [&place, &new].map(PlannedVersion::at);
                         rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
                     }

@@ -10,8 +10,8 @@
 mod version_name;
 mod declared_types;
 mod entry;
-mod series;
 mod searches;
+mod series;
 mod argument_order;
 
 use std::path::Path;
@@ -19,9 +19,10 @@ use std::path::Path;
 pub use argument_order::in_version_order;
 pub use declared_types::{DeclaredTypes, TypeName};
 pub use entry::{VersionEntry, are_ordered, is_hidden_or_document, is_packed, schemas_below};
+pub use searches::Intent;
 pub use series::{
-    Intent, NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories,
-    is_within, naming_error,
+    NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories, is_within,
+    naming_error,
 };
 pub use version_name::{VersionName, words_of};
 

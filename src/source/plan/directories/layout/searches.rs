@@ -8,12 +8,24 @@ use std::sync::{Arc, Mutex};
 
 use foldhash::HashMap;
 
-use super::series::Intent;
 use crate::model::Exclusions;
 use crate::parallel::lock;
 use crate::source::arguments::InputType;
 use crate::source::context::LoadContext;
 use crate::vfs::MaxSize;
+
+/// How the user referred to a directory. The more explicit the reference, the less evidence is needed to
+/// treat the entries as a history.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Intent {
+    /// The directory was found while searching a checked path.
+    Discovered,
+    /// The directory is an argument of `check`. Entries with bare names, such as `v1.proto` and
+    /// `v2.proto`, form a history even if they share no type, unless their types are named like `OrderV2`.
+    Named,
+    /// The directory is an argument of `audit` or `--against`, so even `ch07/` is a version.
+    Versions,
+}
 
 /// The settings that affect which histories a search of a directory finds.
 #[derive(PartialEq)]

@@ -15,7 +15,7 @@ use itertools::Itertools;
 
 use super::declared_types::DeclaredTypes;
 use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
-use super::searches::{FruitlessSearches, SeriesSearch};
+use super::searches::{FruitlessSearches, Intent, SeriesSearch};
 use super::version_name::VersionName;
 use crate::model::{InputError, Result};
 use crate::shell::CommandLine;
@@ -28,19 +28,6 @@ use crate::{parallel, wording};
 
 /// The help for a directory whose entries are not named like versions.
 pub const NAMING_HELP: &str = "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`";
-
-/// How the user referred to a directory. The more explicit the reference, the less evidence is needed to
-/// treat the entries as a history.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Intent {
-    /// The directory was found while searching a checked path.
-    Discovered,
-    /// The directory is an argument of `check`. Entries with bare names, such as `v1.proto` and
-    /// `v2.proto`, form a history even if they share no type, unless their types are named like `OrderV2`.
-    Named,
-    /// The directory is an argument of `audit` or `--against`, so even `ch07/` is a version.
-    Versions,
-}
 
 /// Entries of one directory that are named like versions of the same thing.
 pub struct Series {
