@@ -15,6 +15,7 @@ use crate::history::Evidence;
 use crate::model::Result;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
+use crate::vfs::TreePath;
 
 /// The sources below a directory before the branch. All paths are relative to the roots of the diff.
 pub(super) struct Namesakes<'a> {
@@ -31,6 +32,8 @@ struct OldFile {
     version: Option<VersionName>,
     /// Whether that path starts with a version, unlike `sdk/v1/order.avsc`.
     is_in_entry: bool,
+    /// The words of the first name in that path.
+    entry_words: Vec<String>,
 }
 
 impl<'a> Namesakes<'a> {
@@ -42,10 +45,12 @@ impl<'a> Namesakes<'a> {
         let mut files: HashMap<_, Vec<_>> = HashMap::default();
         for file in schemas_below(&scope.diff.roots.old.join(directory))? {
             let name = Path::new(&file.name);
+            let entry = Path::new(name.iter().next().unwrap_or_default());
             let old = OldFile {
                 path: directory.join(name),
                 version: name.ancestors().find_map(VersionName::of_path),
-                is_in_entry: is_named_like_version(name.iter().next().unwrap_or_default().as_ref()),
+                is_in_entry: is_named_like_version(entry),
+                entry_words: words_of(entry),
             };
             if !context.is_exempt(&old.path, &scope.checked) {
                 files.entry(words_of(name).concat()).or_default().push(old);
@@ -91,14 +96,18 @@ impl<'a> Namesakes<'a> {
             let is_of_kind =
                 |old: &&OldFile| old.version.as_ref().map(VersionName::is_dated) == is_dated;
             for old in earlier().filter(is_of_kind) {
+                let has_types = |place: &TreePath| -> Result<bool> {
+                    let declared = DeclaredTypes::scan(self.context, place)?;
+                    let is_renamed = |entry| old.is_renamed_by(entry, &declared);
+                    Ok(declared.overlaps(&types)
+                        || (declared.shares_simple_name(&types) && entry.is_some_and(is_renamed)))
+                };
                 // Its new contents can be later than a version that saves the old ones.
-                let place = diff.roots.old.join(&old.path);
-                if DeclaredTypes::scan(self.context, &place)?.overlaps(&types) {
+                let [place, today] =
+                    [&diff.roots.old, &diff.roots.new].map(|root| root.join(&old.path));
+                if has_types(&place)? {
                     // If the types have left that file, they moved, and the comparison with git follows them.
-                    if !diff.files.is_deleted(&old.path)
-                        && DeclaredTypes::scan(self.context, &diff.roots.new.join(&old.path))?
-                            .overlaps(&types)
-                    {
+                    if !diff.files.is_deleted(&old.path) && has_types(&today)? {
                         let versions = [&place, &new].map(PlannedVersion::at);
                         rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
                     }
@@ -134,6 +143,14 @@ impl<'a> Namesakes<'a> {
 }
 
 impl OldFile {
+    /// Whether `new` may be this file, which has these `types`, in another package. That takes the same name in the
+    /// same directory, as for `order.avsc` and `order_v2.avsc`: any two packages can have a `types.proto` with an `Error`.
+    fn is_renamed_by(&self, new: &VersionEntry, types: &DeclaredTypes) -> bool {
+        self.version.is_none()
+            && self.entry_words == words_of(new.label.as_ref())
+            && !new.adds_versioned_package(types)
+    }
+
     fn may_precede(&self, new: Option<&VersionName>) -> bool {
         match (&self.version, new) {
             // The year of `archive/2024/` is no later than a `v2`.
