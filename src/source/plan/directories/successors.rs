@@ -39,7 +39,7 @@ pub(super) fn find(
 ) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let mut rivals = unnumbered_successors(context, scope)?;
-    let GrownPaths { added, extended } = grown_paths(scope)?;
+    let GrownPaths { added, extended } = grown_paths(context, scope)?;
     let paths = added.iter().chain(&extended);
     let parents: BTreeSet<_> = paths.filter_map(|path| path.parent()).collect();
     for parent in parents {
@@ -123,7 +123,9 @@ struct GrownPaths {
     extended: HashSet<PathBuf>,
 }
 
-fn grown_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<GrownPaths> {
+fn grown_paths(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<GrownPaths> {
+    let ChangeScope { diff, checked } = scope;
+    let is_subject = context.inputs.invocation.is_proposed_by_settings;
     let (mut added, mut extended) = (HashSet::default(), HashSet::default());
     for (file, change) in diff.files.below(checked) {
         if change != FileChange::Added || !is_input_name(file) || diff.files.is_mirrored(file) {
@@ -134,8 +136,9 @@ fn grown_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<GrownPaths
                 continue;
             };
             if !added.contains(path) && diff.roots.old.join(path).exists()? {
-                // A `v1/` has no predecessor, and each subject in a `shard7/` would scan all other shards.
-                if name.version != [1] && !name.is_ordinal && !is_within(file, &added) {
+                // A `v1/` has no predecessor. And each of the subjects `shard7/` or `v2/orders/` would scan all others.
+                let is_one_of_many = name.is_ordinal || (is_subject && !path.starts_with(checked));
+                if name.version != [1] && !is_one_of_many && !is_within(file, &added) {
                     extended.insert(path.to_owned());
                 }
                 break;
