@@ -121,11 +121,12 @@ impl<'a> HistoryPlanner<'a> {
 
         // A named directory can have made a job of the same comparison.
         let Parts { jobs, rivals, .. } = &mut self.planned;
-        let compared = jobs.iter().filter(|job| {
-            !matches!(job.former_state, Some(FormerState::Unedited(_))) && job.proposed().is_none()
-        });
+        let is_plain = |job: &Job| !matches!(job.former_state, Some(FormerState::Unedited(_)));
+        let compared = jobs
+            .iter()
+            .filter(|job| is_plain(job) && job.proposed().is_none());
         let compared: HashSet<_> = compared.map(target).collect();
-        rivals.retain(|rival| !compared.contains(&target(&rival.job)));
+        rivals.retain(|Rival { job, .. }| !is_plain(job) || !compared.contains(&target(job)));
         Ok(self.planned)
     }
 

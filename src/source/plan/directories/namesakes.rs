@@ -7,11 +7,12 @@ use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::layout::{
     DeclaredTypes, VersionEntry, VersionName, is_named_like_version, schemas_below, words_of,
 };
-use crate::history::Evidence;
+use crate::history::{Evidence, FormerState};
 use crate::model::Result;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
@@ -69,8 +70,8 @@ impl<'a> Namesakes<'a> {
         })
     }
 
-    /// Compares a new `file` with the namesakes that declare one of its types, unless one of the `predecessors` of its
-    /// numbered `entry` does. That entry is the file itself, or a directory around it.
+    /// Compares a new `file` with the namesakes that declare one of its types. Its numbered `entry` is the file itself,
+    /// or a directory around it.
     pub(super) fn rivals(
         &self,
         file: &Path,
@@ -79,42 +80,15 @@ impl<'a> Namesakes<'a> {
     ) -> Result<Vec<Rival>> {
         let diff = &self.scope.diff;
         let version = entry.map(|entry| &entry.name);
-        let earlier = || self.of(file).filter(|old| old.may_precede(version));
-        if earlier().next().is_none() {
+        let earlier = self
+            .of(file)
+            .filter(|old| old.may_precede(version))
+            .collect_vec();
+        if earlier.is_empty() {
             return Ok(Vec::new());
         }
         let new = diff.roots.new.join(file);
         let types = DeclaredTypes::scan(self.context, &new)?;
-        if predecessors.iter().any(|old| old.types.overlaps(&types)) {
-            return Ok(Vec::new());
-        }
-
-        // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest, so one of
-        // each kind counts.
-        let mut rivals = Vec::new();
-        for is_dated in [Some(false), Some(true), None] {
-            let is_of_kind =
-                |old: &&OldFile| old.version.as_ref().map(VersionName::is_dated) == is_dated;
-            for old in earlier().filter(is_of_kind) {
-                let has_types = |place: &TreePath| -> Result<bool> {
-                    let declared = DeclaredTypes::scan(self.context, place)?;
-                    let is_renamed = |entry| old.is_renamed_by(entry, &declared);
-                    Ok(declared.overlaps(&types)
-                        || (declared.shares_simple_name(&types) && entry.is_some_and(is_renamed)))
-                };
-                // Its new contents can be later than a version that saves the old ones.
-                let [place, today] =
-                    [&diff.roots.old, &diff.roots.new].map(|root| root.join(&old.path));
-                if has_types(&place)? {
-                    // If the types have left that file, they moved, and the comparison with git follows them.
-                    if !diff.files.is_deleted(&old.path) && has_types(&today)? {
-                        let versions = [&place, &new].map(PlannedVersion::at);
-                        rivals.push(Rival::of_layout(Evidence::Weak, versions.into()));
-                    }
-                    break;
-                }
-            }
-        }
 
         // The API `shop.v2` is free to change its copy of a dependency. But if the package with the number is that of
         // the file, as `com.b2b` can be, a namesake shows that this package is not new.
@@ -122,8 +96,65 @@ impl<'a> Namesakes<'a> {
             entry.has_versioned_package(entry.types.namespaces())
                 && !entry.has_versioned_package(types.namespaces())
         };
-        rivals.retain(|_| !entry.is_some_and(is_dependency));
-        Ok(rivals)
+        if entry.is_some_and(is_dependency) {
+            return Ok(Vec::new());
+        }
+
+        // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest, so one of
+        // each kind counts.
+        let [numbered, dated, plain] = [Some(false), Some(true), None].map(|is_dated| {
+            let is_of_kind =
+                |old: &&OldFile| old.version.as_ref().map(VersionName::is_dated) == is_dated;
+            self.first_with_types(earlier.iter().copied().filter(is_of_kind), entry, &types)
+        });
+        let (numbered, dated, plain) = (numbered?, dated?, plain?);
+        // The new contents of a namesake can be later than a version that saves the old ones.
+        let before = |old: &Path| PlannedVersion::at(&diff.roots.old.join(old));
+        let rival =
+            |old| Rival::of_layout(Evidence::Weak, vec![before(old), PlannedVersion::at(&new)]);
+        if !predecessors.iter().any(|old| old.types.overlaps(&types)) {
+            return Ok([numbered, dated, plain]
+                .into_iter()
+                .flatten()
+                .map(rival)
+                .collect());
+        }
+
+        // The history has the comparison with `order_v1.avsc`. `order.avsc` can be later than that, or the first
+        // version, so only new breaks count. If the branch edits it, the new file is more likely its saved copy.
+        let (Some(previous), Some(plain)) = (
+            numbered.or(dated),
+            plain.filter(|path| !diff.files.contains(path)),
+        ) else {
+            return Ok(Vec::new());
+        };
+        let mut rival = rival(plain);
+        rival.job.former_state = Some(FormerState::Unedited(before(previous)));
+        Ok(vec![rival])
+    }
+
+    /// Returns the first of the `candidates` that had one of the `types` of a new file in `entry`. If they have left
+    /// that file, they moved, and the comparison with git follows them.
+    fn first_with_types<'f>(
+        &self,
+        candidates: impl Iterator<Item = &'f OldFile>,
+        entry: Option<&VersionEntry>,
+        types: &DeclaredTypes,
+    ) -> Result<Option<&'f Path>> {
+        let diff = &self.scope.diff;
+        for old in candidates {
+            let has_types = |root: &TreePath| -> Result<bool> {
+                let declared = DeclaredTypes::scan(self.context, &root.join(&old.path))?;
+                let is_renamed = |entry| old.is_renamed_by(entry, &declared);
+                Ok(declared.overlaps(types)
+                    || (declared.shares_simple_name(types) && entry.is_some_and(is_renamed)))
+            };
+            if has_types(&diff.roots.old)? {
+                let remains = !diff.files.is_deleted(&old.path) && has_types(&diff.roots.new)?;
+                return Ok(remains.then_some(&old.path));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the namesakes of `file`. `order/v2.avsc` is also named after its directory, and `order_v2_add_note.avsc`

@@ -43,13 +43,7 @@ pub(super) fn find(
     let paths = added.iter().chain(&extended);
     let parents: BTreeSet<_> = paths.filter_map(|path| path.parent()).collect();
     for parent in parents {
-        // `order.avsc` can be continued as `order/v2.avsc`.
-        let is_old = diff.roots.old.join(parent).is_dir()?;
-        let around = if is_old {
-            parent
-        } else {
-            parent.parent().unwrap_or(parent)
-        };
+        let around = old_directory_around(scope, parent)?;
         let directory = diff.roots.new.join(parent);
         if !directory.is_dir()? || !diff.roots.old.join(around).is_dir()? {
             continue;
@@ -59,10 +53,7 @@ pub(super) fn find(
         let has_grown =
             |entry: &VersionEntry| is_new(entry) || extended.contains(&parent.join(&entry.label));
         let may_succeed = |entry: &VersionEntry| {
-            has_grown(entry)
-                && (is_old || !entry.is_dir)
-                && !is_lesson(entry, parent)
-                && !entry.is_package_dir(context)
+            has_grown(entry) && !is_lesson(entry, parent) && !entry.is_package_dir(context)
         };
         let families = families(context, &directory, may_succeed)?;
         if families.is_empty() {
@@ -104,16 +95,34 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
     });
     let mut rivals = Vec::new();
     for (parent, files) in &added.chunk_by(|(file, _)| file.with_file_name("")) {
-        let before = diff.roots.old.join(&parent);
-        if !before.is_dir()? || VersionEntry::list(context, &before)?.is_empty() {
+        let around = old_directory_around(scope, &parent)?;
+        let before = diff.roots.old.join(around);
+        // A new `v2/` is an entry itself. A new `client/` can copy a part of the package in `v1/`.
+        let may_precede = |entry: &VersionEntry| {
+            around == parent || !(is_named_like_version(&parent) || entry.is_package_dir(context))
+        };
+        if !before.is_dir()?
+            || !VersionEntry::list(context, &before)?
+                .iter()
+                .any(may_precede)
+        {
             continue;
         }
-        let namesakes = Namesakes::below(context, scope, &parent)?;
+        let namesakes = Namesakes::below(context, scope, around)?;
         for (file, _) in files {
             rivals.extend(namesakes.rivals(file, None, &[])?);
         }
     }
     Ok(rivals)
+}
+
+/// Returns the `directory`, or its parent if it is new: `order.avsc` can be continued as `order/v2.avsc`, and `v1/` as
+/// `latest/`.
+fn old_directory_around<'d>(scope: &ChangeScope, directory: &'d Path) -> Result<&'d Path> {
+    if scope.diff.roots.old.join(directory).is_dir()? {
+        return Ok(directory);
+    }
+    Ok(directory.parent().unwrap_or(directory))
 }
 
 /// The numbered paths at or around the inputs that the branch adds.
