@@ -109,8 +109,13 @@ impl Replacement {
         let Some(names) = diff.pools.type_names(self.types) else {
             return &[];
         };
+        // Other types with the same members only differ in JSON, like a project's own `BoolValue` and the standard one.
         if self.lacking.is_empty() {
-            return MISREAD;
+            let OldNew { old, new } = names.map(wording::simple_name);
+            return match (old, new) {
+                ("Timestamp", "Duration") | ("Duration", "Timestamp") => MISREAD,
+                _ => &[],
+            };
         }
 
         // A file that only one version imports is not loaded for the other, which may well have it.
