@@ -144,7 +144,6 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
     {
         let advice = match &context.version(0).origin {
             Origin::Registry(_) | Origin::Stdin => String::new(),
-            Origin::Path(path) if is_named_like_version(path.as_ref()) => String::new(),
             Origin::Path(path) if repository_top(path.as_ref()).is_none() => format!(
                 "; list the earlier ones, as in `{}`",
                 CommandLine::protoward(["audit", "OLD", &operand(path)])
@@ -153,6 +152,8 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
                 "; for its releases, run `protoward audit 'git:v*'` inside its repository"
                     .to_owned()
             }
+            // A saved version has no releases of its own.
+            Origin::Path(path) if is_named_like_version(path.as_ref()) => String::new(),
             origin => format!(
                 "; for its releases, run `{}`",
                 CommandLine::protoward(["audit", &origin.at_releases()])
