@@ -26,7 +26,7 @@ use crate::registry::CheckRequest;
 /// Maximum number of declarations in all pairs of versions, beyond which an audit has no matrix.
 ///
 /// This counts all pairs, because it is not known in advance how many are needed. It is a loose bound:
-/// comparing all pairs of 409 real releases stays below it, and takes over ten minutes of CPU time.
+/// comparing all pairs of 409 real releases stays below it, and takes minutes of CPU time.
 const MAX_WORK: usize = 200_000_000;
 /// Minimum cost of comparing two versions, in declarations.
 const MIN_WORK_PER_PAIR: usize = 100;
