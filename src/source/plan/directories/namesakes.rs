@@ -37,6 +37,14 @@ struct OldFile {
     entry_words: Vec<String>,
 }
 
+/// The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest, so one of each
+/// kind counts.
+struct LatestNamesakes<'f> {
+    numbered: Option<&'f Path>,
+    dated: Option<&'f Path>,
+    unnumbered: Option<&'f Path>,
+}
+
 impl<'a> Namesakes<'a> {
     pub(super) fn below(
         context: &'a LoadContext<'a>,
@@ -100,44 +108,64 @@ impl<'a> Namesakes<'a> {
             return Ok(Vec::new());
         }
 
-        // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest, so one of
-        // each kind counts.
-        let [numbered, dated, plain] = [Some(false), Some(true), None].map(|is_dated| {
-            let is_of_kind =
-                |old: &&OldFile| old.version.as_ref().map(VersionName::is_dated) == is_dated;
-            self.first_with_types(earlier.iter().copied().filter(is_of_kind), entry, &types)
-        });
-        let (numbered, dated, plain) = (numbered?, dated?, plain?);
-        // The new contents of a namesake can be later than a version that saves the old ones.
-        let before = |old: &Path| PlannedVersion::at(&diff.roots.old.join(old));
-        let rival =
-            |old| Rival::of_layout(Evidence::Weak, vec![before(old), PlannedVersion::at(&new)]);
+        let LatestNamesakes {
+            numbered,
+            dated,
+            unnumbered,
+        } = self.latest(&earlier, entry, &types)?;
         if !predecessors.iter().any(|old| old.types.overlaps(&types)) {
-            return Ok([numbered, dated, plain]
-                .into_iter()
-                .flatten()
-                .map(rival)
-                .collect());
+            let namesakes = [numbered, dated, unnumbered].into_iter().flatten();
+            return Ok(namesakes.map(|old| self.rival(old, &new)).collect());
         }
 
         // The history has the comparison with `order_v1.avsc`. `order.avsc` can be later than that, or the first
         // version, so only new breaks count. If the branch edits it, the new file is more likely its saved copy.
-        let (Some(previous), Some(plain)) = (
-            numbered.or(dated),
-            plain.filter(|path| !diff.files.contains(path)),
-        ) else {
-            return Ok(Vec::new());
-        };
-        let mut rival = rival(plain);
-        rival.job.former_state = Some(FormerState::Unedited(before(previous)));
-        Ok(vec![rival])
+        match (numbered.or(dated), unnumbered) {
+            (Some(previous), Some(unnumbered)) if !diff.files.contains(unnumbered) => {
+                let mut rival = self.rival(unnumbered, &new);
+                rival.job.former_state = Some(FormerState::Unedited(self.before_branch(previous)));
+                Ok(vec![rival])
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    fn rival(&self, old: &Path, new: &TreePath) -> Rival {
+        let versions = vec![self.before_branch(old), PlannedVersion::at(new)];
+        Rival::of_layout(Evidence::Weak, versions)
+    }
+
+    /// The new contents of a namesake can be later than a version that saves the old ones.
+    fn before_branch(&self, namesake: &Path) -> PlannedVersion {
+        PlannedVersion::at(&self.scope.diff.roots.old.join(namesake))
+    }
+
+    fn latest<'f>(
+        &self,
+        candidates: &[&'f OldFile],
+        entry: Option<&VersionEntry>,
+        types: &DeclaredTypes,
+    ) -> Result<LatestNamesakes<'f>> {
+        let (mut numbered, mut dated, mut unnumbered) = (Vec::new(), Vec::new(), Vec::new());
+        for &old in candidates {
+            match &old.version {
+                Some(version) if version.is_dated() => dated.push(old),
+                Some(_) => numbered.push(old),
+                None => unnumbered.push(old),
+            }
+        }
+        Ok(LatestNamesakes {
+            numbered: self.first_with_types(&numbered, entry, types)?,
+            dated: self.first_with_types(&dated, entry, types)?,
+            unnumbered: self.first_with_types(&unnumbered, entry, types)?,
+        })
     }
 
     /// Returns the first of the `candidates` that had one of the `types` of a new file in `entry`. If they have left
     /// that file, they moved, and the comparison with git follows them.
     fn first_with_types<'f>(
         &self,
-        candidates: impl Iterator<Item = &'f OldFile>,
+        candidates: &[&'f OldFile],
         entry: Option<&VersionEntry>,
         types: &DeclaredTypes,
     ) -> Result<Option<&'f Path>> {
