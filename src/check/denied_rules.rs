@@ -12,8 +12,7 @@ pub fn enforce(diagnostics: Diagnostics, context: &CheckContext<'_>) -> Diagnost
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
-        // Fetching more history does not lift the search limit, so an error here would block every
-        // later addition to the type.
+        // Nothing lifts the search limit, and unlike an undecided finding, an error cannot be accepted.
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }

@@ -95,7 +95,9 @@ impl IncompleteCause {
             Self::ReusedClone(command) => {
                 format!("just before the check, update it with `{command}`")
             }
-            Self::SearchLimit => "review older commits with `git log -p`".to_owned(),
+            Self::SearchLimit => {
+                "review older commits with `git log -p`, and then accept the change".to_owned()
+            }
         }
     }
 }

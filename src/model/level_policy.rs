@@ -1,8 +1,6 @@
 //! Resolves the level of a violation from the profile and the settings.
 
-use super::{
-    Direction, Impact, Incomplete, IncompleteCause, Level, Profile, Rule, RuleClass, Violation,
-};
+use super::{Direction, Impact, Level, Profile, Rule, RuleClass, Violation};
 
 /// The settings that determine levels.
 #[derive(Clone, Debug)]
@@ -75,12 +73,10 @@ impl LevelPolicy {
         self.level_of(rule).unwrap_or(in_profile) == Level::Error
     }
 
-    /// Whether a `missing` past leaves a check undecided, because `rule` could have found an error there. Fetching does
-    /// not lift a limit of the search, which would thus block every later addition to a type.
-    pub fn needs_past(&self, rule: &Rule, missing: &Incomplete) -> bool {
+    /// Whether a missing past leaves a check undecided, because `rule` could have found an error there.
+    pub fn needs_past(&self, rule: &Rule) -> bool {
         let in_profile = RuleClass::Loss.in_profile(self.profile);
-        missing.why != IncompleteCause::SearchLimit
-            && self.level_of(rule).unwrap_or(in_profile) == Level::Error
+        self.level_of(rule).unwrap_or(in_profile) == Level::Error
     }
 
     fn level_in_profile<S>(&self, violation: &Violation<S>, asked: &[Direction]) -> Level {

@@ -40,7 +40,7 @@ impl<'a> ReadingLoader<'a> {
             context,
             options,
             jobs: JobLoader::new(context, options),
-            save_commits: SaveCommits::new(plan),
+            save_commits: SaveCommits::new(plan, mode),
         }
     }
 

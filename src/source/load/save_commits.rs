@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::lang::{Language, is_schema};
+use crate::lang::{Language, Mode, is_schema};
 use crate::model::{Incomplete, MissingData, OldNew, Result, shared_parts, with_lf, with_slashes};
 use crate::source::arguments::is_input_name;
 use crate::source::plan::{Job, Plan};
@@ -23,20 +23,24 @@ pub(super) enum Saved {
     In(Snapshot),
     /// The version is not committed, or git ignores it.
     OnBranch,
-    /// A shallow clone ends before the version was saved, and lacks the baseline too.
+    /// A shallow clone ends before the version was saved, and no other commit can serve.
     Unknown(Incomplete),
 }
 
 /// Answers for all saved versions of a run from one log, which is only read on demand.
 pub(super) struct SaveCommits<'a> {
     plan: &'a Plan,
+    mode: Mode,
     directories: OnceCell<BTreeSet<PathBuf>>,
 }
 
 impl<'a> SaveCommits<'a> {
-    pub(super) fn new(plan: &'a Plan) -> Self {
-        let directories = OnceCell::new();
-        Self { plan, directories }
+    pub(super) fn new(plan: &'a Plan, mode: Mode) -> Self {
+        Self {
+            plan,
+            mode,
+            directories: OnceCell::new(),
+        }
     }
 
     pub(super) fn find(&self, version: &TrackedPath) -> Result<Saved> {
@@ -49,7 +53,7 @@ impl<'a> SaveCommits<'a> {
         let mut log = self.log_of_all(repository)?;
         while let Some((commit, files)) = last_change(repository, &log, &paths) {
             let Some(parent) = commit.parent.clone() else {
-                return first_commit(version, commit);
+                return first_commit(version, commit, self.mode);
             };
             match moved_from(repository, commit, &parent, &files)? {
                 Some(old_paths) => paths = old_paths,
@@ -171,8 +175,9 @@ fn moved_from(
 /// Interprets a version that first appears in a `commit` without a parent.
 ///
 /// In a shallow clone, the version is older than that. The oldest commit still shows the imports before this
-/// branch changed them, provided that the clone reaches back to the branch's start.
-fn first_commit(version: &TrackedPath, commit: &LoggedCommit) -> Result<Saved> {
+/// branch changed them, provided that the clone reaches back to the branch's start. That is enough for a check, but
+/// an audit also answers for the changes before the branch.
+fn first_commit(version: &TrackedPath, commit: &LoggedCommit, mode: Mode) -> Result<Saved> {
     let repository: &Arc<Repository> = &version.repository;
     let incomplete = if repository.is_root_commit(&commit.id)? {
         None
@@ -182,10 +187,11 @@ fn first_commit(version: &TrackedPath, commit: &LoggedCommit) -> Result<Saved> {
     let Some(incomplete) = incomplete else {
         return Ok(Saved::In(commit.snapshot(repository)));
     };
-    let Some(start) = version
-        .branch_start_if_known()?
-        .and_then(|start| start.commit)
-    else {
+    let start = match mode {
+        Mode::Check => version.branch_start_if_known()?,
+        Mode::Audit => None,
+    };
+    let Some(start) = start.and_then(|start| start.commit) else {
         return Ok(Saved::Unknown(incomplete));
     };
     let log = repository.log_of_files(&start, &[&with_slashes(&version.path)])?;

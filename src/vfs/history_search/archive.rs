@@ -13,8 +13,9 @@ use crate::model::{
 use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
-/// The number of bytes that may be read for each [`ReadPurpose`].
-const MAX_BYTES: usize = 64 << 20;
+/// The number of bytes that may be read for each [`ReadPurpose`]. Reaching it leaves a check undecided, so it must be
+/// enough for a file of 300 kB with 800 versions.
+const MAX_BYTES: usize = 256 << 20;
 
 /// The maximum number of `git log` invocations.
 const MAX_LOGS: usize = 500;

@@ -13,7 +13,7 @@ use crate::model::{OldNew, Result};
 use crate::vfs::git::ChangedFile;
 
 /// The maximum number of earlier file versions to search for a declaration.
-const MAX_VERSIONS: usize = 1_000;
+const MAX_VERSIONS: usize = 10_000;
 
 /// The maximum number of paths per `git log`.
 const MAX_PATHS: usize = 200;

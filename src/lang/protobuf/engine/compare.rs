@@ -19,7 +19,7 @@ use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, R
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::{added, not_compared};
-use crate::model::{Diagnostics, ErrorKind, Incomplete, InputError, Level, OldNew, Result};
+use crate::model::{Diagnostics, ErrorKind, InputError, Level, OldNew, Result};
 
 const SKIPPED_OPTIONS: &str = "options unknown to protoward cannot be compared between a source \
     and a descriptor; to include them, use the same kind of input on both sides";
@@ -306,15 +306,16 @@ impl ProtobufEngine {
     }
 }
 
-/// Reports each type with a new number or name that only the commits that the clone lacks could show to be reused.
+/// Reports each type with a new number or name that only the commits that the search did not reach could show to be reused.
 fn with_hidden_past(
     request: &ComparisonRequest<'_>,
     diff: &Diff<'_>,
     found: &SearchResult,
 ) -> Vec<ProtobufViolation> {
-    let matters = |missing: &&Incomplete| request.levels.needs_past(&number_reused::RULE, missing);
-    let past = found.missing_past.as_ref().filter(matters);
-    let landed = found.missing_landed.as_ref().filter(matters);
+    if !request.levels.needs_past(&number_reused::RULE) {
+        return Vec::new();
+    }
+    let (past, landed) = (found.missing_past.as_ref(), found.missing_landed.as_ref());
     let Some(missing) = past.or(landed) else {
         return Vec::new();
     };

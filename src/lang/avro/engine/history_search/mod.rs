@@ -60,7 +60,7 @@ pub(super) fn find_reused_names(
                 None => Ok(None),
             });
         match search {
-            Ok(Some(missing)) if request.levels.needs_past(&name_reused::RULE, &missing) => {
+            Ok(Some(missing)) if request.levels.needs_past(&name_reused::RULE) => {
                 reused.violations.extend(
                     records
                         .iter()
