@@ -96,7 +96,7 @@ impl IncompleteCause {
                 format!("just before the check, update it with `{command}`")
             }
             Self::SearchLimit => {
-                "review older commits with `git log -p`, and then accept the change".to_owned()
+                "review older commits with `git log -p`, and then run `protoward accept ELEMENT --reason TEXT`".to_owned()
             }
         }
     }

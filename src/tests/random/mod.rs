@@ -1,6 +1,7 @@
 //! Tests with random schemas and inputs. `.ci/long-tests` runs them for longer.
 
 mod audit;
+mod avro_sharing;
 mod edits;
 mod file;
 mod formats;

@@ -8,12 +8,14 @@
 //! | `plan` | pairs the types of two versions, and parses those that differ |
 //! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
 //! | `compare` | compares one pair of schemas |
+//! | `compared` | shares that result among the pairs of versions in a history |
 //! | `history_search` | finds new fields that reuse the name of a removed field |
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
 use std::ops::Range;
 use std::sync::{Arc, LazyLock, Mutex};
 
+use compared::ComparedPairs;
 use foldhash::HashMap;
 use itertools::Itertools;
 use node::SchemaPair;
@@ -42,6 +44,7 @@ use crate::parallel::lock;
 use crate::wording;
 
 pub mod compare;
+mod compared;
 mod node;
 mod broken_defaults;
 mod plan;
@@ -67,6 +70,8 @@ pub struct AvroEngine {
     versions: Versions,
     /// Cached plans for consecutive versions, keyed by the later index. Several stages use them.
     plans: Mutex<HashMap<usize, Arc<AvroPlan>>>,
+    /// `None` if there are only two versions, so that no pair comes up twice.
+    compared: Option<ComparedPairs>,
 }
 
 impl AvroEngine {
@@ -83,6 +88,7 @@ impl AvroEngine {
             options: Arc::clone(options),
             versions,
             plans: Mutex::default(),
+            compared: (options.versions.len() > 2).then(ComparedPairs::default),
         }
     }
 
@@ -148,6 +154,7 @@ impl AvroEngine {
             request.indices.old + 1 < proposed && !self.options.is_found(proposed - 1);
         let comparer = Comparer {
             plan: &plan,
+            compared: self.compared.as_ref(),
             request,
             checker,
             latest: skips_versions.then(|| self.plan(Some(proposed - 1), proposed)),
@@ -318,6 +325,7 @@ impl Engine for AvroEngine {
 
 struct Comparer<'a> {
     plan: &'a AvroPlan,
+    compared: Option<&'a ComparedPairs>,
     request: &'a ComparisonRequest<'a>,
     checker: RejectionChecker,
     /// The plan from the latest existing version to the proposed one. Only set when comparing with an
@@ -393,7 +401,13 @@ impl Comparer<'_> {
                 None => shared_types.contains(name),
             },
         };
-        let mut violations = compare(schemas, &options);
+        // Only the files of directories share their schemas with other versions.
+        let mut violations = match self.compared {
+            Some(compared) if pair.users.is_some() => {
+                compared.compare([&old.schema, &pair.new.schema].into(), &options)
+            }
+            _ => compare(schemas, &options),
+        };
         for violation in &mut violations {
             violation.is_in_response = is_returned;
         }

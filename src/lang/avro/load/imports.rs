@@ -13,7 +13,7 @@ use std::sync::{Arc, LazyLock};
 use foldhash::{HashMap, HashSet};
 
 use super::dependencies::{resolutions, resolve_type};
-use super::document::{AvroDocument, AvroImports, MissingImport};
+use super::document::{AvroDocument, AvroImports, MissingImport, ParsedSchemas};
 use super::index::{AvroIndex, ImportTarget};
 use super::indexer::{index_children, index_json};
 use crate::lang::avro::{AvroFile, AvroImport, AvroNames};
@@ -36,6 +36,7 @@ pub struct AvroImporter {
     import_paths: Vec<Arc<AvroIndex>>,
     /// The schemas in `.json` files that `index` lacks. Only read if no other file defines a type.
     json: LazyIndex,
+    schemas: Arc<ParsedSchemas>,
     max_size: MaxSize,
     import_count: AtomicUsize,
 }
@@ -55,6 +56,7 @@ impl AvroImporter {
             json: LazyLock::new(Box::new(|| search().unwrap_or_default())),
             index,
             import_paths,
+            schemas: Arc::clone(&loader.caches.avro.schemas),
             max_size: loader.options.max_size,
             import_count: AtomicUsize::new(0),
         })
@@ -65,7 +67,7 @@ impl AvroImporter {
         let main = self.index.open(file)?;
         let imports = self.needed_files(file, &self.index.outline(file).names, &version.origin);
         let parsed = imports.and_then(|imports| {
-            let document = AvroDocument::partial(main, imports);
+            let document = self.schemas.parse(AvroDocument::partial(main, imports));
             document.validate(version)?;
             Ok(document)
         });

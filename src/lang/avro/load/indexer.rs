@@ -9,6 +9,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use foldhash::HashMap;
 use itertools::Itertools;
 
+use super::document::ParsedSchemas;
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
@@ -36,6 +37,7 @@ pub struct AvroCache {
     /// Non-recursive directory indexes.
     directories: Cache<TreePath, Arc<AvroIndex>>,
     texts: Cache<ContentKey, Arc<ScannedText>>,
+    pub(super) schemas: Arc<ParsedSchemas>,
 }
 
 /// Indexes the Avro files known to git in one tree of a repository.

@@ -10,7 +10,7 @@ use crate::lang::avro::compiler::{AvroDeclaration, AvroSchema};
 use crate::model::{Direction, OldNew, WriterReader};
 
 /// How the values of a schema are encoded.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum AvroEncoding {
     /// Avro's binary encoding.
     Binary,

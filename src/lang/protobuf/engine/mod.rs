@@ -178,6 +178,10 @@ impl ProtobufEngine {
 
     /// Pairs the checked files of two versions, or only the files of their root messages.
     pub fn matching_files(&self, indices: OldNew<usize>) -> Vec<OldNew<FileId>> {
+        // An Avro history asks this for each pair of its versions.
+        if matches!(self.versions[indices.new], ProtobufVersion::Empty) {
+            return Vec::new();
+        }
         if let Some(sets) = self.files_of_both(indices) {
             let matching = self.match_files(indices, sets);
             let mut files = matching.files.clone();

@@ -11,7 +11,7 @@ use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
 use crate::lang::avro::compiler::schema::namespace_of;
 
 /// The format of an Avro source file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum AvroForm {
     /// One schema in JSON, as in an `.avsc` file or a registry.
     Schema,

@@ -25,7 +25,7 @@ pub(super) struct UnlinkedSchema {
 }
 
 /// Whether a schema is allowed to use undefined types.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Linking {
     Complete,
     Partial,

@@ -3,10 +3,12 @@
 //! An [`AvroSchema`] stores only offsets. Findings and errors need files and lines, so an
 //! [`AvroDocument`] keeps the sources alongside the parsed schema.
 //!
-//! `file` represents a single source, and `root` selects one type when the sources declare several.
+//! `file` represents a single source, and `root` selects one type when the sources declare several. `parsed` shares a
+//! schema among the versions that have the same sources.
 
 mod file;
 mod root;
+mod parsed;
 
 use std::sync::{Arc, OnceLock};
 
@@ -14,6 +16,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 pub use self::file::AvroFile;
+pub use self::parsed::ParsedSchemas;
 pub use self::root::AvroRoot;
 use crate::lang::avro::compiler::{AvroForm, AvroSchema, AvroType, Linking, ParseError};
 use crate::lang::resolution::Resolution;
