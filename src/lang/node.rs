@@ -113,6 +113,12 @@ pub trait Node: Any + Send + Sync {
         false
     }
 
+    /// For a violation of a reading rule, whether comparing its existing version with the `later` one is certain to
+    /// find it again, with the same impact.
+    fn recurs_in(&self, _later: usize) -> bool {
+        false
+    }
+
     /// For a removed method or service, returns the full names of the types it used, up to a limit.
     fn types_of_removed_call(&self) -> Vec<String> {
         Vec::new()

@@ -5,6 +5,9 @@
 //! pairs of adjacent versions. It is then filled from the newest version backward, each against all later
 //! ones, until no older pair can change the report. A history without conflicts needs all pairs,
 //! and a small one gets them anyway.
+//!
+//! A cell only shows the worst that happens. So once two versions refuse each other's data, the cells of later versions need
+//! no comparison for as long as the cause stays. That settles most distant releases of a project that has ever renumbered a field.
 
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
@@ -12,7 +15,7 @@ use std::sync::{Mutex, PoisonError};
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::runs::{MANY_RUNS, can_share, pair_count};
+use super::runs::{MANY_RUNS, SharedResults, can_share, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -30,6 +33,9 @@ use crate::registry::CheckRequest;
 const MAX_WORK: usize = 200_000_000;
 /// Minimum cost of comparing two versions, in declarations.
 const MIN_WORK_PER_PAIR: usize = 100;
+
+/// The number of later runs that one task compares a run with. Each task starts with a real comparison.
+const RUNS_PER_TASK: usize = 128;
 
 const COMPATIBLE: Cell = Cell {
     verdict: Verdict::Compatible,
@@ -132,9 +138,8 @@ impl<'a> MatrixBuilder<'a> {
     /// Compares the distant versions that the reports need. The strategy's pairs must have been added.
     pub fn finish(self, progress: &Progress) -> Matrix {
         if !self.is_filled_by_strategy() {
-            for run in (self.first_shown_run..self.runs.len()).rev() {
-                self.add_run(run, progress);
-            }
+            let shown = (self.first_shown_run..self.runs.len()).collect();
+            parallel::map(shown, MANY_RUNS, |run| self.add_run(run, progress));
 
             // This is an upper bound, because the next conflict may settle the conclusions.
             progress.extend(self.distant_pairs_since(0) - self.min_remaining_pairs());
@@ -176,18 +181,54 @@ impl<'a> MatrixBuilder<'a> {
 
     /// Compares the versions of the run at `index` with all later ones that are not adjacent.
     fn add_run(&self, index: usize, progress: &Progress) {
-        parallel::map(self.runs[index..].to_vec(), MANY_RUNS, |later| {
-            let mut shared = None;
-            let pairs = self.runs[index].clone().cartesian_product(later);
-            for (old, new) in pairs.filter(|(old, new)| old + 1 < *new) {
-                let indices = OldNew { old, new };
-                let results = shared.take();
-                let results = results.unwrap_or_else(|| compare_both_ways(self.context, indices));
-                self.add(indices, &results);
-                shared = can_share(self.context, indices, &results).then_some(results);
-                progress.advance();
+        let tasks = self.runs[index..].chunks(RUNS_PER_TASK).collect();
+        parallel::map(tasks, 2, |later_runs: &[Range<usize>]| {
+            let mut shared: SharedResults = None;
+            for later in later_runs {
+                shared =
+                    shared.and_then(|results| self.lasting_refusals(results, index, later.start));
+                let pairs = self.runs[index].clone().cartesian_product(later.clone());
+                for (old, new) in pairs.filter(|(old, new)| old + 1 < *new) {
+                    let indices = OldNew { old, new };
+                    let results = shared.take();
+                    let results =
+                        results.unwrap_or_else(|| compare_both_ways(self.context, indices));
+                    self.add(indices, &results);
+                    shared = can_share(self.context, indices, &results).then_some(results);
+                    progress.advance();
+                }
             }
         });
+    }
+
+    /// Reduces the `results` of the run at `index` to the violations that recur in the `later` version. Returns `None` unless
+    /// those give both cells the worst verdict and impact, which no other violation could then change.
+    fn lasting_refusals(
+        &self,
+        mut results: Vec<ComparisonResult>,
+        index: usize,
+        later: usize,
+    ) -> SharedResults {
+        if self.is_explained(self.runs[index].end - 1) {
+            return None;
+        }
+        for result in &mut results {
+            result.violations.retain(|violation| {
+                violation.impact == Some(Impact::Refused)
+                    && violation.rule.class == RuleClass::Break
+                    && violation.node.recurs_in(later)
+            });
+        }
+        let is_settled = |direction| worst_cell(self.context, &results, direction).reader_fails();
+        Direction::BOTH
+            .into_iter()
+            .all(is_settled)
+            .then_some(results)
+    }
+
+    /// Whether the pairs of version `old` with later ones list all of their incompatibilities.
+    fn is_explained(&self, old: usize) -> bool {
+        self.context.version_count() - old <= self.context.subject.explained_versions
     }
 
     /// Fills in the two cells of a pair. `results` must cover both directions.
@@ -209,8 +250,6 @@ impl<'a> MatrixBuilder<'a> {
             .iter()
             .flatten()
             .next();
-        let is_explained =
-            context.version_count() - indices.old <= context.subject.explained_versions;
 
         for direction in Direction::BOTH {
             let mut cell = combined_cell(context, results, &rejections, direction);
@@ -218,7 +257,7 @@ impl<'a> MatrixBuilder<'a> {
                 cell = undecided.copied().unwrap_or(cell);
             }
             self.set_cell(indices, direction, cell);
-            if is_explained {
+            if self.is_explained(indices.old) {
                 let pair = WriterReader::from_versions(indices, direction);
                 let causes =
                     incompatibilities(context, results.iter().chain(&rejections), direction);

@@ -7,7 +7,7 @@ use std::ops::Range;
 use foldhash::HashSet;
 
 use super::matrix::MatrixBuilder;
-use super::runs::can_share;
+use super::runs::{SharedResults, can_share};
 use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -30,12 +30,6 @@ pub struct AuditRow<'a> {
     matrix: Option<&'a MatrixBuilder<'a>>,
     progress: &'a Progress,
 }
-
-/// Results that hold for all pairs of versions from two runs.
-///
-/// The locations of their violations are in the one pair that was really compared. For other pairs, they
-/// can therefore supply verdicts, but not findings.
-pub type SharedResults = Option<Vec<ComparisonResult>>;
 
 impl<'a> AuditRow<'a> {
     /// Starts the row of version `existing`. It adds its pairs to `matrix`, if given.

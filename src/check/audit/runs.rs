@@ -13,6 +13,12 @@ use crate::model::OldNew;
 /// Minimum number of runs to compare in parallel.
 pub const MANY_RUNS: usize = 3;
 
+/// Results that hold for all pairs of versions from two runs.
+///
+/// The locations of their violations are in the one pair that was really compared. For other pairs, they
+/// can therefore supply verdicts, but not findings.
+pub type SharedResults = Option<Vec<ComparisonResult>>;
+
 /// Splits the history into runs of identical versions.
 pub fn split_into_runs(context: &CheckContext<'_>) -> Vec<Range<usize>> {
     let mut runs: Vec<Range<usize>> = Vec::new();

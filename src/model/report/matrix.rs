@@ -149,7 +149,7 @@ pub struct Cell {
     /// The worst-case impact on values, if known. An incompatible verdict with [`Impact::None`]
     /// means that only a conservative rule rejects the pair.
     pub impact: Option<Impact>,
-    /// The rule responsible for the verdict. `None` if the pair is compatible.
+    /// One of the rules responsible for the verdict. `None` if the pair is compatible.
     pub rule: Option<&'static Rule>,
     /// Whether `rule` concerns a service, a method, or a response that only fails in the other direction.
     /// If so, no other rule found an unreadable message.

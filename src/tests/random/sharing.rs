@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
+use strum::VariantArray as _;
 
 use super::{Random, is_small_sample, repeat, sample};
-use crate::{Profile, Source, Strategy, Subject, audit};
+use crate::{Cell, Format, Profile, Source, Strategy, Subject, audit};
 
 const SCALARS: [&str; 4] = ["int32", "int64", "string", "bytes"];
 const LABELS: [&str; 4] = ["", "", "repeated", "optional"];
@@ -214,4 +215,55 @@ fn shared_results_equal_unshared_ones() {
             "{rule}: {rules:?}"
         );
     }
+}
+
+#[test]
+fn a_lasting_refusal_gives_the_cells_of_a_comparison() {
+    let mut skipped = 0;
+    repeat(sample(300), |random| {
+        let mut subject = Subject {
+            profile: Some(*random.pick(Profile::VARIANTS)),
+            ..Subject::default()
+        };
+        let mut model = Model::new(random);
+        for index in 0..12 {
+            subject
+                .inputs
+                .against
+                .push(model.source(&format!("v{index}")));
+            for _ in 0..=random.below(3) {
+                model.edit(random);
+            }
+        }
+
+        // A cell that lists its causes is always compared.
+        let explained = Subject {
+            explained_versions: usize::MAX,
+            ..subject.clone()
+        };
+        let reports = [&subject, &explained].map(audit);
+        let [lazy, compared] = reports.each_ref().map(|report| {
+            let matrix = report.histories[0].matrix.as_ref().expect("a matrix");
+            matrix
+                .cells
+                .iter()
+                .flatten()
+                .flatten()
+                .copied()
+                .collect_vec()
+        });
+        let facts = |cell: &Cell| (cell.verdict, cell.impact, cell.is_about_calls);
+        assert_eq!(
+            lazy.iter().map(facts).collect_vec(),
+            compared.iter().map(facts).collect_vec()
+        );
+        assert_eq!(
+            reports[0].render(Format::Json),
+            reports[1].render(Format::Json)
+        );
+
+        // Only a cell without a comparison can name another of its rules.
+        skipped += usize::from(lazy != compared);
+    });
+    assert!(is_small_sample() || skipped > 0);
 }

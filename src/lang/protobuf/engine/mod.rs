@@ -15,6 +15,7 @@
 //! | `history_search` | traces a type through commits that are not loaded |
 //! | `reuse` | distinguishes a reused number from a rename |
 //! | `replacements` | traces a violation to a field that was replaced before the branch |
+//! | `recurrence` | tells whether a violation recurs in a later version |
 //! | `validate`, `missing_types` | report invalid files, and types that no longer resolve |
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
@@ -25,6 +26,7 @@ mod surroundings;
 mod lineage;
 mod reuse;
 mod replacements;
+mod recurrence;
 pub mod missing_types;
 mod node;
 mod unread_imports;

@@ -313,6 +313,11 @@ impl Node for EngineNode {
             .is_some_and(ElementId::is_about_calls)
     }
 
+    fn recurs_in(&self, later: usize) -> bool {
+        let fields = self.node.location.declarations.both();
+        fields.is_some_and(|fields| self.engine.reads_alike_in(self.indices, fields, later))
+    }
+
     fn types_of_removed_call(&self) -> Vec<String> {
         const MAX_TYPES: usize = 200;
 
