@@ -14,8 +14,8 @@ use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 
 /// The number of bytes that may be read for each [`ReadPurpose`]. Reaching it leaves a check undecided, so it must be
-/// enough for a file of 300 kB with 800 versions.
-const MAX_BYTES: usize = 256 << 20;
+/// enough for any real history. The first 75 versions of Google's `compute.proto` have 213 MiB.
+const MAX_BYTES: usize = 1 << 30;
 
 /// The maximum number of `git log` invocations.
 const MAX_LOGS: usize = 500;
