@@ -9,12 +9,10 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
-use memchr::memmem;
 
 use super::past::{TypeDigests, type_digests};
-use super::texts::{TrackedType, link_texts};
+use super::texts::{TrackedType, link_texts, may_declare};
 use crate::compiler::FileHeader;
-use crate::compiler::schema::is_word;
 use crate::lang::found::TypeAddress;
 use crate::model::{Result, with_slashes};
 use crate::vfs::{Archive, ArchivedText, CommitRange, LoggedCommit, ReadPurpose};
@@ -213,15 +211,6 @@ impl SearchedPackage {
         });
         found
     }
-}
-
-/// Whether `text` has `name` as a word after `message` or `enum`.
-fn may_declare(text: &[u8], name: &str) -> bool {
-    memmem::find_iter(text, name).any(|start| {
-        let before = text[..start].trim_ascii_end();
-        let is_whole = !text.get(start + name.len()).copied().is_some_and(is_word);
-        is_whole && (before.ends_with(b"message") || before.ends_with(b"enum"))
-    })
 }
 
 fn directory_of(path: &str) -> String {

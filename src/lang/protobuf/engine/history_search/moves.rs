@@ -9,15 +9,16 @@ use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::texts::{TrackedType, link_texts};
+use super::texts::{TrackedType, link_texts, may_declare};
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
 use crate::model::{OldNew, Result, file_name, shared_parts};
 use crate::vfs::{Archive, ChangedFile, ReadPurpose};
+use crate::wording::simple_name;
 
-/// The maximum number of files read per commit, applied separately to added files and to modified
+/// The maximum number of files parsed per commit, applied separately to added files and to modified
 /// or deleted files. Each file with a missing type raises the limit by one.
 const MAX_FILES: usize = 1_000;
 
@@ -52,8 +53,33 @@ pub(super) fn find(
     let Some(changed) = archive.changed_files(commits)? else {
         return Ok(MovedTypes::default());
     };
-    let chosen = choose_files(changed, missing);
-    let Some(files) = read_changed_files(archive, chosen.files)? else {
+    let FilesToRead { mut files, others } = choose_files(changed, missing);
+    let moved = match_types(archive, &files, searched)?;
+
+    let mut lost = missing.to_vec();
+    lost.retain(|wanted| !moved.counterparts.contains_key(&wanted.place));
+    if lost.is_empty() {
+        return Ok(moved);
+    }
+    let namesakes = files_that_may_declare(archive, others, searched, &lost)?;
+    if namesakes.is_empty() {
+        return Ok(moved);
+    }
+    if namesakes.len() > MAX_FILES {
+        archive.note_limit();
+        return Ok(moved);
+    }
+    files.extend(namesakes);
+    match_types(archive, &files, searched)
+}
+
+/// Matches the types in both versions of the changed `files`.
+fn match_types(
+    archive: &mut Archive,
+    files: &[ChangedFile],
+    searched: SearchedCommit,
+) -> Result<MovedTypes> {
+    let Some(files) = read_changed_files(archive, files)? else {
         return Ok(MovedTypes::default());
     };
     let matching = Matching::of_files(files.as_ref(), &PackageHistory::default());
@@ -66,15 +92,34 @@ pub(super) fn find(
             counterparts.insert(address, counterpart);
         }
     }
-    if chosen.is_truncated
-        && missing
-            .iter()
-            .any(|wanted| !counterparts.contains_key(&wanted.place))
-    {
-        archive.note_limit();
-    }
     let pool = Arc::clone(searched_files.pool());
     Ok(MovedTypes { pool, counterparts })
+}
+
+/// Returns those of the `files` whose text in the `searched` commit has the simple name of a `lost` type.
+///
+/// A commit that updates thousands of vendored files can also add a type. Parsing them all would take seconds, and
+/// skipping them would leave every later addition to that type undecided.
+fn files_that_may_declare(
+    archive: &mut Archive,
+    files: Vec<ChangedFile>,
+    searched: SearchedCommit,
+    lost: &[&TrackedType],
+) -> Result<Vec<ChangedFile>> {
+    let names: HashSet<&str> = lost
+        .iter()
+        .map(|lost| simple_name(&lost.place.name))
+        .collect();
+    let mut found = Vec::new();
+    for file in files {
+        if let (_, Some(id)) = searched.known_and_searched(file.ids.as_ref())
+            && let Some(text) = archive.read(&file.path, id, ReadPurpose::Move)?
+            && names.iter().any(|name| may_declare(&text.bytes, name))
+        {
+            found.push(file);
+        }
+    }
+    Ok(found)
 }
 
 impl SearchedCommit {
@@ -90,7 +135,7 @@ impl SearchedCommit {
 /// can have moved.
 fn read_changed_files(
     archive: &mut Archive,
-    chosen: Vec<ChangedFile>,
+    chosen: &[ChangedFile],
 ) -> Result<Option<OldNew<FileSet>>> {
     // A commit that only adds files cannot move anything.
     if chosen.iter().all(|file| file.ids.old.is_none()) {
@@ -99,11 +144,11 @@ fn read_changed_files(
 
     let mut texts: OldNew<Vec<_>> = OldNew::default();
     for ChangedFile { path, ids } in chosen {
-        for (side, id) in [(&mut texts.old, ids.old), (&mut texts.new, ids.new)] {
+        for (side, id) in [(&mut texts.old, &ids.old), (&mut texts.new, &ids.new)] {
             let Some(id) = id else {
                 continue;
             };
-            let Some(text) = archive.read(&path, &id, ReadPurpose::Move)? else {
+            let Some(text) = archive.read(path, id, ReadPurpose::Move)? else {
                 return Ok(None);
             };
             side.push(text);
@@ -114,8 +159,8 @@ fn read_changed_files(
 
 struct FilesToRead {
     files: Vec<ChangedFile>,
-    /// Whether any files were dropped because of [`MAX_FILES`].
-    is_truncated: bool,
+    /// The sources beyond [`MAX_FILES`].
+    others: Vec<ChangedFile>,
 }
 
 /// Selects the changed sources to read. If there are too many, prefers paths similar to the last
@@ -138,12 +183,11 @@ fn choose_files(changed: Vec<ChangedFile>, missing: &[&TrackedType]) -> FilesToR
         }
     }
 
-    let source_count = modified_or_deleted.len() + added.len();
-    let mut files = known.most_alike(modified_or_deleted);
-    files.extend(known.most_alike(added));
+    let mut others = known.split_off_least_alike(&mut modified_or_deleted);
+    others.extend(known.split_off_least_alike(&mut added));
     FilesToRead {
-        is_truncated: files.len() < source_count,
-        files,
+        files: modified_or_deleted.into_iter().chain(added).collect(),
+        others,
     }
 }
 
@@ -168,11 +212,10 @@ impl<'t> KnownFiles<'t> {
         }
     }
 
-    /// Sorts `files` by decreasing similarity to the known files, and truncates them to the limit.
-    fn most_alike(&self, mut files: Vec<ChangedFile>) -> Vec<ChangedFile> {
+    /// Sorts `files` by decreasing similarity to the known files, and removes and returns those beyond the limit.
+    fn split_off_least_alike(&self, files: &mut Vec<ChangedFile>) -> Vec<ChangedFile> {
         files.sort_by_cached_key(|file| Reverse(self.likeness(&file.path)));
-        files.truncate(MAX_FILES + self.paths.len());
-        files
+        files.split_off(files.len().min(MAX_FILES + self.paths.len()))
     }
 
     /// Returns a sort key that increases with similarity to the known paths.

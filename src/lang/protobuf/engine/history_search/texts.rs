@@ -8,6 +8,9 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
+use memchr::memmem;
+
+use crate::compiler::schema::is_word;
 use crate::compiler::{Declarations, link};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::FileSet;
@@ -84,4 +87,13 @@ fn find_import(import: &str, importer: &str, paths: &[&Arc<str>]) -> Option<Arc<
     let nearest =
         possible.max_by_key(|path| shared_parts(Path::new(&***path), Path::new(importer)));
     nearest.cloned()
+}
+
+/// Whether `text` has `name` as a word after `message` or `enum`.
+pub(super) fn may_declare(text: &[u8], name: &str) -> bool {
+    memmem::find_iter(text, name).any(|start| {
+        let before = text[..start].trim_ascii_end();
+        let is_whole = !text.get(start + name.len()).copied().is_some_and(is_word);
+        is_whole && (before.ends_with(b"message") || before.ends_with(b"enum"))
+    })
 }
