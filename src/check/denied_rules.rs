@@ -12,7 +12,7 @@ pub fn enforce(diagnostics: Diagnostics, context: &CheckContext<'_>) -> Diagnost
         let Diagnostic::Incomplete(incomplete) = &diagnostic else {
             return diagnostic;
         };
-        // Nothing lifts the search limit, and unlike an undecided finding, an error cannot be accepted.
+        // Fetching does not lift a limit, and unlike an undecided finding, an error cannot be accepted.
         if incomplete.why == IncompleteCause::SearchLimit {
             return diagnostic;
         }

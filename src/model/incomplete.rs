@@ -1,7 +1,7 @@
 //! Data that was unavailable to a check and might have changed its result.
 //!
-//! This is not an error, because most CI clones are incomplete. It is always reported, however, and
-//! the summary then omits the upgrade order.
+//! Most CI clones are incomplete, so this is only a note, and the summary then omits the upgrade order. If the data could
+//! show a reused number or name, the result is undecided instead.
 
 use std::fmt;
 
@@ -45,7 +45,7 @@ pub enum IncompleteCause {
     MissingBranch(String),
     /// The target branch or the tags may date from an earlier CI build. Holds the command that updates them.
     ReusedClone(String),
-    /// The history exceeds the search limit on versions or bytes.
+    /// The history exceeds a limit of the search, such as that on versions or bytes.
     SearchLimit,
 }
 
@@ -95,9 +95,7 @@ impl IncompleteCause {
             Self::ReusedClone(command) => {
                 format!("just before the check, update it with `{command}`")
             }
-            Self::SearchLimit => {
-                "review older commits with `git log -p`, and then run `protoward accept ELEMENT --reason TEXT`".to_owned()
-            }
+            Self::SearchLimit => "review older commits with `git log -p`".to_owned(),
         }
     }
 }

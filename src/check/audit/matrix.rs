@@ -37,6 +37,9 @@ const MIN_WORK_PER_PAIR: usize = 100;
 /// The number of later runs that one task compares a run with. Each task starts with a real comparison.
 const RUNS_PER_TASK: usize = 128;
 
+/// Minimum number of tasks to run in parallel.
+const MANY_TASKS: usize = 2;
+
 const COMPATIBLE: Cell = Cell {
     verdict: Verdict::Compatible,
     impact: Some(Impact::None),
@@ -182,7 +185,7 @@ impl<'a> MatrixBuilder<'a> {
     /// Compares the versions of the run at `index` with all later ones that are not adjacent.
     fn add_run(&self, index: usize, progress: &Progress) {
         let tasks = self.runs[index..].chunks(RUNS_PER_TASK).collect();
-        parallel::map(tasks, 2, |later_runs: &[Range<usize>]| {
+        parallel::map(tasks, MANY_TASKS, |later_runs: &[Range<usize>]| {
             let mut shared: SharedResults = None;
             for later in later_runs {
                 shared =
@@ -201,22 +204,24 @@ impl<'a> MatrixBuilder<'a> {
         });
     }
 
-    /// Reduces the `results` of the run at `index` to the violations that recur in the `later` version. Returns `None` unless
+    /// Reduces the `results` of `old_run` to the violations that recur in `later_version`. Returns `None` unless
     /// those give both cells the worst verdict and impact, which no other violation could then change.
+    ///
+    /// Such a cell may name another of its rules than a comparison would. Reports only show the rule of a version's first conflict.
     fn lasting_refusals(
         &self,
         mut results: Vec<ComparisonResult>,
-        index: usize,
-        later: usize,
+        old_run: usize,
+        later_version: usize,
     ) -> SharedResults {
-        if self.is_explained(self.runs[index].end - 1) {
+        if self.is_explained(self.runs[old_run].end - 1) {
             return None;
         }
         for result in &mut results {
             result.violations.retain(|violation| {
                 violation.impact == Some(Impact::Refused)
                     && violation.rule.class == RuleClass::Break
-                    && violation.node.recurs_in(later)
+                    && violation.node.recurs_in(later_version)
             });
         }
         let is_settled = |direction| worst_cell(self.context, &results, direction).reader_fails();

@@ -296,7 +296,7 @@ fn describe_as_elements(argument: Arg) -> Arg {
 ///
 /// The grid covers the latest 25 versions, or 150 in HTML. Older versions are compared with their
 /// neighbors, and with others as far as the conclusions need it. JSON, --verbose and a transitive
-/// strategy compare all pairs, which can take minutes for hundreds of versions.
+/// strategy need all pairs, which can take minutes for hundreds of versions.
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::help("audit"))]
 pub struct AuditArgs {

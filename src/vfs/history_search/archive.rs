@@ -17,8 +17,8 @@ use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
 /// enough for any real history. The first 75 versions of Google's `compute.proto` have 213 MiB.
 const MAX_BYTES: usize = 1 << 30;
 
-/// The maximum number of `git log` invocations.
-const MAX_LOGS: usize = 500;
+/// The maximum number of `git log` invocations. Each commit that moved one of the changed types needs one.
+const MAX_LOGS: usize = 5_000;
 
 /// The maximum number of branches of one stack that are searched, newest first.
 const MAX_RELATED_BRANCHES: usize = 20;

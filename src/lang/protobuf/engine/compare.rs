@@ -306,7 +306,7 @@ impl ProtobufEngine {
     }
 }
 
-/// Reports each type with a new number or name that only the commits that the search did not reach could show to be reused.
+/// Reports each type with a new number or name, if the search missed commits that could show a reuse.
 fn with_hidden_past(
     request: &ComparisonRequest<'_>,
     diff: &Diff<'_>,

@@ -7,7 +7,7 @@ use crate::lang::protobuf::load::files::FileSet;
 use crate::model::OldNew;
 
 impl ProtobufEngine {
-    /// Whether the old of two versions reads and writes two `fields` with the `later` version as it does with the new one.
+    /// Whether the reading rules give the same result for two `fields` if the `later` version takes the place of the new one.
     ///
     /// That holds if the later version has their message unchanged, and if nothing outside that message has a say:
     ///
@@ -29,9 +29,9 @@ impl ProtobufEngine {
         let has_scalar = |fields: OldNew<&Field>| {
             fields.old.target == Target::Scalar || fields.new.target == Target::Scalar
         };
-        let is_partial =
+        let has_roots =
             self.options.service.is_some() || self.options.levels.profile.mirrors_broker();
-        if is_partial || !pools.fields(fields).is_some_and(has_scalar) {
+        if has_roots || !pools.fields(fields).is_some_and(has_scalar) {
             return false;
         }
 

@@ -11,9 +11,9 @@ use crate::lang::protobuf::compare::diff::{
     BranchPrecedent, FormerMember, MemberHistory, TypeDiff, UsedMembers,
 };
 use crate::lang::protobuf::rules::violation::Reuse;
-use crate::model::rules::not_compared;
+use crate::model::rules::not_compared::{self, cause_of_hidden_past};
 pub use crate::model::rules::number_reused::RULE;
-use crate::model::{Cause, Incomplete, RuleClass};
+use crate::model::{Incomplete, RuleClass};
 
 /// The reason an added member's number is unavailable.
 struct NumberConflict {
@@ -132,6 +132,7 @@ pub fn with_hidden_past(
     missing: &Incomplete,
     is_hidden: impl Fn(&TypeDiff<'_>, Member<'_>) -> bool,
 ) -> Vec<ProtobufViolation> {
+    let cause = cause_of_hidden_past(missing);
     let mut violations = Vec::new();
     for types in &diff.types {
         let mut changes = Vec::new();
@@ -157,7 +158,7 @@ pub fn with_hidden_past(
         );
         violations.push(
             violation
-                .caused_by(Cause::MissingHistory)
+                .caused_by(cause)
                 .with_dedup_key(DedupKey::Rule(RULE.id)),
         );
     }

@@ -52,6 +52,7 @@ pub(super) fn find_reused_names(
     }
 
     let mut diagnostics = Diagnostics::default();
+    let mut missing = None;
     if options.is_proposed(request.indices.new) && !records.is_empty() {
         let search = options
             .archive(request.indices)
@@ -60,18 +61,28 @@ pub(super) fn find_reused_names(
                 None => Ok(None),
             });
         match search {
-            Ok(Some(missing)) if request.levels.needs_past(&name_reused::RULE) => {
-                reused.violations.extend(
-                    records
-                        .iter()
-                        .map(|record| record.with_hidden_past(&missing)),
-                );
-            }
-            Ok(missing) => diagnostics.extend(missing),
+            Ok(incomplete) => missing = incomplete,
             Err(error) => diagnostics.push(error),
         }
     }
-    diagnostics.extend(reused.incomplete());
+    // A field whose old type was too complex to compare is no longer pending, and may be in any record.
+    if let Some(limit) = reused.incomplete() {
+        missing = Some(limit);
+        records = plan
+            .pairs
+            .iter()
+            .flat_map(TrackedRecord::with_new_fields)
+            .collect();
+    }
+    match missing {
+        Some(missing) if request.levels.needs_past(&name_reused::RULE) => {
+            let hidden = records
+                .iter()
+                .map(|record| record.with_hidden_past(&missing));
+            reused.violations.extend(hidden);
+        }
+        _ => diagnostics.extend(missing),
+    }
     SearchResult {
         violations: reused.violations,
         diagnostics,

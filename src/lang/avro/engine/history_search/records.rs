@@ -17,8 +17,8 @@ use crate::lang::avro::stack::with_enough_stack;
 use crate::lang::node::AnyViolation;
 use crate::model::rules::{name_reused, not_compared};
 use crate::model::{
-    Cause, Change, DedupKey, Description, Direction, Impact, Incomplete, IncompleteCause,
-    MissingData, OldNew, Origin, Property, Violation,
+    Change, DedupKey, Description, Direction, Impact, Incomplete, IncompleteCause, MissingData,
+    OldNew, Origin, Property, Violation,
 };
 
 /// A record with new field names.
@@ -93,7 +93,8 @@ impl<'a> TrackedRecord<'a> {
             node,
         );
         violation.dedup_key = DedupKey::Rule(name_reused::RULE.id);
-        self.pair.attach(violation.caused_by(Cause::MissingHistory))
+        self.pair
+            .attach(violation.caused_by(not_compared::cause_of_hidden_past(missing)))
     }
 
     fn violation(
