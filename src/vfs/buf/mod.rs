@@ -57,7 +57,14 @@ impl BufWorkspaces {
 
     /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.
     fn read(&self, directory: &Path) -> Option<BufConfig> {
-        let text = |file: &Path| self.top.join(file).read(MaxSize::default()).ok();
+        let text = |file: &Path| {
+            // Most directories have none of these files, and a failed read inspects all of its parents.
+            let file = self.top.join(file);
+            if !file.exists().ok()? {
+                return None;
+            }
+            file.read(MaxSize::default()).ok()
+        };
         let files = BUF_FILES.map(|name| directory.join(name));
         let (path, bytes) = files.iter().find_map(|file| Some((file, text(file)?)))?;
         BufConfig::parse(path, &bytes, |file| Ok(text(file))).ok()
