@@ -12,8 +12,9 @@ use super::archive::{Archive, ArchivedText, ReadPurpose};
 use crate::model::{OldNew, Result};
 use crate::vfs::git::ChangedFile;
 
-/// The maximum number of earlier file versions to search for a declaration.
-const MAX_VERSIONS: usize = 10_000;
+/// The maximum number of earlier versions of a declaration. A busy file can have many more, in which
+/// only its other declarations changed.
+const MAX_VERSIONS: usize = 1_000;
 
 /// The maximum number of paths per `git log`.
 const MAX_PATHS: usize = 200;
@@ -24,13 +25,13 @@ pub trait Trace {
 
     /// Looks up the `followed` declarations in `text`, which is their file as it was before `commit`, and
     /// updates their presence. If the text is invalid, or does not change these declarations, they are left
-    /// as they are.
+    /// as they are. Returns whether the version counts toward [`MAX_VERSIONS`], because they may differ in it.
     fn search_version(
         &mut self,
         text: ArchivedText,
         followed: &mut [Followed<Self::Declaration>],
         commit: &str,
-    );
+    ) -> bool;
 
     /// Searches the older of two `commits` for the declarations that the newer commit `added` to their
     /// files. Updates the path and presence of each declaration that was only moved or renamed.
@@ -49,7 +50,7 @@ pub struct Followed<D> {
     /// The file in which the walk last saw the declaration, relative to the repository root.
     pub path: Arc<str>,
     pub presence: Presence,
-    versions_read: usize,
+    versions_seen: usize,
 }
 
 /// Whether a declaration exists at the current point of a walk.
@@ -70,7 +71,7 @@ impl<D> Followed<D> {
             declaration,
             path: path.into(),
             presence: Presence::Present,
-            versions_read: 0,
+            versions_seen: 0,
         }
     }
 
@@ -224,7 +225,7 @@ impl<T: Trace> CommitWalk<'_, T> {
         change: &ChangedFile,
         commit: &str,
     ) -> Result<Vec<Followed<T::Declaration>>> {
-        self.count_version(declarations);
+        self.drop_at_limit(declarations);
         if declarations.is_empty() {
             return Ok(Vec::new());
         }
@@ -232,7 +233,12 @@ impl<T: Trace> CommitWalk<'_, T> {
         let were_present: Vec<bool> = declarations.iter().map(Followed::is_present).collect();
         if let Some(id) = &change.ids.old {
             match self.archive.read(&change.path, id, ReadPurpose::Version)? {
-                Some(text) => self.trace.search_version(text, declarations, commit),
+                Some(text) => {
+                    let may_differ = self.trace.search_version(text, declarations, commit);
+                    for followed in declarations.iter_mut() {
+                        followed.versions_seen += usize::from(may_differ);
+                    }
+                }
                 // Give up on these declarations. The archive has recorded that the search is incomplete.
                 None => declarations.clear(),
             }
@@ -253,12 +259,11 @@ impl<T: Trace> CommitWalk<'_, T> {
         Ok(added)
     }
 
-    /// Counts a version for each declaration, and drops those that have reached a limit.
-    fn count_version(&mut self, declarations: &mut Vec<Followed<T::Declaration>>) {
+    /// Drops the declarations that have reached a limit.
+    fn drop_at_limit(&mut self, declarations: &mut Vec<Followed<T::Declaration>>) {
         let is_exhausted = self.archive.is_exhausted(ReadPurpose::Version);
-        for mut followed in mem::take(declarations) {
-            if !is_exhausted && followed.versions_read < MAX_VERSIONS {
-                followed.versions_read += 1;
+        for followed in mem::take(declarations) {
+            if !is_exhausted && followed.versions_seen < MAX_VERSIONS {
                 declarations.push(followed);
             } else if followed.is_present() {
                 // The search is incomplete only if it has not reached the commit that added the

@@ -46,8 +46,9 @@ impl<'a> Trace for Past<'a> {
         text: ArchivedText,
         followed: &mut [Followed<TrackedRecord<'a>>],
         commit: &str,
-    ) {
+    ) -> bool {
         self.check_version(&text, followed, commit);
+        true
     }
 
     fn find_moves(

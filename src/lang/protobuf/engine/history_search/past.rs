@@ -75,7 +75,7 @@ pub(super) fn within(
     followed.sort_by(|left, right| left.path.cmp(&right.path));
     for in_file in followed.chunk_by_mut(|left, right| left.path == right.path) {
         match archive.read_at(commits.last, &in_file[0].path)? {
-            Some(text) => past.search_version(text, in_file, commits.last),
+            Some(text) => _ = past.search_version(text, in_file, commits.last),
             None => past.record(&Arc::default(), &HashMap::default(), in_file, commits.last),
         }
     }
@@ -140,10 +140,12 @@ impl Trace for Past {
         text: ArchivedText,
         followed: &mut [Followed<TrackedType>],
         commit: &str,
-    ) {
-        if let Some(pool) = self.parse_if_changed(text, followed) {
-            self.record(&pool, &pool.types_by_address(), followed, commit);
-        }
+    ) -> bool {
+        let Some(pool) = self.parse_if_changed(text, followed) else {
+            return false;
+        };
+        self.record(&pool, &pool.types_by_address(), followed, commit);
+        true
     }
 
     fn find_moves(

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 
 use super::texts::TrackedType;
-use crate::compiler::schema::Target;
+use crate::compiler::schema::{ElementId, Target};
 use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::compare::equality;
 use crate::lang::protobuf::image::Images;
 use crate::lang::protobuf::load::files::RenamedPackages;
 use crate::lang::protobuf::load::files::descriptor_set;
@@ -73,6 +74,8 @@ struct PastSets<'a> {
     /// The occasion of all versions, unless they are before the baseline.
     occasion: Option<Occasion>,
     earlier: Vec<Earlier>,
+    /// The digests of the types in the last of `earlier`, with `None` for one that it lacks.
+    digests: Vec<Option<u64>>,
 }
 
 impl<'a> PastSets<'a> {
@@ -82,7 +85,28 @@ impl<'a> PastSets<'a> {
             later: None,
             occasion,
             earlier: Vec::new(),
+            digests: Vec::new(),
         }
+    }
+
+    /// Records the `types` of a `set` as they were before `commit`, unless they were the same afterwards. Each record keeps
+    /// its whole set in memory, and a set that is rebuilt in every commit has thousands of versions.
+    fn record(&mut self, set: &FileSet, types: Vec<(TypeAddress, Target)>, commit: &str) -> bool {
+        let digest = |&(_, target): &(TypeAddress, Target)| {
+            Some(equality::digest(set, ElementId::from_target(target)?))
+        };
+        let digests: Vec<_> = types.iter().map(digest).collect();
+        if digests == self.digests {
+            return false;
+        }
+        self.digests = digests;
+        let occasion = self.occasion.clone();
+        self.earlier.push(Earlier {
+            pool: Arc::clone(set.pool()),
+            types,
+            occasion: occasion.unwrap_or_else(|| Occasion::until(commit)),
+        });
+        true
     }
 }
 
@@ -94,11 +118,11 @@ impl Trace for PastSets<'_> {
         text: ArchivedText,
         followed: &mut [Followed<SetType>],
         commit: &str,
-    ) {
+    ) -> bool {
         let origin = Origin::Path(text.path.to_string());
         let binary = Images::default().to_binary(text.bytes, &origin, MaxSize::default());
         let Ok(set) = binary.and_then(|bytes| descriptor_set::read(bytes, &origin)) else {
-            return;
+            return false;
         };
         let later = self.later.as_ref().unwrap_or(self.start);
         let pool = set.pool();
@@ -143,15 +167,9 @@ impl Trace for PastSets<'_> {
                 types.push((followed.declaration.start.clone(), Target::Scalar));
             }
         }
-        self.earlier.push(Earlier {
-            pool: Arc::clone(pool),
-            types,
-            occasion: self
-                .occasion
-                .clone()
-                .unwrap_or_else(|| Occasion::until(commit)),
-        });
+        let is_new = self.record(&set, types, commit);
         self.later = Some(set);
+        is_new
     }
 
     /// A set holds all of its types, so none comes from another file.
