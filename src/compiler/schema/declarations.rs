@@ -405,6 +405,14 @@ impl Field {
         }
     }
 
+    /// Like comparing with [`Self::json_name`], but without an allocation.
+    pub fn has_json_name(&self, key: &str) -> bool {
+        match self.custom_json_name() {
+            Some(name) => name == key,
+            None => default_json_name(&self.name).eq(key.chars()),
+        }
+    }
+
     /// Whether `other` has the same name and the same JSON name.
     pub fn is_named_like(&self, other: &Self) -> bool {
         self.name == other.name && self.custom_json_name() == other.custom_json_name()

@@ -107,6 +107,7 @@ pub struct Members<'p> {
     by_name: OnceCell<HashMap<&'p str, Member<'p>>>,
     by_key: OnceCell<HashMap<Cow<'p, str>, Member<'p>>>,
     has_looked_up_name: Cell<bool>,
+    has_looked_up_key: Cell<bool>,
 }
 
 impl<'p> Members<'p> {
@@ -122,6 +123,7 @@ impl<'p> Members<'p> {
             by_name: OnceCell::new(),
             by_key: OnceCell::new(),
             has_looked_up_name: Cell::new(false),
+            has_looked_up_key: Cell::new(false),
         };
 
         match target {
@@ -204,6 +206,15 @@ impl<'p> Members<'p> {
     /// Returns the field that has the JSON key of `other`.
     pub fn with_key_of(&self, other: Member<'_>) -> Option<Member<'p>> {
         let key = other.field?.json_name();
+        // As in `named`, an index does not pay for a single lookup.
+        if !self.has_looked_up_key.replace(true) {
+            let index = self
+                .fields
+                .iter()
+                .rposition(|field| field.has_json_name(&key))?;
+            return Some(self.get(index));
+        }
+
         let by_key = self.by_key.get_or_init(|| {
             let keyed = |member: Member<'p>| Some((member.field?.json_name(), member));
             self.iter().filter_map(keyed).collect()
