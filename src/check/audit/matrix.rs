@@ -7,7 +7,7 @@
 //! and a small one gets them anyway.
 //!
 //! A cell only shows the worst that happens. So once two versions refuse each other's data, the cells of later versions need
-//! no comparison for as long as the cause stays. That settles most distant releases of a project that has ever renumbered a field.
+//! no comparison for as long as the cause stays. An example is a `string` field that became a message.
 
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};

@@ -1,7 +1,7 @@
 //! Tells whether a violation is certain to recur in a later version, without comparing that version.
 
 use super::ProtobufEngine;
-use crate::compiler::schema::{ElementId, Field, MessageId, Pool, Target};
+use crate::compiler::schema::{ElementId, Field, Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::files::FileSet;
 use crate::model::OldNew;
@@ -21,62 +21,62 @@ impl ProtobufEngine {
         fields: OldNew<ElementId>,
         later: usize,
     ) -> bool {
-        let (Some(files), Some(later_files)) = (self.files_of_both(indices), self.files(later))
-        else {
+        let has_roots =
+            self.options.service.is_some() || self.options.levels.profile.mirrors_broker();
+        let Some(files) = self.files_of_both(indices) else {
             return false;
         };
         let pools = files.map(|files| &**files.pool());
-        let has_scalar = |fields: OldNew<&Field>| {
-            fields.old.target == Target::Scalar || fields.new.target == Target::Scalar
-        };
-        let has_roots =
-            self.options.service.is_some() || self.options.levels.profile.mirrors_broker();
         if has_roots || !pools.fields(fields).is_some_and(has_scalar) {
             return false;
         }
 
         let owners = pools.zip(fields).map(|(pool, id)| pool.owner(id));
-        let addresses = pools
-            .zip(owners)
-            .map(|(pool, owner)| TypeAddress::of(pool, owner));
-        let Some(address) = addresses
-            .new
-            .filter(|new| addresses.old.as_ref() == Some(new))
+        let is_in_place =
+            TypeAddress::of(pools.old, owners.old) == TypeAddress::of(pools.new, owners.new);
+        let Some((later_pool, later_owner)) = self.find_unchanged(files.new, owners.new, later)
         else {
             return false;
         };
-        let Some(later_owner) = self.find_type(later, &address) else {
-            return false;
-        };
+        is_in_place
+            && !uses_closed_enum(pools.old, owners.old)
+            && !uses_closed_enum(pools.new, owners.new)
+            && !uses_closed_enum(later_pool, later_owner)
+    }
+
+    /// Finds a type of `files` in the `later` version, if it has the same shape there and takes part in comparisons.
+    fn find_unchanged(
+        &self,
+        files: &FileSet,
+        target: Target,
+        later: usize,
+    ) -> Option<(&Pool, Target)> {
+        let later_files = self.files(later)?;
+        let address = TypeAddress::of(files.pool(), target)?;
+        let later_target = self.find_type(later, &address)?;
+        let is_left_out = later_files
+            .shared_types
+            .leaves_out(&*address.file, &address.name);
+        if is_left_out || later_files.is_broken(&address.file) {
+            return None;
+        }
 
         later_files.find_shapes();
-        let shapes = OldNew::from([files.new, later_files]).map(FileSet::shapes);
-        let is_unchanged = shapes
-            .both()
-            .is_some_and(|shapes| shapes.are_same([owners.new, later_owner].into()));
-        let is_compared = !later_files.is_broken(&address.file)
-            && !later_files
-                .shared_types
-                .leaves_out(&*address.file, &address.name);
-        let versions = [
-            (pools.old, owners.old),
-            (pools.new, owners.new),
-            (later_files.pool(), later_owner),
-        ];
-        is_unchanged
-            && is_compared
-            && versions.into_iter().all(|(pool, owner)| {
-                owner
-                    .message()
-                    .is_some_and(|id| !uses_closed_enum(pool, id))
-            })
+        let shapes = OldNew::from([files.shapes()?, later_files.shapes()?]);
+        let is_same = shapes.are_same([target, later_target].into());
+        is_same.then_some((later_files.pool(), later_target))
     }
 }
 
-fn uses_closed_enum(pool: &Pool, message: MessageId) -> bool {
-    let mut enums = pool[message]
-        .fields
-        .iter()
-        .filter_map(|field| pool.used_type(field).enumeration());
+fn has_scalar(fields: OldNew<&Field>) -> bool {
+    fields.old.target == Target::Scalar || fields.new.target == Target::Scalar
+}
+
+fn uses_closed_enum(pool: &Pool, owner: Target) -> bool {
+    let Some(message) = owner.message() else {
+        return false;
+    };
+    let fields = pool[message].fields.iter();
+    let mut enums = fields.filter_map(|field| pool.used_type(field).enumeration());
     enums.any(|id| pool[id].closed)
 }

@@ -47,8 +47,10 @@ impl<'a> Trace for Past<'a> {
         followed: &mut [Followed<TrackedRecord<'a>>],
         commit: &str,
     ) -> bool {
-        self.check_version(&text, followed, commit);
-        true
+        let fields = |followed: &Followed<TrackedRecord<'a>>| followed.declaration.fields.clone();
+        let later_fields: Vec<_> = followed.iter().map(fields).collect();
+        self.check_version(&text, &mut *followed, commit);
+        followed.iter().map(fields).ne(later_fields)
     }
 
     fn find_moves(
