@@ -389,7 +389,8 @@ impl<'a> Suppressor<'a> {
         source: &str,
     ) -> bool {
         let loaded = &self.history.versions[index];
-        let Some(place) = loaded.version.number.and_then(|_| loaded.place()) else {
+        let is_in_history = loaded.version.number.is_some() || loaded.version.entry.is_some();
+        let (Some(place), true) = (loaded.place(), is_in_history) else {
             return false;
         };
         let source = Path::new(source);
