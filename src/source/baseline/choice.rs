@@ -133,10 +133,7 @@ impl OtherBranches {
         checked: CheckedRevision<'_>,
         base: &str,
     ) -> Result<Self> {
-        let mut found = Self {
-            tips: Vec::new(),
-            incomplete: None,
-        };
+        let mut found = Self::default();
 
         // The proposed schemas may come from a different repository.
         let Some(head) = repository.commit_id(checked.name())? else {
@@ -162,6 +159,7 @@ impl OtherBranches {
             }
         }
         found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
+        found.is_merge_certain = branch.build.target_branch.is_some();
         Ok(found)
     }
 }

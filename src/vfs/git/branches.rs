@@ -42,6 +42,8 @@ pub struct OtherBranches {
     pub tips: Vec<BranchTip>,
     /// Set if the target branch is missing from the clone, or possibly outdated.
     pub incomplete: Option<Incomplete>,
+    /// Whether CI names the target, as it does for a pull request. Otherwise, no merge may ever follow.
+    pub is_merge_certain: bool,
 }
 
 impl Repository {

@@ -53,7 +53,7 @@ pub struct SearchResult {
     pub earlier: Vec<Earlier>,
     /// Set if the clone lacks a branch that the change will be merged with.
     pub missing_branch: Option<Incomplete>,
-    /// Set if the clone lacks some of the types' past, or a limit was reached.
+    /// Set if the clone lacks some of the types' past or the target of a pull request, or a limit was reached.
     pub missing_past: Option<Incomplete>,
     /// Like `missing_past`, for the commits between the baseline and the start of the branch.
     pub missing_landed: Option<Incomplete>,
@@ -123,6 +123,9 @@ impl Search<'_, '_> {
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
             result.earlier.extend(saved);
+            if branches.is_merge_certain {
+                result.missing_past.clone_from(&branches.incomplete);
+            }
             result.missing_branch = branches.incomplete;
         } else if let Some(path) = self.path_of_set(&archive) {
             result.earlier =
@@ -130,7 +133,7 @@ impl Search<'_, '_> {
             let saved = self.before_save(&mut archive, &[&path])?;
             result.earlier.extend(saved);
         }
-        result.missing_past = archive.into_incomplete();
+        result.missing_past = result.missing_past.or(archive.into_incomplete());
 
         // Missing history can only affect findings if members were added.
         if with_added_members.is_empty() {
