@@ -3,7 +3,9 @@
 use super::fields::compare_fields;
 use crate::compiler::schema::{EnumId, Field, MessageId, Target};
 use crate::lang::protobuf::compare::impact::{UnreadableValue, unreadable_values};
-use crate::lang::protobuf::rules::violation::{FieldPair, MessagePair, ProtobufViolation, Reading};
+use crate::lang::protobuf::rules::violation::{
+    FieldPair, MessagePair, ProtobufViolation, Reading, Renames,
+};
 use crate::lang::protobuf::rules::{
     enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
     json_name_changed, oneof_conflict, required_field_not_guaranteed,
@@ -63,7 +65,11 @@ fn compare_members<'a>(
         .filter(|index| !is_incomplete || pair.reader_field(*index).is_extension());
 
     for index in field_indices.clone() {
-        if let Some(moved) = field_number_changed::moved(pair, index) {
+        let mut moved = field_number_changed::moved(pair, index);
+        if moved.is_none() && reading.renames == Renames::Recognized {
+            moved = field_number_changed::moved_and_respelled(pair, index);
+        }
+        if let Some(moved) = moved {
             let violation = field_number_changed::violation(reading, pair, &moved);
             found.violations.push(violation);
         }

@@ -32,6 +32,26 @@ pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldP
     Some(pair)
 }
 
+/// Like [`moved`], for a field whose name is also spelled differently.
+///
+/// Pairing by number would take `firstName = 1` for the old name of `title = 1`. But if neither number has a field on
+/// the other side, nothing is misread, and the field was replaced as the rule's page advises.
+pub fn moved_and_respelled<'a>(
+    messages: &MessagePair<'a>,
+    reader_index: u32,
+) -> Option<FieldPair<'a>> {
+    let WriterReader { writer, reader } = messages.messages;
+    let read = messages.reader_field(reader_index);
+    let in_place = writer.field(read.number);
+    if in_place.is_some_and(|written| written.name == read.name) {
+        return None;
+    }
+    let pair = messages.by_spelling(reader_index)?;
+    let number = pair.fields.writer.number;
+    let is_misread = in_place.is_some() || reader.field(number).is_some();
+    (number != read.number && is_misread).then_some(pair)
+}
+
 /// Reports a field that has [moved] between two `messages`.
 pub fn violation(
     reading: &mut Reading<'_>,

@@ -151,6 +151,7 @@ impl<'a> Reading<'a> {
             matching: self.matching,
             direction: self.direction,
             indices_by_name: WriterReader::default(),
+            lost_by_letters: OnceCell::new(),
             members: OnceCell::new(),
         }
     }
@@ -173,6 +174,8 @@ pub struct MessagePair<'a> {
     matching: &'a Matching<'a>,
     direction: Direction,
     indices_by_name: WriterReader<OnceCell<HashMap<&'a str, u32>>>,
+    /// The writer's fields whose names the reader lacks, by their [`letters_of`].
+    lost_by_letters: OnceCell<HashMap<String, u32>>,
     members: OnceCell<Option<OldNew<Members<'a>>>>,
 }
 
@@ -218,6 +221,22 @@ impl<'a> MessagePair<'a> {
         let pair = self.pair(writer_index, reader_index);
         let ids = pair.ids().versions(self.direction);
         (!self.matching.are_compared_as_copies(ids.map(Some))).then_some(pair)
+    }
+
+    /// Pairs a reader's field with the writer's field that only has its name in another spelling, as `first_name` has
+    /// that of `firstName`.
+    pub fn by_spelling(&self, reader_index: u32) -> Option<FieldPair<'a>> {
+        let read = self.reader_field(reader_index);
+        if read.is_extension() || self.writer_index_of(&read.name).is_some() {
+            return None;
+        }
+        let lost = self.lost_by_letters.get_or_init(|| {
+            let fields = self.messages.writer.fields.iter().zip(0..);
+            let lost = fields.filter(|(field, _)| self.reader_index_of(&field.name).is_none());
+            lost.map(|(field, index)| (letters_of(&field.name), index))
+                .collect()
+        });
+        Some(self.pair(*lost.get(&letters_of(&read.name))?, reader_index))
     }
 
     /// Whether two fields with the same name are unrelated, because the old field still exists
@@ -295,6 +314,10 @@ impl<'a> MessagePair<'a> {
             declarations.versions(self.direction),
         )
     }
+}
+
+fn letters_of(name: &str) -> String {
+    name.replace('_', "").to_ascii_lowercase()
 }
 
 fn indices_by_name(message: &Message) -> HashMap<&str, u32> {
