@@ -147,6 +147,15 @@ impl RenameCandidate<'_> {
             && different.is_ok_and(|(ours, theirs)| is_typo(ours, theirs))
     }
 
+    /// Whether the field is in the place of `other`, and spells out one of its words, as `maxQuantity` does for `maxQty`.
+    fn spells_out(&self, other: &Self) -> bool {
+        let pairs = self.words.iter().zip(&other.words);
+        let different = pairs.filter(|(ours, theirs)| ours != theirs).exactly_one();
+        self.previous_pair == other.previous_pair
+            && self.words.len() == other.words.len()
+            && different.is_ok_and(|(ours, theirs)| is_abbreviation(theirs, ours))
+    }
+
     /// Whether this field's name starts or ends with the name of `other`.
     fn is_named_after(&self, other: &Self) -> bool {
         self.adds_words_to(other)
@@ -215,6 +224,8 @@ impl<'a> AvroRenameGuesser<'a> {
                         evidence,
                         FieldRenameEvidence::Spelling | FieldRenameEvidence::Typo
                     ) || removed.shares_words_with(&added)
+                        || removed.spells_out(&added)
+                        || added.spells_out(&removed)
                         || !removed.named_types.is_empty()
                         || (removed.resembles(&added) && has_own_doc(removed.field, fields.old))
                 });
@@ -390,6 +401,19 @@ fn is_typo(one: &str, other: &str) -> bool {
     let ends = |word: &str| (word.chars().next(), word.chars().next_back());
     strsim::osa_distance(one, other) == 1
         && (letters(one) == letters(other) || (length >= MIN_LONG_WORD && ends(one) == ends(other)))
+}
+
+/// Whether `short` keeps the first letter of `word`, and others in their order, as `desc` and `qty` do.
+///
+/// A longer text is more likely a word of its own, like `count` in `country`, and two letters fit too many words.
+fn is_abbreviation(short: &str, word: &str) -> bool {
+    let mut letters = word.chars();
+    (3..=4).contains(&short.len())
+        && short.len() + 2 < word.len()
+        && short.chars().next() == word.chars().next()
+        && short
+            .chars()
+            .all(|letter| letter.is_alphabetic() && letters.any(|other| other == letter))
 }
 
 /// Splits a name at underscores, capitals and digits.
