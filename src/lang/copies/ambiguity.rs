@@ -2,7 +2,7 @@
 //!
 //! A *reading* is one possible answer. If `a/order.proto` and `b/order.proto` declare different versions
 //! of `Order` and are merged into one file, there are two readings. A break fails the check if it exists
-//! under all readings, and is a `COPY_CONFLICT` otherwise.
+//! under all readings, and is a `COPY_CONFLICT` otherwise. But a method that no copy has any more is always removed.
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -255,6 +255,9 @@ impl<C: CopyComparer> Readings<'_, C> {
         &mut self,
         ambiguity: &Ambiguity<C::Definition>,
     ) -> Result<(), LimitExceeded> {
+        if ambiguity.is_service {
+            self.report_lost_methods(ambiguity)?;
+        }
         let counts = ambiguity.counts();
         let has_only_moved = |variant: &Variant<_>| {
             counts.old.get(&variant.digest) == counts.new.get(&variant.digest)
@@ -295,6 +298,34 @@ impl<C: CopyComparer> Readings<'_, C> {
                 }
             }
             self.results.push(best);
+        }
+        Ok(())
+    }
+
+    /// Reports the methods of each old variant that all new variants lack. If the copies of a server and of an outdated
+    /// client become one file with the client's text, the best reading finds no change.
+    fn report_lost_methods(
+        &mut self,
+        ambiguity: &Ambiguity<C::Definition>,
+    ) -> Result<(), LimitExceeded> {
+        let request = self.request;
+        let is_removal = |violation: &AnyViolation| {
+            is_break(request, violation) && !violation.node.types_of_removed_call().is_empty()
+        };
+        for old in &ambiguity.variants.old {
+            let mut lost: Option<Vec<AnyViolation>> = None;
+            for new in &ambiguity.variants.new {
+                let mut removals = self.compare(OldNew { old, new })?.violations;
+                removals.retain(|removal| {
+                    let is_same = |known: &AnyViolation| known.element == removal.element;
+                    is_removal(removal) && lost.as_ref().is_none_or(|lost| lost.iter().any(is_same))
+                });
+                lost = Some(removals);
+            }
+            let lost = lost.unwrap_or_default();
+            self.broken_elements
+                .extend(lost.iter().map(|removal| removal.element.clone()));
+            self.results.push(self.request.result(lost));
         }
         Ok(())
     }
