@@ -311,10 +311,13 @@ impl CopySearch<'_> {
             return Ok(is_copy && old.join(history.unwrap_or(Path::new(""))).exists()?);
         }
 
-        // `export/api.proto` is the natural place of an `ExportService`.
+        // `export/api.proto` is the natural place of an `ExportService`, and of a file from `export-service/`.
         let names = names.join(" ").to_lowercase();
+        let old_words = || original.file.split(|c: char| !c.is_alphabetic());
         for (index, directory) in RELEASE_DIRECTORIES.iter().enumerate() {
-            if names.contains(directory) {
+            let is_its_name =
+                original.evidence.counts[index] == 0 && old_words().contains(directory);
+            if names.contains(directory) || is_its_name {
                 copy.counts[index] = original.evidence.counts[index];
             }
         }
