@@ -200,7 +200,8 @@ fn needs_review(finding: &Finding) -> bool {
     let by_hand = matches!(
         finding.cause,
         Some(
-            Cause::InvalidBaseline
+            Cause::AmbiguousLayout
+                | Cause::InvalidBaseline
                 | Cause::NoRule
                 | Cause::PossibleRename
                 | Cause::Submodule

@@ -96,7 +96,8 @@ impl BaselineDirectory<'_> {
         job.notes
             .violations
             .extend(unread_versions(context, history, end));
-        job.rivals.extend(self.unnumbered_sources(&series)?);
+        job.rivals
+            .extend(self.unnumbered_sources(&series, history)?);
 
         let mut notes = notes_on_unnumbered(context, directory, &series, self.proposed.as_ref())?;
         if !proposes_source_file && !self.contains_proposed() {
@@ -108,21 +109,28 @@ impl BaselineDirectory<'_> {
 
     /// Finds sources of the proposed schema outside the `series`. This directory may then be an older checkout, whose
     /// releases are even older than its sources.
-    fn unnumbered_sources(&self, series: &[Series]) -> Result<Option<Rival>> {
-        let (Some(proposed), false) = (&self.proposed, self.contains_proposed()) else {
+    ///
+    /// A piped source has no name and cannot be scanned, so the types of its `history` stand for it.
+    fn unnumbered_sources(&self, series: &[Series], history: &Series) -> Result<Option<Rival>> {
+        let is_piped = self.context.inputs.proposed.contains(&Source::Stdin);
+        if (self.proposed.is_none() && !is_piped) || self.contains_proposed() {
             return Ok(None);
-        };
+        }
 
-        let is_file = is_schema(&proposed.path);
+        let path = self.proposed.as_ref().map(|proposed| &proposed.path);
+        let is_file = path.map_or_else(|| self.proposed_set.is_none(), |path| is_schema(path));
+        let name = path.and_then(|path| path.file_name());
         let files = DirectoryFiles::split(self.directory, forms_of(series))?;
         let types = LazyCell::new(|| self.proposed_types());
         for file in &files.others {
             let place = self.directory.join(&file.name);
-            if is_schema(&place.path)
-                && (!is_file || place.path.file_name() == proposed.path.file_name())
-                && !is_test_or_third_party(&file.name, "")
-                && DeclaredTypes::scan(self.context, &place)?
-                    .overlaps(types.as_ref().map_err(Clone::clone)?)
+            let is_other_file = is_file && name.is_some_and(|name| !place.path.ends_with(name));
+            if !is_schema(&place.path) || is_other_file || is_test_or_third_party(&file.name, "") {
+                continue;
+            }
+            let declared = DeclaredTypes::scan(self.context, &place)?;
+            if declared.overlaps(types.as_ref().map_err(Clone::clone)?)
+                || (is_file && self.proposed.is_none() && history.overlaps(&declared))
             {
                 let sources = if is_file { &place } else { self.directory };
                 let mut rival = Rival::of_layout(Evidence::Weak, vec![PlannedVersion::at(sources)]);

@@ -13,7 +13,8 @@ use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
 use super::layout::{
-    VersionEntry, VersionName, are_ordered, is_named_like_version, is_within, words_of,
+    VersionEntry, VersionName, are_ordered, is_named_like_latest, is_named_like_version, is_within,
+    words_of,
 };
 use super::namesakes::Namesakes;
 use crate::history::Evidence;
@@ -24,11 +25,11 @@ use crate::source::context::LoadContext;
 use crate::source::plan::job::{ChangeScope, Rival};
 use crate::vfs::{FileChange, TreePath};
 
-/// The words for the parts of a tutorial, which changes its schema freely from `ch07/` to `ch08/`.
-const LESSONS: [&str; 14] = [
-    "ch", "chap", "chapter", "day", "demo", "ex", "example", "exercise", "lab", "lesson", "part",
-    "sample", "section", "step",
-];
+/// The words for a tutorial, which changes its schema freely from one part to the next.
+const TUTORIALS: [&str; 6] = ["chapter", "demo", "example", "exercise", "lesson", "sample"];
+
+/// The words that only suggest such a part as a whole name: `lab7/` is one, but `lab-results-7/` is not.
+const LESSONS: [&str; 8] = ["ch", "chap", "day", "ex", "lab", "part", "section", "step"];
 
 /// Returns the comparisons for each such entry that the branch adds, and for the new files that have a [namesake](Namesakes).
 /// The `continued` paths have a predecessor in a history.
@@ -95,7 +96,10 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
     });
     let mut rivals = Vec::new();
     for (parent, files) in &added.chunk_by(|(file, _)| file.with_file_name("")) {
-        let around = old_directory_around(scope, &parent)?;
+        let around = match parent.ancestors().find(|path| is_named_like_latest(path)) {
+            Some(latest) => latest.parent().unwrap_or(latest),
+            None => old_directory_around(scope, &parent)?,
+        };
         let before = diff.roots.old.join(around);
         // A new `v2/` is an entry itself. A new `client/` can copy a part of the package in `v1/`.
         let may_precede = |entry: &VersionEntry| {
@@ -117,7 +121,7 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
 }
 
 /// Returns the `directory`, or its parent if it is new: `order.avsc` can be continued as `order/v2.avsc`, and `v1/` as
-/// `latest/`.
+/// `draft/`.
 fn old_directory_around<'d>(scope: &ChangeScope, directory: &'d Path) -> Result<&'d Path> {
     if scope.diff.roots.old.join(directory).is_dir()? {
         return Ok(directory);
@@ -161,10 +165,8 @@ fn grown_paths(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<GrownPa
 /// Whether an `entry` of `directory` is named like `ch08/` or `examples/hello2/`.
 fn is_lesson(entry: &VersionEntry, directory: &Path) -> bool {
     let words = [entry.name.family(), words_of(directory)].concat();
-    entry.is_chapter()
-        && words
-            .iter()
-            .any(|word| LESSONS.contains(&word.trim_end_matches('s')))
+    let is_tutorial = |word: &String| TUTORIALS.contains(&word.trim_end_matches('s'));
+    entry.is_chapter() && (LESSONS.contains(&&*entry.name.prefix) || words.iter().any(is_tutorial))
 }
 
 /// Groups the numbered schemas in `directory` by their name. Skips a group if none of its entries `is_wanted`.

@@ -216,9 +216,13 @@ impl VersionEntry {
     }
 
     /// Whether one of the `packages` has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do
-    /// for `v2/`.
+    /// for `v2/`. Inside a word, as in `b2b`, a number needs the `v`.
     pub fn has_versioned_package<'p>(&self, packages: impl Iterator<Item = &'p str>) -> bool {
-        let mut numbers = packages.flat_map(|package| package.split(|c: char| !c.is_ascii_digit()));
+        let words = packages.flat_map(|package| package.split(['.', '_']));
+        let mut numbers = words.flat_map(|word| {
+            let last = word.rsplit(|c: char| !c.is_ascii_digit()).next();
+            numbers_after_v(word).chain(last)
+        });
         numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
     }
 
@@ -237,10 +241,7 @@ impl VersionEntry {
 
     /// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.
     pub fn has_version_in_type(&self) -> bool {
-        let names = self.types.simple_names();
-        let after_v = names.flat_map(|name| name.split(['V', 'v']).skip(1));
-        let mut numbers =
-            after_v.filter_map(|rest| rest.split(|letter: char| !letter.is_ascii_digit()).next());
+        let mut numbers = self.types.simple_names().flat_map(numbers_after_v);
         numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
     }
 
@@ -253,6 +254,11 @@ impl VersionEntry {
             !word.is_empty() && VersionName::parse(rest).is_some_and(has_same_major)
         })
     }
+}
+
+fn numbers_after_v(name: &str) -> impl Iterator<Item = &str> {
+    let after_v = name.split(['V', 'v']).skip(1);
+    after_v.filter_map(|rest| rest.split(|c: char| !c.is_ascii_digit()).next())
 }
 
 /// Whether the names of the `entries` determine their order.

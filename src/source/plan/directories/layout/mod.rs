@@ -24,7 +24,7 @@ pub use series::{
     NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories, is_within,
     naming_error,
 };
-pub use version_name::{VersionName, words_of};
+pub use version_name::{VersionName, is_named_like_latest, words_of};
 
 /// Whether the last part of `path` has a version number, as `v2` and `order-1.4.proto` do.
 pub fn is_named_like_version(path: &Path) -> bool {

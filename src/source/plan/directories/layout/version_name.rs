@@ -10,6 +10,9 @@ use chrono::Month;
 use crate::source::arguments::{input_stem, is_input_name};
 use crate::vfs::{VersionOrder, is_release_stage};
 
+/// The words that take the place of a version, as in `order-latest.avsc`.
+const LATEST: [&str; 2] = ["latest", "current"];
+
 /// A file stem or directory name with a version.
 #[derive(Clone, Debug)]
 pub struct VersionName {
@@ -77,8 +80,16 @@ impl VersionName {
 pub fn words_of(path: &Path) -> Vec<String> {
     match VersionName::of_path(path) {
         Some(name) => [name.family(), words(&name.suffix)].concat(),
-        None => words(stem(path).unwrap_or_default()),
+        None => {
+            let mut words = words(stem(path).unwrap_or_default());
+            words.pop_if(|last| LATEST.contains(&last.as_str()));
+            words
+        }
     }
+}
+
+pub fn is_named_like_latest(directory: &Path) -> bool {
+    LATEST.iter().any(|word| directory.ends_with(word))
 }
 
 fn words(text: &str) -> Vec<String> {
