@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::moves::{PathMove, classify_move};
-use super::renames::{former_home, old_paths};
+use super::renames::{former_home, old_paths, replaced_directory};
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
 use crate::model::{Diagnostic, ErrorKind, OldNew, Result, with_slashes};
@@ -116,6 +116,13 @@ impl CommitPlanner<'_> {
             paths = old_paths(&former, snapshots)?;
         }
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
+            if snapshot.contains(old) == Ok(false)
+                && self.tracked.place().is_dir()?
+                && let diff = self.tracked.diff_since(snapshot)?
+                && let Some(replaced) = replaced_directory(self.context, &diff, new)?
+            {
+                *old = replaced;
+            }
             if old == new || self.job.move_candidates.is_empty() {
                 continue;
             }

@@ -4,12 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::moves::{TypeFlow, is_one_of};
+use super::moves::{TypeFlow, is_one_of, movable_names};
 use crate::lang::avro::JsonSchemas;
 use crate::lang::is_schema;
-use crate::model::{Result, is_test_or_third_party, with_slashes};
+use crate::model::{OldNew, Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
+use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
+
+/// How many old files are read for a new one. A branch can delete a `service.proto` in each of thousands of directories.
+const MAX_NAMESAKES: usize = 16;
 
 /// Returns the location of `new` in each of `snapshots` (oldest first). Snapshots that predate
 /// it get the current path.
@@ -79,6 +83,39 @@ pub fn former_home(
         homes.push(checked);
     }
     Ok(common_ancestor(&homes).map(Path::to_owned))
+}
+
+/// Returns the directory that the new directory `checked` continues, although git sees no rename.
+///
+/// Git misses a file that has changed much since an old release, and a copy that buf builds in place of its original. Such
+/// a file has kept its path below the directory, and one of its types.
+pub fn replaced_directory(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    checked: &Path,
+) -> Result<Option<PathBuf>> {
+    let TreeDiff { roots, files } = diff;
+    let workspaces = roots.clone().map(BufWorkspaces::below);
+    let is_retired = |file: &&Path| {
+        let OldNew { old, new } = workspaces.as_ref().map(|side| side.around(file));
+        (files.is_deleted(file) || (old.is_some() && new.is_none()))
+            && !context.is_exempt(file, Path::new(""))
+    };
+
+    let index = roots.old.tree.index(&roots.old.path)?.files;
+    let mut renames = Vec::new();
+    for (file, _) in files.below(checked).filter(|(file, _)| is_schema(file)) {
+        let inner = with_slashes(file.strip_prefix(checked).unwrap_or(file));
+        let namesakes = index.matches(&inner).map(Path::new).filter(is_retired);
+        for old in namesakes.take(MAX_NAMESAKES) {
+            let names = movable_names(context, &roots.old.join(old))?;
+            if !names.is_disjoint(&*movable_names(context, &roots.new.join(file))?) {
+                let (from, to) = (old.to_owned(), file.to_owned());
+                renames.push(RenamedFile { from, to });
+            }
+        }
+    }
+    Ok(path_before_renames(&renames, checked))
 }
 
 fn common_ancestor<'p>(paths: &[&'p Path]) -> Option<&'p Path> {
