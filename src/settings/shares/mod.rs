@@ -5,6 +5,7 @@
 //! also gets the settings of each subject that uses it, and the strictest result is that of the run.
 
 mod former;
+mod roots;
 mod sources;
 
 use std::collections::BTreeSet;
@@ -66,6 +67,7 @@ impl Selection {
     ///
     /// Fails if the project's files cannot be listed, or the settings of an owner conflict.
     pub fn divide(&self, selected: &[Subject], mode: Mode) -> Result<Vec<Subject>> {
+        let selected = &self.with_own_roots(selected, mode)?;
         let Division { subjects, orphans } = self.divide_among_tables(selected, mode)?;
         let former = self.former_modules(&orphans)?;
         if former.is_empty() {
@@ -74,9 +76,9 @@ impl Selection {
 
         let mut selection = self.clone();
         selection.top_level.subject.extend(former);
-        let mut selected = selected.to_vec();
+        let mut selected = selected.clone();
         if mode == Mode::Check && Source::are_bare_revisions(&self.command_line.proposed) {
-            selected = selection.to_check().map_err(usage_error)?;
+            selected = self.with_own_roots(&selection.to_check().map_err(usage_error)?, mode)?;
         }
         Ok(selection.divide_among_tables(&selected, mode)?.subjects)
     }
@@ -151,6 +153,24 @@ impl Input<'_> {
         self.places.is_none() || directories.any(|place| source.starts_with(place))
     }
 
+    /// Returns the baselines that concern `share`. The images of several modules have no file in common, so they are no
+    /// history, of which only the last would count.
+    fn baselines_for(&self, share: &Share) -> Vec<Source> {
+        let all = &self.whole.inputs.against;
+        let is_baseline_set = |version: &&Contents| version.set.is_some() && !version.is_last;
+        let sets = self.versions.iter().filter(is_baseline_set).collect_vec();
+        if sets.len() != all.len() || !sets.iter().flat_map(|set| &set.names).all_unique() {
+            return all.clone();
+        }
+
+        let is_own = |source: &&Source| {
+            let set = sets.iter().find(|set| set.set == Some(source.origin()));
+            set.is_none_or(|set| set.names.iter().any(|name| !share.foreign.contains(name)))
+        };
+        let own = all.iter().filter(is_own).cloned().collect_vec();
+        if own.is_empty() { all.clone() } else { own }
+    }
+
     /// Whether `source` is in a baseline that is apart from the checked files.
     fn is_in_baseline(&self, source: &Path) -> bool {
         let baselines = self.whole.inputs.against.iter().filter_map(place_of);
@@ -210,9 +230,10 @@ impl Divider<'_> {
 
         let share = self.remaining_share(&input, &others)?;
         // A checked directory can also have changed links, which are no files of any subject.
-        let is_needed = mode == Mode::Check && input.places.is_some();
+        let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
         if others.is_empty() || is_needed || !share.sources.is_empty() {
             let mut rest = whole.clone();
+            rest.inputs.against = input.baselines_for(&share);
             rest.inputs.share = Arc::new(share);
             subjects.push(rest);
         }
