@@ -16,9 +16,10 @@ use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
-use crate::model::{CheckReport, Status, Summary, Verdict, with_slashes};
+use crate::model::{CheckReport, Status, Summary, Verdict, operand, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{FILE_NAME, Selection, Settings};
+use crate::shell::CommandLine;
 use crate::source::{
     BranchChanges, Inputs, SettingsFile, Source, are_versions_of_one_schema, in_version_order,
 };
@@ -240,11 +241,13 @@ impl ProjectChecker<'_> {
             // Settings only apply to a check of their directory, and `init` would write a second file.
             let mut directories = Path::new(&file).ancestors().skip(1);
             let command = match directories.find(|path| path.join(FILE_NAME).is_file()) {
-                Some(path) if path != Path::new("") => format!("check {}", with_slashes(path)),
-                _ => "init".to_owned(),
+                Some(path) if path != Path::new("") => {
+                    CommandLine::protoward(["check", &operand(&with_slashes(path))])
+                }
+                _ => CommandLine::protoward(["init"]),
             };
             report.diagnostics.note(format!(
-                "the breaking rules in `{file}` are not applied: run `protoward {command}` to use them"
+                "the breaking rules in `{file}` are not applied: run `{command}` to use them"
             ));
         }
         Ok(report)
