@@ -40,7 +40,9 @@ mod coverage;
 mod readings;
 mod summary;
 mod pipeline;
+mod root_users;
 
 pub use pipeline::{audit, audit_with_progress, check, execute, plan};
 pub use progress::Progress;
+pub use root_users::RootUsers;
 pub use subject::Subject;

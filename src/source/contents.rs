@@ -11,7 +11,6 @@ use super::context::LoadContext;
 use super::plan::{PlannedVersion, SubjectPlan, VersionRole, VersionSource};
 use crate::lang::avro::is_json_avro;
 use crate::lang::{Language, is_schema};
-use crate::model::Origin;
 use crate::vfs::{Child, TreePath};
 use crate::{parallel, wording};
 
@@ -28,24 +27,13 @@ pub struct Contents {
     pub location: Option<PathBuf>,
     /// Whether this is the last version of its history.
     pub is_last: bool,
-    /// The input that this version is, if that is a descriptor set.
-    pub set: Option<Origin>,
 }
 
 impl SubjectPlan {
     /// Lists the versions of each job, newest first. With `roots`, lists only the files that declare one.
     pub fn contents(&self, roots: &[String]) -> Vec<Contents> {
-        self.latest_contents(roots, if roots.is_empty() { usize::MAX } else { 1 })
-    }
-
-    /// Whether one of the last `count` versions of a job declares `root`.
-    pub fn declares(&self, root: &str, count: usize) -> bool {
-        let versions = self.latest_contents(&[root.to_owned()], count);
-        versions.iter().any(|version| !version.names.is_empty())
-    }
-
-    fn latest_contents(&self, roots: &[String], count: usize) -> Vec<Contents> {
         let context = LoadContext::with_exclusions(&self.inputs, Arc::default());
+        let count = if roots.is_empty() { usize::MAX } else { 1 };
         let versions = self
             .jobs
             .iter()
@@ -109,10 +97,7 @@ fn of_set(
 ) -> Option<Contents> {
     let set = planned.read_set(context)?;
     let pool = set.pool();
-    let mut contents = Contents {
-        set: Some(planned.version.origin.clone()),
-        ..Contents::default()
-    };
+    let mut contents = Contents::default();
     for id in pool.file_ids() {
         let messages = pool.top_level_messages(id).map(|id| &*pool[id].name);
         let services = pool.services_of(id).iter().map(|service| &*service.name);

@@ -2,7 +2,7 @@
 //!
 //! A *reading* is one possible answer. If `a/order.proto` and `b/order.proto` declare different versions
 //! of `Order` and are merged into one file, there are two readings. A break fails the check if it exists
-//! under all readings, and is a `COPY_CONFLICT` otherwise. But a method that no copy has any more is always removed.
+//! under all readings, and is a `COPY_CONFLICT` otherwise. But a method that all replacements lack counts as removed.
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;

@@ -19,8 +19,8 @@ use super::layer::Settings;
 use super::selection::Selection;
 use crate::check::{self, Subject};
 use crate::lang::{Mode, is_schema};
-use crate::model::{ErrorKind, InputError, Result, Share, SourcePath};
-use crate::source::{BranchChanges, Contents, Source, place_of};
+use crate::model::{ErrorKind, InputError, Result, Share, SourcePath, Strategy};
+use crate::source::{BranchChanges, Contents, Source, SubjectPlan, place_of};
 use crate::vfs::{absolute_path, repository_top};
 
 /// A `[[subject]]` that owns the files below some absolute paths.
@@ -67,8 +67,11 @@ impl Selection {
     ///
     /// Fails if the project's files cannot be listed, or the settings of an owner conflict.
     pub fn divide(&self, selected: &[Subject], mode: Mode) -> Result<Vec<Subject>> {
-        let selected = &self.with_own_roots(selected, mode)?;
-        let Division { subjects, orphans } = self.divide_among_tables(selected, mode)?;
+        let mut selected = match mode {
+            Mode::Check => self.with_own_roots(selected)?,
+            Mode::Audit => selected.to_vec(),
+        };
+        let Division { subjects, orphans } = self.divide_among_tables(&selected, mode)?;
         let former = self.former_modules(&orphans)?;
         if former.is_empty() {
             return Ok(subjects);
@@ -76,9 +79,8 @@ impl Selection {
 
         let mut selection = self.clone();
         selection.top_level.subject.extend(former);
-        let mut selected = selected.clone();
         if mode == Mode::Check && Source::are_bare_revisions(&self.command_line.proposed) {
-            selected = self.with_own_roots(&selection.to_check().map_err(usage_error)?, mode)?;
+            selected = self.with_own_roots(&selection.to_check().map_err(usage_error)?)?;
         }
         Ok(selection.divide_among_tables(&selected, mode)?.subjects)
     }
@@ -153,24 +155,6 @@ impl Input<'_> {
         self.places.is_none() || directories.any(|place| source.starts_with(place))
     }
 
-    /// Returns the baselines that concern `share`. The images of several modules have no file in common, so they are no
-    /// history, of which only the last would count.
-    fn baselines_for(&self, share: &Share) -> Vec<Source> {
-        let all = &self.whole.inputs.against;
-        let is_baseline_set = |version: &&Contents| version.set.is_some() && !version.is_last;
-        let sets = self.versions.iter().filter(is_baseline_set).collect_vec();
-        if sets.len() != all.len() || !sets.iter().flat_map(|set| &set.names).all_unique() {
-            return all.clone();
-        }
-
-        let is_own = |source: &&Source| {
-            let set = sets.iter().find(|set| set.set == Some(source.origin()));
-            set.is_none_or(|set| set.names.iter().any(|name| !share.foreign.contains(name)))
-        };
-        let own = all.iter().filter(is_own).cloned().collect_vec();
-        if own.is_empty() { all.clone() } else { own }
-    }
-
     /// Whether `source` is in a baseline that is apart from the checked files.
     fn is_in_baseline(&self, source: &Path) -> bool {
         let baselines = self.whole.inputs.against.iter().filter_map(place_of);
@@ -198,6 +182,9 @@ impl Divider<'_> {
             return Ok(vec![whole.clone()]);
         }
         let plan = check::plan(&mut [whole.clone()], BranchChanges::default(), mode);
+        if mode == Mode::Check {
+            self.ensure_one_history(whole, &plan.subjects[0])?;
+        }
         let versions = plan.subjects[0].contents(&whole.roots);
         let last = versions.iter().filter(|version| version.is_last);
         let sources = match self.finder.find(&versions) {
@@ -233,11 +220,40 @@ impl Divider<'_> {
         let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
         if others.is_empty() || is_needed || !share.sources.is_empty() {
             let mut rest = whole.clone();
-            rest.inputs.against = input.baselines_for(&share);
             rest.inputs.share = Arc::new(share);
             subjects.push(rest);
         }
         Ok(subjects)
+    }
+
+    /// Fails for `--against api.binpb jobs.binpb`, if each is the image of another subject. As a history, only the last
+    /// would count, and all of `api` would pass as new.
+    fn ensure_one_history(&self, subject: &Subject, plan: &SubjectPlan) -> Result<()> {
+        let [.., earlier, _] = &subject.inputs.against[..] else {
+            return Ok(());
+        };
+        if self.owners.len() < 2 || subject.strategy.is_some_and(Strategy::is_transitive) {
+            return Ok(());
+        }
+        let versions = plan.contents(&[]);
+        let sets = versions
+            .iter()
+            .filter(|version| !version.is_last && !version.packages.is_empty());
+        let sources = self.finder.find(&versions)?;
+        let owners_of_set = |set: &Contents| {
+            let paths = set.names.iter().filter_map(|name| sources.get(name));
+            self.owners_of(&paths.flatten().cloned().collect_vec())
+        };
+        let Some((some, others)) = sets.map(owners_of_set).next_tuple() else {
+            return Ok(());
+        };
+        if some.is_empty() || others.is_empty() || some.iter().any(|owner| others.contains(owner)) {
+            return Ok(());
+        }
+
+        let message = "the last two baselines have the files of different subjects, so they are no versions of one schema";
+        let help = "pass one image of the whole workspace, or name one subject and its image in each check";
+        Err(InputError::new(ErrorKind::Usage, &earlier.origin(), message).help(help))
     }
 
     /// Returns the other subjects that have a checked file in `input`. What the settings propose is not divided.

@@ -49,7 +49,7 @@ pub fn moved_and_respelled<'a>(
     let pair = messages.by_spelling(reader_index)?;
     let number = pair.fields.writer.number;
     let is_misread = in_place.is_some() || reader.field(number).is_some();
-    (number != read.number && is_misread).then_some(pair)
+    is_misread.then_some(pair)
 }
 
 /// Reports a field that has [moved] between two `messages`.

@@ -28,7 +28,7 @@ use crate::vfs::{FileChange, TreePath};
 /// The words for a tutorial, which changes its schema freely from one part to the next.
 const TUTORIALS: [&str; 6] = ["chapter", "demo", "example", "exercise", "lesson", "sample"];
 
-/// The words that only suggest such a part as a whole name: `lab7/` is one, but `lab-results-7/` is not.
+/// The words that only suggest such a part if the number counts them: `lab7/` is one, but `lab-results-7/` is not.
 const LESSONS: [&str; 8] = ["ch", "chap", "day", "ex", "lab", "part", "section", "step"];
 
 /// Returns the comparisons for each such entry that the branch adds, and for the new files that have a [namesake](Namesakes).
@@ -96,21 +96,26 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
     });
     let mut rivals = Vec::new();
     for (parent, files) in &added.chunk_by(|(file, _)| file.with_file_name("")) {
-        let around = match parent.ancestors().find(|path| is_named_like_latest(path)) {
-            Some(latest) => latest.parent().unwrap_or(latest),
-            None => old_directory_around(scope, &parent)?,
+        let mut around = old_directory_around(scope, &parent)?;
+        let has_predecessor = |directory: &Path| -> Result<bool> {
+            let before = diff.roots.old.join(directory);
+            // A new `v2/` is an entry itself. A new `client/` can copy a part of the package in `v1/`.
+            let may_precede = |entry: &VersionEntry| {
+                directory == parent
+                    || !(is_named_like_version(&parent) || entry.is_package_dir(context))
+            };
+            Ok(before.is_dir()?
+                && VersionEntry::list(context, &before)?
+                    .iter()
+                    .any(may_precede))
         };
-        let before = diff.roots.old.join(around);
-        // A new `v2/` is an entry itself. A new `client/` can copy a part of the package in `v1/`.
-        let may_precede = |entry: &VersionEntry| {
-            around == parent || !(is_named_like_version(&parent) || entry.is_package_dir(context))
-        };
-        if !before.is_dir()?
-            || !VersionEntry::list(context, &before)?
-                .iter()
-                .any(may_precede)
-        {
-            continue;
+        if !has_predecessor(around)? {
+            // `latest/` stands for a version, however deep the file is.
+            let latest = parent.ancestors().find(|path| is_named_like_latest(path));
+            match latest.and_then(Path::parent) {
+                Some(outer) if has_predecessor(outer)? => around = outer,
+                _ => continue,
+            }
         }
         let namesakes = Namesakes::below(context, scope, around)?;
         for (file, _) in files {
@@ -166,7 +171,12 @@ fn grown_paths(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<GrownPa
 fn is_lesson(entry: &VersionEntry, directory: &Path) -> bool {
     let words = [entry.name.family(), words_of(directory)].concat();
     let is_tutorial = |word: &String| TUTORIALS.contains(&word.trim_end_matches('s'));
-    entry.is_chapter() && (LESSONS.contains(&&*entry.name.prefix) || words.iter().any(is_tutorial))
+    let is_counted = entry
+        .name
+        .family()
+        .last()
+        .is_some_and(|word| LESSONS.contains(&word.as_str()));
+    entry.is_chapter() && (is_counted || words.iter().any(is_tutorial))
 }
 
 /// Groups the numbered schemas in `directory` by their name. Skips a group if none of its entries `is_wanted`.

@@ -115,7 +115,29 @@ pub fn replaced_directory(
             }
         }
     }
-    Ok(path_before_renames(&renames, checked))
+    let Some(old) = path_before_renames(&renames, checked) else {
+        return Ok(None);
+    };
+    Ok((!is_copied_in_parts(
+        diff,
+        OldNew {
+            old: &old,
+            new: checked,
+        },
+    )?)
+    .then_some(old))
+}
+
+/// Whether a file that stays in the old directory is missing from the new one, but has a new copy elsewhere. Each part of
+/// such a split would seem to have lost the others.
+fn is_copied_in_parts(diff: &TreeDiff, directories: OldNew<&Path>) -> Result<bool> {
+    let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
+    let kept = index.below(&with_slashes(directories.old));
+    Ok(kept.iter().any(|file| {
+        let mut copies = index.matches(file.name).map(Path::new);
+        !diff.files.contains(&directories.new.join(file.name))
+            && copies.any(|copy| !copy.starts_with(directories.old) && diff.files.contains(copy))
+    }))
 }
 
 fn common_ancestor<'p>(paths: &[&'p Path]) -> Option<&'p Path> {

@@ -403,17 +403,19 @@ fn is_typo(one: &str, other: &str) -> bool {
         && (letters(one) == letters(other) || (length >= MIN_LONG_WORD && ends(one) == ends(other)))
 }
 
-/// Whether `short` keeps the first letter of `word`, and others in their order, as `desc` and `qty` do.
+/// Whether `short` is the start of `word`, like `desc`, or some of its consonants, like `qty`.
 ///
-/// A longer text is more likely a word of its own, like `count` in `country`, and two letters fit too many words.
+/// Anything else is more likely a word of its own: `count` beside `country`, or `cost` beside `consent`.
 fn is_abbreviation(short: &str, word: &str) -> bool {
-    let mut letters = word.chars();
-    (3..=4).contains(&short.len())
-        && short.len() + 2 < word.len()
-        && short.chars().next() == word.chars().next()
-        && short
-            .chars()
-            .all(|letter| letter.is_alphabetic() && letters.any(|other| other == letter))
+    if !(3..=4).contains(&short.len()) || word.len() < short.len() + 3 {
+        return false;
+    }
+    let mut letters = word.chars().skip(1);
+    let is_later_consonant =
+        |letter| !"aeiou".contains(letter) && letters.any(|other| other == letter);
+    word.starts_with(char::is_alphabetic)
+        && word.chars().next() == short.chars().next()
+        && (word.starts_with(short) || short.chars().skip(1).all(is_later_consonant))
 }
 
 /// Splits a name at underscores, capitals and digits.

@@ -224,17 +224,29 @@ impl<'a> MessagePair<'a> {
     }
 
     /// Pairs a reader's field with the writer's field that only has its name in another spelling, as `first_name` has
-    /// that of `firstName`.
+    /// that of `firstName`. A field that is respelled in place takes no part.
     pub fn by_spelling(&self, reader_index: u32) -> Option<FieldPair<'a>> {
+        let WriterReader { writer, reader } = self.messages;
+        let stays_in = |other: &Message, field: &Field| {
+            let in_place = other.field(field.number);
+            in_place.is_some_and(|other| letters_of(&other.name) == letters_of(&field.name))
+        };
         let read = self.reader_field(reader_index);
-        if read.is_extension() || self.writer_index_of(&read.name).is_some() {
+        if read.is_extension()
+            || self.writer_index_of(&read.name).is_some()
+            || stays_in(writer, read)
+        {
             return None;
         }
+
         let lost = self.lost_by_letters.get_or_init(|| {
-            let fields = self.messages.writer.fields.iter().zip(0..);
-            let lost = fields.filter(|(field, _)| self.reader_index_of(&field.name).is_none());
-            lost.map(|(field, index)| (letters_of(&field.name), index))
-                .collect()
+            let mut lost = HashMap::default();
+            for (field, index) in writer.fields.iter().zip(0..) {
+                if self.reader_index_of(&field.name).is_none() && !stays_in(reader, field) {
+                    lost.insert(letters_of(&field.name), index);
+                }
+            }
+            lost
         });
         Some(self.pair(*lost.get(&letters_of(&read.name))?, reader_index))
     }
