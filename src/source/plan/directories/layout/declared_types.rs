@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::{Arc, OnceLock};
 
 use itertools::Itertools;
 
@@ -28,9 +29,9 @@ impl TypeName {
 }
 
 /// The types that identify the schema in a file or directory.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct DeclaredTypes {
-    pub names: BTreeSet<TypeName>,
+    pub names: Arc<BTreeSet<TypeName>>,
 
     /// Whether several files declare the same type, as versions of one schema would.
     pub has_copies: bool,
@@ -44,21 +45,43 @@ impl DeclaredTypes {
     /// Scans a file or directory. In a directory, a descriptor set or other input that is no source file only
     /// counts if it is the only one. Unreadable files are skipped here and reported when loaded, but a
     /// failure of git is an error.
-    pub fn scan(context: &LoadContext<'_>, TreePath { tree, path }: &TreePath) -> Result<Self> {
-        let mut types = Self::default();
+    pub fn scan(context: &LoadContext<'_>, place: &TreePath) -> Result<Self> {
+        let TreePath { tree, path } = place;
         if tree
             .contains(path)
             .is_err_and(|error| error.kind != ErrorKind::Git)
         {
-            return Ok(types);
+            return Ok(Self::default());
         }
         if !tree.is_dir(path)? {
-            types.has_sources = is_schema(path);
-            types.names.extend(scan_file(context, tree, path)?);
-            types.is_unnamed = types.names.is_empty() && may_be_unnamed_schema(context, tree, path);
-            return Ok(types);
+            let names = BTreeSet::from_iter(scan_file(context, tree, path)?);
+            return Ok(Self {
+                has_copies: false,
+                has_sources: is_schema(path),
+                is_unnamed: names.is_empty() && may_be_unnamed_schema(context, tree, path),
+                names: names.into(),
+            });
         }
 
+        // Each file with a finding asks which history it is in, and a history can have thousands of files.
+        let known = place.fact(OnceLock::<Self>::new);
+        if let Some(types) = known.get() {
+            return Ok(types.clone());
+        }
+        let types = Self::scan_directory(context, place)?;
+        // The types of a set depend on the exclusions of the subject.
+        if types.has_sources {
+            known.get_or_init(|| types.clone());
+        }
+        Ok(types)
+    }
+
+    fn scan_directory(
+        context: &LoadContext<'_>,
+        TreePath { tree, path }: &TreePath,
+    ) -> Result<Self> {
+        let mut types = Self::default();
+        let mut names = BTreeSet::new();
         let directory = Child::name_of(path);
         let files = tree.distinct_files_below(path)?;
         for file in &files {
@@ -66,16 +89,19 @@ impl DeclaredTypes {
             if is_schema(file.name.as_ref()) || files.len() == 1 {
                 for mut declared in scan_file(context, tree, &path.join(&file.name))? {
                     declared.name = without_version(declared.name, &directory);
-                    types.has_copies |= !types.names.insert(declared);
+                    types.has_copies |= !names.insert(declared);
                 }
             }
         }
-        Ok(types)
+        Ok(Self {
+            names: names.into(),
+            ..types
+        })
     }
 
     pub fn of_protobuf(names: Vec<&str>) -> Self {
         Self {
-            names: BTreeSet::from_iter(TypeName::all(Language::Protobuf, names)),
+            names: BTreeSet::from_iter(TypeName::all(Language::Protobuf, names)).into(),
             ..Self::default()
         }
     }

@@ -436,7 +436,7 @@ fn split_by_suffix(mut entries: Vec<VersionEntry>) -> Vec<Vec<VersionEntry>> {
     for entry in entries {
         // Without a group for its suffix, an entry joins one that shares a type and lacks its version.
         let suffix = (entry.extension().to_owned(), entry.name.suffix.clone());
-        let names = &entry.types.names;
+        let names = &*entry.types.names;
         let is_older = |last: &VersionEntry| last.name.order() < entry.name.order();
         let mut related = names.iter().filter_map(|name| group_by_type.get(name));
         let continued = group_by_suffix.get(&suffix).or_else(|| {
@@ -471,7 +471,7 @@ fn with_same_version(
 
 /// Whether two of the entries declare the same full name.
 pub fn declare_same_name(entries: &[VersionEntry]) -> bool {
-    let mut names = entries.iter().flat_map(|entry| &entry.types.names);
+    let mut names = entries.iter().flat_map(|entry| &*entry.types.names);
     !names.all_unique()
 }
 
