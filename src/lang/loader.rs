@@ -173,6 +173,18 @@ impl Loader {
         }
     }
 
+    /// Returns a loader whose options can be changed. An Avro index has already resolved its imports, so it is not shared.
+    pub fn without_indexes(&self) -> Self {
+        let caches = LanguageCaches {
+            avro: self.caches.avro.with_only_texts(),
+            ..LanguageCaches::default()
+        };
+        Self {
+            caches: Arc::new(caches),
+            ..self.clone()
+        }
+    }
+
     /// Lists the schema files under a directory, sorted by name.
     pub fn list(&self, tree: &FileTree, directory: &Path) -> Result<DirectoryListing> {
         let files = tree.files_below(directory)?;

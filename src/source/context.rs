@@ -59,20 +59,16 @@ impl<'a> LoadContext<'a> {
         context
     }
 
-    /// Returns a context with other exclusions, and caches of its own.
+    /// Returns a context with other exclusions, and indexes of its own.
     pub fn excluding(&self, exclusions: Arc<Exclusions>) -> Self {
-        let mut context = Self::with_exclusions(self.inputs, exclusions);
-        context
-            .loader
-            .options
-            .hints
-            .clone_from(&self.loader.options.hints);
+        let mut context = self.clone();
+        context.loader = self.loader.without_indexes();
+        context.loader.options.exclusions = exclusions;
         context
     }
 
     /// Returns a context in which the `preferred` files win the guesses about imports.
     pub fn preferring(&self, preferred: Vec<PathBuf>) -> Self {
-        // An Avro index has already resolved its imports, so the caches cannot be shared.
         let mut context = self.excluding(Arc::clone(self.exclusions()));
         context.loader.options.hints.preferred = preferred;
         context

@@ -36,8 +36,18 @@ pub struct AvroCache {
     json: Cache<(TreePath, Origin), Arc<AvroIndex>>,
     /// Non-recursive directory indexes.
     directories: Cache<TreePath, Arc<AvroIndex>>,
-    texts: Cache<ContentKey, Arc<ScannedText>>,
+    texts: Arc<Cache<ContentKey, Arc<ScannedText>>>,
     pub(super) schemas: Arc<ParsedSchemas>,
+}
+
+impl AvroCache {
+    /// Returns a cache that only shares the texts, which no option affects.
+    pub fn with_only_texts(&self) -> Self {
+        Self {
+            texts: Arc::clone(&self.texts),
+            ..Self::default()
+        }
+    }
 }
 
 /// Indexes the Avro files known to git in one tree of a repository.
