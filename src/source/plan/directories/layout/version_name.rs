@@ -78,14 +78,12 @@ impl VersionName {
 /// Returns the words in the name of a file or directory, without its version: `order` and `value` for
 /// `Order-v2-value.avsc`.
 pub fn words_of(path: &Path) -> Vec<String> {
-    match VersionName::of_path(path) {
-        Some(name) => [name.family(), words(&name.suffix)].concat(),
-        None => {
-            let mut words = words(stem(path).unwrap_or_default());
-            words.pop_if(|last| LATEST.contains(&last.as_str()));
-            words
-        }
+    if let Some(name) = VersionName::of_path(path) {
+        return [name.family(), words(&name.suffix)].concat();
     }
+    let mut words = words(stem(path).unwrap_or_default());
+    words.pop_if(|last| LATEST.contains(&last.as_str()));
+    words
 }
 
 pub fn is_named_like_latest(directory: &Path) -> bool {
