@@ -390,7 +390,10 @@ impl<'a> Suppressor<'a> {
     ) -> bool {
         let loaded = &self.history.versions[index];
         let is_in_history = loaded.version.number.is_some() || loaded.version.entry.is_some();
-        let (Some(place), true) = (loaded.place(), is_in_history) else {
+        if !is_in_history {
+            return false;
+        }
+        let Some(place) = loaded.place() else {
             return false;
         };
         let source = Path::new(source);

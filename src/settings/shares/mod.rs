@@ -204,19 +204,25 @@ impl Divider<'_> {
             versions: &versions,
         };
 
+        self.subjects_of(&input, mode)
+    }
+
+    /// Returns a subject for each other owner of a file in `input`, and one for the files that they leave.
+    fn subjects_of(&self, input: &Input<'_>, mode: Mode) -> Result<Vec<Subject>> {
+        let whole = input.whole;
         let mut subjects = Vec::new();
-        let others = self.other_owners(&input);
-        for &owner in others
-            .iter()
-            .filter(|owner| !self.is_selected(owner, &input))
-        {
+        let others = self.other_owners(input);
+        for &owner in &others {
+            if self.is_selected(owner, input) {
+                continue;
+            }
             let is_own = |path: &PathBuf| owner.owns(path) && input.is_checked(path);
-            let share = self.share(Some(owner), &input, |_, paths| Ok(paths.iter().any(is_own)))?;
+            let share = self.share(Some(owner), input, |_, paths| Ok(paths.iter().any(is_own)))?;
             subjects.push(self.subject_for(owner, whole, share)?);
         }
 
-        let share = self.remaining_share(&input, &others)?;
-        // A checked directory can also have changed links, which are no files of any subject.
+        let share = self.remaining_share(input, &others)?;
+        // A checked directory can also have changed links, which are no files of any subject. A root does not ask about them.
         let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
         if others.is_empty() || is_needed || !share.sources.is_empty() {
             let mut rest = whole.clone();

@@ -8,11 +8,12 @@ use crate::check::{RootUsers, Subject};
 use crate::model::Result;
 use crate::settings::layer::Settings;
 use crate::settings::selection::Selection;
+use crate::source::Source;
 
 impl Selection {
     /// Returns the `selected` subjects that have one of the roots, each with its own.
     ///
-    /// A root that none has stays with all, which report that. A check with a deployment is left as it is, because its
+    /// A root that none has is looked for outside buf's modules, or else stays with all, which report that. A check with a deployment is left as it is, because its
     /// registry must be asked, and only once.
     pub(super) fn with_own_roots(&self, selected: &[Subject]) -> Result<Vec<Subject>> {
         let Settings {
@@ -44,11 +45,7 @@ impl Selection {
             }
         }
 
-        if has_other_files
-            && against
-                .iter()
-                .all(|source| source.bare_revision().is_some())
-        {
+        if has_other_files && Source::are_bare_revisions(against) {
             let mut repository = self
                 .build_subject(&Settings::default(), None, against)
                 .map_err(usage_error)?;

@@ -118,14 +118,14 @@ pub fn replaced_directory(
     let Some(old) = path_before_renames(&renames, checked) else {
         return Ok(None);
     };
-    Ok((!is_copied_in_parts(
-        diff,
-        OldNew {
-            old: &old,
-            new: checked,
-        },
-    )?)
-    .then_some(old))
+    let directories = OldNew {
+        old: &*old,
+        new: checked,
+    };
+    if is_copied_in_parts(diff, directories)? {
+        return Ok(None);
+    }
+    Ok(Some(old))
 }
 
 /// Whether a file that stays in the old directory is missing from the new one, but has a new copy elsewhere. Each part of

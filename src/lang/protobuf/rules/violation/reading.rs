@@ -328,6 +328,7 @@ impl<'a> MessagePair<'a> {
     }
 }
 
+/// Returns `firstname` for both `firstName` and `first_name`.
 fn letters_of(name: &str) -> String {
     name.replace('_', "").to_ascii_lowercase()
 }
