@@ -29,6 +29,8 @@ pub struct ChangedFiles {
     paths: BTreeMap<PathBuf, FileChange>,
     /// The subset of `paths` that is only listed because a symlink leads to another changed file.
     mirrored: BTreeSet<PathBuf>,
+    /// The subset of `paths` that counts as deleted, because buf [builds a copy](super::buf::superseded_files) instead.
+    superseded: BTreeSet<PathBuf>,
     /// Details for the changed paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }
@@ -116,6 +118,18 @@ impl ChangedFiles {
         changes
     }
 
+    pub(super) fn with_superseded(&self, superseded: BTreeSet<PathBuf>) -> Self {
+        let deleted = superseded
+            .iter()
+            .map(|file| (file.clone(), FileChange::Deleted));
+        let mut changes = self.clone();
+        changes.paths.extend(deleted);
+        Self {
+            superseded,
+            ..changes
+        }
+    }
+
     /// Whether `path` leads through a symlink to a file whose change is listed as well.
     pub fn is_mirrored(&self, path: &Path) -> bool {
         self.mirrored.contains(path)
@@ -138,9 +152,9 @@ impl ChangedFiles {
         self.paths.get(path) == Some(&FileChange::Deleted)
     }
 
-    /// Returns the old paths of the files that were renamed only in case, such as `Order.proto` to
-    /// `order.proto`.
-    pub fn renamed_in_case(&self) -> BTreeSet<&Path> {
+    /// Returns the deleted files that the new version must not read, although it could: the superseded ones, and on macOS
+    /// and Windows those that were renamed only in case, such as `Order.proto` to `order.proto`.
+    pub fn deleted_but_readable(&self) -> BTreeSet<&Path> {
         let lowercase = |file: &Path| file.to_string_lossy().to_lowercase();
         let with = |wanted| {
             let files = self.all().filter(move |(_, change)| *change == wanted);
@@ -148,7 +162,7 @@ impl ChangedFiles {
         };
         let added: BTreeSet<_> = with(FileChange::Added).map(lowercase).collect();
         with(FileChange::Deleted)
-            .filter(|file| added.contains(&lowercase(file)))
+            .filter(|file| self.superseded.contains(*file) || added.contains(&lowercase(file)))
             .collect()
     }
 

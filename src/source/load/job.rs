@@ -163,7 +163,17 @@ impl<'a> JobLoader<'a> {
     /// another job or a violation accounts for.
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
         let mut omitted = job.omitted.clone();
+        let mut new_candidates = job.move_candidates.clone();
         if let Some(changes) = job.changes() {
+            // Only Protobuf opens its candidates by path. Avro takes its files from git's listing.
+            let mut deleted = changes.diff.files.deleted_but_readable();
+            deleted.retain(|file| !Language::Avro.owns(file));
+            new_candidates.retain(|file| !deleted.contains(&**file));
+            let checked = deleted
+                .iter()
+                .flat_map(|file| file.strip_prefix(&changes.checked));
+            omitted.new.extend(checked.map(Path::to_owned));
+
             // An error can be ignored here, because `links::uncompared` reports it later.
             omitted.old.extend(
                 links::files_moved_behind_links(self.context, &changes).unwrap_or_default(),
@@ -179,15 +189,12 @@ impl<'a> JobLoader<'a> {
         for side in [&mut selection.old, &mut selection.new] {
             side.scope = job.scope;
             side.json_schemas.clone_from(&job.json_schemas);
-            side.move_candidates.clone_from(&job.move_candidates);
         }
-        if let Some(changes) = job.changes() {
-            // On macOS and Windows, the old path would load the renamed file a second time. Only
-            // Protobuf opens its candidates by path. Avro takes its files from git's listing.
-            let renamed = changes.diff.files.renamed_in_case();
-            let candidates = &mut selection.new.move_candidates;
-            candidates.retain(|file| Language::Avro.owns(file) || !renamed.contains(&**file));
-        }
+        selection
+            .old
+            .move_candidates
+            .clone_from(&job.move_candidates);
+        selection.new.move_candidates = new_candidates;
         selection.old.omitted.clone_from(&omitted.old);
         selection.new.omitted.clone_from(&omitted.new);
         selection.new.shared_types.clone_from(&job.shared_types);

@@ -354,6 +354,7 @@ impl CopySearch<'_> {
                 break;
             }
             // Two packages can each have a `service.proto`, so the copy must repeat a type that stays.
+            sources.retain(|file| !files.is_deleted(&from.join(file.name)));
             for file in sources {
                 let names =
                     |top: &Path| movable_names(self.context, &roots.new.join(top.join(file.name)));

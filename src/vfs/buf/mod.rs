@@ -5,12 +5,17 @@
 
 mod config;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub use config::{BUF_FILES, BufConfig, BufModule, BufVersion, MODULE_FILES};
+use foldhash::{HashMap, HashSet};
 
 use super::cache::{Cache, memoized};
+use super::changed_files::{ChangedFiles, FileChange};
+use super::file_index::FileIndex;
+use super::file_names::is_file_of_type;
 use super::max_size::MaxSize;
 use super::paths::absolute_path;
 use super::tree::TreePath;
@@ -19,14 +24,15 @@ use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
 /// Finds the buf workspaces in one version of a directory tree. All paths are relative to its top.
 pub struct BufWorkspaces {
     top: TreePath,
-    by_directory: Cache<PathBuf, Option<Arc<BufConfig>>>,
+    /// Shared by all users of the tree, since each version is resolved several times in a run.
+    by_directory: Arc<Cache<PathBuf, Option<Arc<BufConfig>>>>,
 }
 
 impl BufWorkspaces {
     pub fn below(top: TreePath) -> Self {
         Self {
+            by_directory: top.fact(Cache::default),
             top,
-            by_directory: Cache::default(),
         }
     }
 
@@ -55,6 +61,13 @@ impl BufWorkspaces {
         single_module
     }
 
+    /// Returns the directory of the module that builds `file`, which its import path starts from.
+    fn module_of(&self, file: &Path) -> Option<PathBuf> {
+        let config = self.around(file)?;
+        let module = config.modules.iter().find(|module| module.contains(file))?;
+        Some(module.path.clone())
+    }
+
     /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.
     fn read(&self, directory: &Path) -> Option<BufConfig> {
         let text = |file: &Path| {
@@ -69,6 +82,49 @@ impl BufWorkspaces {
         let (path, bytes) = files.iter().find_map(|file| Some((file, text(file)?)))?;
         BufConfig::parse(path, &bytes, |file| Ok(text(file))).ok()
     }
+}
+
+/// Returns the files that buf no longer builds, in each module of which it builds a new copy instead.
+///
+/// A team can split or merge modules by copying them, and delete the originals later. Git then sees no move, and the copies
+/// would pass as new. To buf, a file with the same import path is the same file.
+pub(super) fn superseded_files(
+    roots: &OldNew<TreePath>,
+    changes: &ChangedFiles,
+    old_files: &FileIndex,
+) -> BTreeSet<PathBuf> {
+    let is_buf_file = |file: &Path| BUF_FILES.iter().any(|name| file.ends_with(name));
+    if !changes.all().any(|(file, _)| is_buf_file(file)) {
+        return BTreeSet::new();
+    }
+
+    let OldNew { old, new } = roots.clone().map(BufWorkspaces::below);
+    let mut added = HashSet::default();
+    for (file, change) in changes.all() {
+        if change == FileChange::Added && is_file_of_type(file, ".proto") {
+            let module = new.module_of(file);
+            added.extend(module.and_then(|module| file.strip_prefix(module).ok()));
+        }
+    }
+    if added.is_empty() {
+        return BTreeSet::new();
+    }
+
+    let mut dropped: HashMap<PathBuf, Vec<PathBuf>> = HashMap::default();
+    for file in old_files.files().iter().map(Path::new) {
+        if is_file_of_type(file, ".proto")
+            && !changes.is_deleted(file)
+            && let Some(module) = old.module_of(file)
+            && new.around(file).is_none()
+        {
+            dropped.entry(module).or_default().push(file.to_owned());
+        }
+    }
+    dropped.retain(|module, files| {
+        let mut names = files.iter().flat_map(|file| file.strip_prefix(module));
+        names.any(|name| added.contains(name))
+    });
+    dropped.into_values().flatten().collect()
 }
 
 /// Whether `file` would be exempt as test or third-party code, but a module names its directory, and `buf breaking`

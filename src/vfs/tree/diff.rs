@@ -12,6 +12,7 @@ use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
 use crate::model::{OldNew, Result, with_lf};
+use crate::vfs::buf::superseded_files;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
 use crate::vfs::file_names::FileFilter;
 use crate::vfs::git::Snapshot;
@@ -190,6 +191,10 @@ impl TrackedPath {
             old: old.top(),
             new: self.top(),
         };
+        let superseded = superseded_files(&roots, &files, indexes.old);
+        if !superseded.is_empty() {
+            files = Arc::new(files.with_superseded(superseded));
+        }
         Ok(TreeDiff { roots, files })
     }
 }

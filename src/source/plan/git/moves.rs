@@ -128,6 +128,7 @@ fn leaves_protobuf_behind(diff: &TreeDiff, paths: OldNew<&Path>) -> Result<bool>
     for file in old.tree.files_below(&old.path)? {
         if Language::Protobuf.owns(&file.name)
             && kept.join(&file.name).exists()?
+            && !diff.files.is_deleted(&paths.old.join(&file.name))
             && !new.join(&file.name).exists()?
         {
             return Ok(true);
@@ -194,7 +195,6 @@ impl TypeFlow {
 
     pub fn scan(context: &LoadContext<'_>, diff: &TreeDiff, file: &Path) -> Result<Self> {
         let old = movable_names(context, &diff.roots.old.join(file))?;
-        // If only the case of its path changed, a deleted file can still be read on macOS and Windows.
         let new = if diff.files.is_deleted(file) {
             Arc::default()
         } else {

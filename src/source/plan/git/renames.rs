@@ -7,9 +7,8 @@ use std::path::{Path, PathBuf};
 use super::moves::{TypeFlow, is_one_of, movable_names};
 use crate::lang::avro::JsonSchemas;
 use crate::lang::is_schema;
-use crate::model::{OldNew, Result, is_test_or_third_party, with_slashes};
+use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
-use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
 
 /// How many old files are read for a new one. A branch can delete a `service.proto` in each of thousands of directories.
@@ -95,12 +94,8 @@ pub fn replaced_directory(
     checked: &Path,
 ) -> Result<Option<PathBuf>> {
     let TreeDiff { roots, files } = diff;
-    let workspaces = roots.clone().map(BufWorkspaces::below);
-    let is_retired = |file: &&Path| {
-        let OldNew { old, new } = workspaces.as_ref().map(|side| side.around(file));
-        (files.is_deleted(file) || (old.is_some() && new.is_none()))
-            && !context.is_exempt(file, Path::new(""))
-    };
+    let is_retired =
+        |file: &&Path| files.is_deleted(file) && !context.is_exempt(file, Path::new(""));
 
     let index = roots.old.tree.index(&roots.old.path)?.files;
     let mut renames = Vec::new();
@@ -115,29 +110,7 @@ pub fn replaced_directory(
             }
         }
     }
-    let Some(old) = path_before_renames(&renames, checked) else {
-        return Ok(None);
-    };
-    let directories = OldNew {
-        old: &*old,
-        new: checked,
-    };
-    if is_copied_in_parts(diff, directories)? {
-        return Ok(None);
-    }
-    Ok(Some(old))
-}
-
-/// Whether a file that stays in the old directory is missing from the new one, but has a new copy elsewhere. Each part of
-/// such a split would seem to have lost the others.
-fn is_copied_in_parts(diff: &TreeDiff, directories: OldNew<&Path>) -> Result<bool> {
-    let index = diff.roots.new.tree.index(&diff.roots.new.path)?.files;
-    let kept = index.below(&with_slashes(directories.old));
-    Ok(kept.iter().any(|file| {
-        let mut copies = index.matches(file.name).map(Path::new);
-        !diff.files.contains(&directories.new.join(file.name))
-            && copies.any(|copy| !copy.starts_with(directories.old) && diff.files.contains(copy))
-    }))
+    Ok(path_before_renames(&renames, checked))
 }
 
 fn common_ancestor<'p>(paths: &[&'p Path]) -> Option<&'p Path> {
