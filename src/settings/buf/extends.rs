@@ -95,9 +95,11 @@ impl<'a> Extended<'a> {
         for baseline in self.baselines(settings)? {
             let extended = self.as_of(&baseline)?;
             let extended = extended.as_ref().unwrap_or(self);
-            let earlier_schemas =
+            let mut earlier_schemas =
                 BufWorkspace::new(&extended.root, self.inputs).schemas(Some(&baseline))?;
-            if let Some(earlier) = extended.read_if_valid(&baseline)? {
+            let earlier = extended.read_if_valid(&baseline)?;
+            let predates_buf = earlier.as_ref().is_some_and(|old| old.files.is_empty());
+            if let Some(earlier) = earlier {
                 let schemas = OldNew {
                     old: &earlier_schemas[..],
                     new: &current,
@@ -105,6 +107,10 @@ impl<'a> Extended<'a> {
                 workspace.add_missing_modules(earlier, &baseline, schemas)?;
             }
             workspace.add_unlisted_modules(&baseline, &earlier_schemas)?;
+            // No buf file has ever left out a schema that was deleted before there was one, so it must be checked.
+            if predates_buf {
+                earlier_schemas.retain(|schema| workspace.is_in_module(schema));
+            }
             schemas.extend(earlier_schemas);
         }
         let schemas = schemas.into_iter().unique().collect_vec();

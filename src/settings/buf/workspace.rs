@@ -226,7 +226,7 @@ impl<'a> BufWorkspace<'a> {
         self.modules.iter().flat_map(BufModule::directories)
     }
 
-    fn is_in_module(&self, schema: &Path) -> bool {
+    pub fn is_in_module(&self, schema: &Path) -> bool {
         self.directories().any(|path| schema.starts_with(path))
     }
 
