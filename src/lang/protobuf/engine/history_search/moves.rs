@@ -8,10 +8,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+use memchr::memmem;
 
 use super::texts::{TrackedType, link_texts, may_declare};
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::compare::matching::Members;
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
 use crate::model::{OldNew, Result, file_name, shared_parts};
@@ -58,15 +61,20 @@ pub(super) fn find(
 
     let mut lost = missing.to_vec();
     lost.retain(|wanted| !moved.counterparts.contains_key(&wanted.place));
-    if lost.is_empty() {
+    if lost.is_empty() || others.is_empty() {
         return Ok(moved);
     }
-    let namesakes = files_that_may_declare(archive, others, searched, &lost)?;
-    if namesakes.is_empty() {
-        return Ok(moved);
-    }
+    let Candidates {
+        mut namesakes,
+        lookalikes,
+    } = candidates(archive, commits, others, searched, &lost)?;
     if namesakes.len() > MAX_FILES {
         archive.note_limit();
+        return Ok(moved);
+    }
+    // Any number of files can have an `id` and a `name`, which must not leave a check undecided.
+    namesakes.extend(lookalikes.into_iter().take(MAX_FILES));
+    if namesakes.is_empty() {
         return Ok(moved);
     }
     files.extend(namesakes);
@@ -96,30 +104,76 @@ fn match_types(
     Ok(MovedTypes { pool, counterparts })
 }
 
-/// Returns those of the `files` whose text in the `searched` commit has the simple name of a `lost` type.
+/// The files that may declare a lost type.
+#[derive(Default)]
+struct Candidates {
+    /// Those with its simple name.
+    namesakes: Vec<ChangedFile>,
+    /// Those with the names of most of its members, in which it may have another name.
+    lookalikes: Vec<ChangedFile>,
+}
+
+/// Searches the texts that the `files` have in the `searched` commit for the `lost` types.
 ///
 /// A commit that updates thousands of vendored files can also add a type. Parsing them all would take seconds, and
 /// skipping them would leave every later addition to that type undecided.
-fn files_that_may_declare(
+fn candidates(
     archive: &mut Archive,
+    commits: OldNew<&str>,
     files: Vec<ChangedFile>,
     searched: SearchedCommit,
     lost: &[&TrackedType],
-) -> Result<Vec<ChangedFile>> {
+) -> Result<Candidates> {
     let names: HashSet<&str> = lost
         .iter()
         .map(|lost| simple_name(&lost.place.name))
         .collect();
-    let mut found = Vec::new();
+    let (known_commit, _) = searched.known_and_searched(commits);
+    let members = member_names(archive, known_commit, lost)?;
+
+    let mut found = Candidates::default();
     for file in files {
-        if let (_, Some(id)) = searched.known_and_searched(file.ids.as_ref())
-            && let Some(text) = archive.read(&file.path, id, ReadPurpose::Move)?
-            && names.iter().any(|name| may_declare(&text.bytes, name))
-        {
-            found.push(file);
+        let (_, Some(id)) = searched.known_and_searched(file.ids.as_ref()) else {
+            continue;
+        };
+        let Some(text) = archive.read(&file.path, id, ReadPurpose::Move)? else {
+            continue;
+        };
+        let has_most = |members: &Vec<String>| {
+            let is_in_text = |name: &&String| memmem::find(&text.bytes, name.as_bytes()).is_some();
+            2 * members.iter().filter(is_in_text).count() > members.len()
+        };
+        if names.iter().any(|name| may_declare(&text.bytes, name)) {
+            found.namesakes.push(file);
+        } else if members.iter().any(has_most) {
+            found.lookalikes.push(file);
         }
     }
     Ok(found)
+}
+
+/// Returns the names of the members that each of the `types` has in `commit`.
+fn member_names(
+    archive: &mut Archive,
+    commit: &str,
+    types: &[&TrackedType],
+) -> Result<Vec<Vec<String>>> {
+    let mut texts = Vec::new();
+    for path in types.iter().map(|tracked| &tracked.place.file).unique() {
+        texts.extend(archive.read_at(commit, path)?);
+    }
+    let files = link_texts(texts);
+    let declared = files.pool().types_by_address();
+    let members = types
+        .iter()
+        .filter_map(|tracked| Members::of(files.pool(), *declared.get(&tracked.place)?));
+    let names = |members: Members<'_>| {
+        members
+            .iter()
+            .map(|member| member.name.to_owned())
+            .collect()
+    };
+    Ok(members.map(names).collect())
 }
 
 impl SearchedCommit {
