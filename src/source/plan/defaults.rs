@@ -205,7 +205,8 @@ fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
             .suggest(&["check", &proposed, "--against", &baseline]);
         return format!("run `{command}`");
     }
-    "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`".to_owned()
+    let example = CommandLine::protoward(["check", "PATH", "--against"]).with([baseline]);
+    format!("name the file or directory to compare with this baseline, as in `{example}`")
 }
 
 /// Returns the source for all schemas in the repository.
