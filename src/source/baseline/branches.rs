@@ -14,6 +14,28 @@ const UPSTREAM: &str = "upstream";
 /// The guesses for a default branch that neither the clone nor CI names.
 const USUAL_DEFAULTS: [&str; 2] = ["main", "master"];
 
+/// Words in the names of long-lived branches, such as `release/1.x`, `3.2-stable` and `branch-3.0`.
+const RELEASE_WORDS: [&str; 9] = [
+    "branch",
+    "lts",
+    "maint",
+    "maintenance",
+    "rel",
+    "release",
+    "releases",
+    "stable",
+    "support",
+];
+
+/// Whether a branch is named like a line of releases: by nothing but a version and [`RELEASE_WORDS`], or with such a
+/// word as its directory. `bump-1.1` and `prepare-release` are not.
+pub(super) fn is_release_branch(name: &str) -> bool {
+    let name = name.to_lowercase();
+    let outermost = name.split('/').next().unwrap_or_default();
+    let mut words = outermost.split(|c: char| !c.is_alphabetic());
+    words.all(|word| matches!(word, "" | "v" | "x") || RELEASE_WORDS.contains(&word))
+}
+
 impl Repository {
     /// Returns a baseline to suggest for pull requests, such as `origin/main...`. The clone may lack that
     /// branch. If its name is unknown, `BRANCH` is a placeholder.
@@ -140,8 +162,18 @@ impl<'r> Branches<'r> {
 
     /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.
     fn remote_head(&self) -> Result<Option<String>> {
-        if self.remote.is_none() || self.tip("HEAD")?.is_none() {
+        let (Some(_), Some(head)) = (&self.remote, self.tip("HEAD")?) else {
             return Ok(None);
+        };
+        // Every check asks this. Usually, `main` is the only branch at that commit, which saves a process.
+        let (refs, prefix) = (self.repository.refs()?, self.full_name(""));
+        let at_head = refs
+            .below(&prefix)
+            .filter(|branch| branch.id == head.id && branch.name != "HEAD");
+        if let Ok(only) = at_head.exactly_one()
+            && USUAL_DEFAULTS.contains(&only.name)
+        {
+            return Ok(Some(only.name.to_owned()));
         }
         let target =
             self.repository

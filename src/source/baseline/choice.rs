@@ -13,14 +13,16 @@
 //! - The fork point from the default branch of `origin`.
 //! - The fork point from the default branch of `upstream`, because `origin` may be an outdated fork.
 //! - The latest release that the branch contains, because a branch such as `release/1.x` must stay
-//!   compatible with its own releases.
+//!   compatible with its own releases. Unless that release is on such a branch, the fork point counts too.
 //!
 //! This module also finds the tips of the target and default branches, which may have advanced past the
 //! base.
 
 use std::sync::Arc;
 
-use super::branches::Branches;
+use itertools::chain;
+
+use super::branches::{Branches, is_release_branch};
 use super::ci::CiBuild;
 use super::release::Release;
 use super::reused_clone::{OutdatedBranch, may_be_left_over, outdated_tags, reject_if_outdated};
@@ -158,6 +160,8 @@ impl OtherBranches {
                 found.tips.push(tip);
             }
         }
+        let releases = repository.releases()?.into_iter();
+        found.releases = releases.map(|release| release.id).collect();
         found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
         found.is_merge_certain = branch.build.target_branch.is_some();
         Ok(found)
@@ -318,7 +322,14 @@ impl CheckedBranch<'_> {
             kind: BaseKind::ForkPoint(tip),
         }];
         for candidate in others {
-            newest = self.keep_newest(newest, candidate)?;
+            // A feature branch must not get a break past the check by tagging it.
+            if matches!(candidate.kind, BaseKind::Release(_))
+                && !self.is_on_release_branch(&candidate.id)?
+            {
+                newest.push(candidate);
+            } else {
+                newest = self.keep_newest(newest, candidate)?;
+            }
         }
         newest
             .into_iter()
@@ -399,6 +410,18 @@ impl CheckedBranch<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Whether `commit` is on a branch that is never merged, but released from.
+    fn is_on_release_branch(&self, commit: &str) -> Result<bool> {
+        let containing = |format: &str, refs: &str| {
+            let arguments = ["for-each-ref", format, "--contains", commit, refs];
+            self.repository.output(&arguments)
+        };
+        let local = containing("--format=%(refname:lstrip=2)", "refs/heads")?;
+        let remote = containing("--format=%(refname:lstrip=3)", "refs/remotes")?;
+        let pushed = self.build.pushed_branch.as_deref();
+        Ok(chain!(local.lines(), remote.lines(), pushed).any(is_release_branch))
     }
 
     /// Returns `base`, followed by the latest release on this branch, if any.

@@ -40,6 +40,8 @@ pub struct BranchTip {
 pub struct OtherBranches {
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
+    /// The commit IDs of all releases, highest version first. Some may be on branches that are never merged.
+    pub releases: Vec<String>,
     /// Set if the target branch is missing from the clone, or possibly outdated.
     pub incomplete: Option<Incomplete>,
     /// Whether CI names the target, as it does for a pull request. Otherwise, no merge may ever follow.

@@ -59,8 +59,14 @@ impl Repository {
 
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
+        self.log_of_range(&[start], paths)
+    }
+
+    /// Like [`Self::log_of_files`], for a `range` of several revisions, such as `A B ^C`.
+    pub fn log_of_range(&self, range: &[&str], paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         // Treat a merge as a single change to its first parent.
-        self.log(&["--first-parent"], start, paths)
+        let arguments = log_args(&["--first-parent"], range, paths);
+        Ok(parse_log(&self.output(&arguments)?))
     }
 
     /// Whether a tag has the commit that added `path`, or a remote branch that is not named like the current one.
@@ -117,7 +123,7 @@ impl Repository {
     fn log_of_patterns(&self, start: &str, patterns: &[String]) -> Result<Vec<LoggedCommit>> {
         let patterns = patterns.iter().map(String::as_str).collect_vec();
         let mut args = vec!["--no-literal-pathspecs"];
-        args.extend(log_args(&["--first-parent"], start, &patterns));
+        args.extend(log_args(&["--first-parent"], &[start], &patterns));
         Ok(parse_log(&self.output(&args)?))
     }
 
@@ -159,7 +165,11 @@ impl Repository {
     /// Lists the commits in `range` that changed `paths`. Unless `options` include `--first-parent`, a
     /// merge is listed once for each parent that it differs from.
     pub fn log(&self, options: &[&str], range: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
-        Ok(parse_log(&self.output(&log_args(options, range, paths))?))
+        Ok(parse_log(&self.output(&log_args(
+            options,
+            &[range],
+            paths,
+        ))?))
     }
 
     /// Returns the regular files that differ between two commit IDs. Symlinks and submodules count as
@@ -279,7 +289,7 @@ fn differing_ids(
 }
 
 /// Returns the arguments for a log that [`parse_log`] understands.
-fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&'a str> {
+fn log_args<'a>(options: &[&'a str], range: &[&'a str], paths: &[&'a str]) -> Vec<&'a str> {
     let mut args = vec![
         "log",
         // Print the changes of merges.
@@ -297,7 +307,9 @@ fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&
         "--format=%H %T %P",
     ];
     args.extend(options);
-    args.extend(["--end-of-options", range, "--"]);
+    args.push("--end-of-options");
+    args.extend(range);
+    args.push("--");
     // Git rejects an empty path.
     args.extend(
         paths

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::compare::changed_types::keeps_most_fields;
 use crate::lang::avro::compiler::{
@@ -14,24 +16,46 @@ use crate::lang::avro::compiler::{
 use crate::lang::avro::load::{is_avro, may_hold_avro};
 use crate::model::{Incomplete, OldNew, Result, shared_parts};
 use crate::vfs::{
-    Archive, ArchivedText, ChangedFile, CommitRange, Followed, Presence, ReadPurpose, Trace,
+    Archive, ArchivedText, ChangedFile, CommitRange, Followed, OtherBranches, Presence,
+    ReadPurpose, Trace,
 };
 use crate::wording::simple_name;
 
-/// Searches the commits before the baseline. If the search was incomplete, returns the reason.
+/// Searches the commits before the baseline, and the release branches. If the search was incomplete, returns the reason.
 pub(super) fn search(
     mut archive: Archive,
+    branches: &OtherBranches,
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
-    let followed = records.into_iter().filter_map(|record| {
-        let path = archive.path_of(&record.origin()?)?;
-        Some(Followed::new(record, &path))
-    });
-    let followed: Vec<_> = followed.collect();
+    let located = records
+        .into_iter()
+        .filter_map(|record| Some((archive.path_of(&record.origin()?)?, record)))
+        .collect_vec();
+    let followed = located
+        .iter()
+        .map(|(path, record)| Followed::new(record.clone(), path));
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut Past { reused }, followed)?;
+
+    let mut by_path = located.into_iter().into_group_map();
+    let paths = by_path.keys().cloned().sorted().collect_vec();
+    let paths = paths.iter().map(String::as_str).collect_vec();
+    archive.visit_release_branches(branches, &paths, |text, when| {
+        if let (Some(schema), Some(records)) = (parse(&text), by_path.get_mut(&*text.path)) {
+            let earlier = EarlierSchema::new(&schema, when);
+            for record in records {
+                reused.check(record, &earlier);
+            }
+        }
+    })?;
     Ok(archive.into_incomplete())
+}
+
+fn parse(text: &ArchivedText) -> Option<AvroSchema> {
+    let bytes = &text.bytes;
+    let form = AvroForm::detect(Path::new(&*text.path), bytes);
+    AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok()
 }
 
 struct Past<'a> {
@@ -94,10 +118,7 @@ impl<'a> Past<'a> {
     ) where
         'a: 'f,
     {
-        let bytes = &text.bytes;
-        let form = AvroForm::detect(Path::new(&*text.path), bytes);
-        let Ok(schema) = AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial)
-        else {
+        let Some(schema) = parse(text) else {
             return;
         };
 

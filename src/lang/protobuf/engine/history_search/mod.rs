@@ -119,7 +119,9 @@ impl Search<'_, '_> {
                 result.earlier.extend(self.own_names(&mut archive)?);
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
-            result.earlier.extend(before);
+            let places = all_places(&before, &tracked);
+            let released = past::on_release_branches(&mut archive, &branches, &places)?;
+            result.earlier.extend(before.into_iter().chain(released));
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
             result.earlier.extend(saved);
@@ -462,6 +464,22 @@ fn as_found_in(found: &[Earlier], types: &[TrackedType]) -> Vec<TrackedType> {
         place: places.get(&tracked.start).unwrap_or(&tracked.place).clone(),
     };
     types.iter().map(moved).collect()
+}
+
+/// Returns the `types` at their own places, and at each other one that they have in the `found` versions.
+fn all_places(found: &[Earlier], types: &[TrackedType]) -> Vec<TrackedType> {
+    let mut places = types.to_vec();
+    for version in found {
+        for (start, target) in &version.types {
+            places.extend(
+                TypeAddress::of(&version.pool, *target).map(|place| TrackedType {
+                    start: start.clone(),
+                    place,
+                }),
+            );
+        }
+    }
+    places.into_iter().unique().collect()
 }
 
 fn addresses<'t>(pool: &Pool, types: impl IntoIterator<Item = &'t Target>) -> Vec<TypeAddress> {
