@@ -59,14 +59,8 @@ impl Repository {
 
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
     pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
-        self.log_of_range(&[start], paths)
-    }
-
-    /// Like [`Self::log_of_files`], for a `range` of several revisions, such as `A B ^C`.
-    pub fn log_of_range(&self, range: &[&str], paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         // Treat a merge as a single change to its first parent.
-        let arguments = log_args(&["--first-parent"], range, paths);
-        Ok(parse_log(&self.output(&arguments)?))
+        self.log(&["--first-parent"], start, paths)
     }
 
     /// Whether a tag has the commit that added `path`, or a remote branch that is not named like the current one.
@@ -100,10 +94,18 @@ impl Repository {
 
     /// Like [`Self::log_of_files`], for all files whose names end with one of `suffixes`, in any case.
     pub fn log_of_suffixes(&self, start: &str, suffixes: &[&str]) -> Result<Vec<LoggedCommit>> {
-        let patterns = suffixes
-            .iter()
-            .map(|suffix| format!(":(icase)*{}", globset::escape(suffix)));
-        self.log_of_patterns(start, &patterns.collect_vec())
+        self.log_of_patterns(&[start], &suffix_patterns(suffixes))
+    }
+
+    /// Like [`Self::log_of_files`], for all schemas in a `range` of several revisions, such as `A B ^C`.
+    pub fn log_of_schemas(&self, range: &[&str]) -> Result<Vec<LoggedCommit>> {
+        self.log_of_patterns(range, &suffix_patterns(self.file_types.schema_suffixes))
+    }
+
+    /// Starts [`Self::log_of_schemas`] in the background.
+    pub fn prefetch_log_of_schemas(&self, range: &[&str]) {
+        let patterns = suffix_patterns(self.file_types.schema_suffixes);
+        self.start_in_background(&pattern_log_args(range, &patterns));
     }
 
     /// Like [`Self::log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
@@ -117,14 +119,11 @@ impl Repository {
             let files = Path::new(&globset::escape(directory)).join(format!("*{suffix}"));
             format!(":(glob){}", with_slashes(&files))
         });
-        self.log_of_patterns(start, &patterns.collect_vec())
+        self.log_of_patterns(&[start], &patterns.collect_vec())
     }
 
-    fn log_of_patterns(&self, start: &str, patterns: &[String]) -> Result<Vec<LoggedCommit>> {
-        let patterns = patterns.iter().map(String::as_str).collect_vec();
-        let mut args = vec!["--no-literal-pathspecs"];
-        args.extend(log_args(&["--first-parent"], &[start], &patterns));
-        Ok(parse_log(&self.output(&args)?))
+    fn log_of_patterns(&self, range: &[&str], patterns: &[String]) -> Result<Vec<LoggedCommit>> {
+        Ok(parse_log(&self.output(&pattern_log_args(range, patterns))?))
     }
 
     /// Lists each distinct content that a file has had, from `start` backwards. An entry has the newest
@@ -317,6 +316,18 @@ fn log_args<'a>(options: &[&'a str], range: &[&'a str], paths: &[&'a str]) -> Ve
             .map(|&path| if path.is_empty() { "." } else { path }),
     );
     args
+}
+
+fn pattern_log_args<'a>(range: &[&'a str], patterns: &'a [String]) -> Vec<&'a str> {
+    let patterns = patterns.iter().map(String::as_str).collect_vec();
+    let mut args = vec!["--no-literal-pathspecs"];
+    args.extend(log_args(&["--first-parent"], range, &patterns));
+    args
+}
+
+fn suffix_patterns(suffixes: &[&str]) -> Vec<String> {
+    let pattern = |suffix: &&str| format!(":(icase)*{}", globset::escape(suffix));
+    suffixes.iter().map(pattern).collect()
 }
 
 /// Decodes a log. Each commit has a header with its id and those of its tree and parents, and then

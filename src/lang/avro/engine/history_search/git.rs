@@ -28,6 +28,7 @@ pub(super) fn search(
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
+    archive.prefetch_release_branches(branches)?;
     let located = records
         .into_iter()
         .filter_map(|record| Some((archive.path_of(&record.origin()?)?, record)))
@@ -38,14 +39,14 @@ pub(super) fn search(
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut Past { reused }, followed)?;
 
-    let mut by_path = located.into_iter().into_group_map();
-    let paths = by_path.keys().cloned().sorted().collect_vec();
-    let paths = paths.iter().map(String::as_str).collect_vec();
-    archive.visit_release_branches(branches, &paths, |text, when| {
-        if let (Some(schema), Some(records)) = (parse(&text), by_path.get_mut(&*text.path)) {
+    let by_path = located.into_iter().into_group_map();
+    let is_wanted = |path: &str| by_path.contains_key(path);
+    archive.visit_release_branches(branches, is_wanted, |text, when| {
+        if let (Some(schema), Some(records)) = (parse(&text), by_path.get(&*text.path)) {
+            // Each release has its own data, so a compatible field in one says nothing about another.
             let earlier = EarlierSchema::new(&schema, when);
-            for record in records {
-                reused.check(record, &earlier);
+            for mut record in records.iter().cloned() {
+                reused.check(&mut record, &earlier);
             }
         }
     })?;

@@ -109,8 +109,9 @@ impl Search<'_, '_> {
         let old = self.files.old;
         let tracked = track(types, |file| archive.path_of(origin_of(old, file)?));
         if !tracked.is_empty() {
-            // Search the branch tips first, because a long history can exhaust the search limits.
             let branches = self.options.other_branches(&archive)?;
+            archive.prefetch_release_branches(&branches)?;
+            // Search the branch tips first, because a long history can exhaust the search limits.
             for tip in &branches.tips {
                 let on_branch = search_branch(&mut archive, tip, &tracked)?;
                 result.earlier.extend(on_branch);

@@ -93,9 +93,9 @@ pub(super) fn on_release_branches(
     let by_path = types
         .iter()
         .into_group_map_by(|tracked| &*tracked.place.file);
-    let paths = by_path.keys().copied().sorted().collect_vec();
+    let is_wanted = |path: &str| by_path.contains_key(path);
     let mut past = Past::default();
-    archive.visit_release_branches(branches, &paths, |text, when| {
+    archive.visit_release_branches(branches, is_wanted, |text, when| {
         let in_file = by_path.get(&*text.path).into_iter().flatten();
         let mut followed = in_file.copied().map(follow).collect_vec();
         past.occasion = Some(Occasion::Past(when.into()));
