@@ -24,6 +24,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+pub use copies::is_archived;
 use engine::Engine;
 pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode};
 pub use found::{FollowedType, FoundTypes, TypeAddress};

@@ -24,29 +24,6 @@
 //!
 //! There is no rival for names that contain their version, such as `shop.v2` or `OrderV2`, or for `ch08/`. Loading adds
 //! the readings that depend on imports, and on a path that the baseline lacks.
-//!
-//! # Modules
-//!
-//! | module | purpose |
-//! |---|---|
-//! | `job` | the versions of one comparison, as plain data |
-//! | `saved_versions` | tells which files make up a saved version |
-//! | `named_versions` | keeps `exclude` from emptying a version that the user names |
-//! | `git` | follows a proposed path through git, and plans one version per commit |
-//! | `directories` | recognizes history directories, and compares their entries |
-//! | `defaults` | fills in the proposed sources and the baseline |
-//! | `existing` | expands a baseline to versions |
-//! | `saved_copies` | keeps saved releases out of a comparison with git |
-//! | `audits` | turns the arguments of an audit into one job per history |
-//! | `inner_versions` | keeps one version from reading another as its own |
-//! | `version_roots` | gives versions at different paths their own imports |
-//! | `unedited_baseline` | plans a second comparison if the branch edits its saved baseline |
-//! | `hidden_directories` | reports the changes that a comparison of two directories skips |
-//! | `uploads` | recognizes the schemas of Pulsar topics |
-//! | `committed_sets` | recognizes the descriptor sets that have no sources |
-//! | `separate_files` | finds the changed uploads and descriptor sets in a directory |
-//! | `planner` | turns a subject's arguments into jobs |
-//! | `status` | gives every changed schema file a status |
 
 mod job;
 mod saved_versions;

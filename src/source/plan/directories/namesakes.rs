@@ -13,8 +13,10 @@ use super::layout::{
     DeclaredTypes, VersionEntry, VersionName, is_named_like_version, schemas_below, words_of,
 };
 use crate::history::{Evidence, FormerState};
-use crate::model::Result;
+use crate::lang::{Language, is_archived};
+use crate::model::{Result, with_slashes};
 use crate::source::context::LoadContext;
+use crate::source::plan::git::moves::read_for_scan;
 use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
 use crate::vfs::TreePath;
 
@@ -31,7 +33,7 @@ struct OldFile {
     path: PathBuf,
     /// The innermost version in its path below the directory.
     version: Option<VersionName>,
-    /// Whether that path starts with a version, unlike `sdk/v1/order.avsc`.
+    /// Whether that path starts with a version, or has one in an archive, unlike `sdk/v1/order.avsc`.
     is_in_entry: bool,
     /// The words of the first name in that path.
     entry_words: Vec<String>,
@@ -55,10 +57,12 @@ impl<'a> Namesakes<'a> {
         for file in schemas_below(&scope.diff.roots.old.join(directory))? {
             let name = Path::new(&file.name);
             let entry = Path::new(name.iter().next().unwrap_or_default());
+            let version = name.ancestors().find_map(VersionName::of_path);
             let old = OldFile {
                 path: directory.join(name),
-                version: name.ancestors().find_map(VersionName::of_path),
-                is_in_entry: is_named_like_version(entry),
+                is_in_entry: is_named_like_version(entry)
+                    || (version.is_some() && is_archived(entry)),
+                version,
                 entry_words: words_of(entry),
             };
             if !context.is_exempt(&old.path, &scope.checked) {
@@ -111,8 +115,13 @@ impl<'a> Namesakes<'a> {
         let LatestNamesakes {
             numbered,
             dated,
-            unnumbered,
+            mut unnumbered,
         } = self.latest(&earlier, entry, &types)?;
+        if let Some(old) = unnumbered
+            && self.is_saved_from(old, &new)?
+        {
+            unnumbered = None;
+        }
         if !predecessors.iter().any(|old| old.types.overlaps(&types)) {
             let namesakes = [numbered, dated, unnumbered].into_iter().flatten();
             return Ok(namesakes.map(|old| self.rival(old, &new)).collect());
@@ -128,6 +137,35 @@ impl<'a> Namesakes<'a> {
             }
             _ => Ok(Vec::new()),
         }
+    }
+
+    /// Whether a `new` file declares what its `namesake` did in some commit, as a release that is saved from its tag does.
+    fn is_saved_from(&self, namesake: &Path, new: &TreePath) -> Result<bool> {
+        let declarations =
+            |text: Vec<u8>| Language::of_schema(namesake).scan_fingerprint(namesake, &text);
+        let old = self.scope.diff.roots.old.join(namesake);
+        let saved = declarations(read_for_scan(self.context, new)?);
+        if declarations(read_for_scan(self.context, &old)?) == saved {
+            return Ok(true);
+        }
+
+        let Some(old) = old.tree.track(&old.path)? else {
+            return Ok(false);
+        };
+        let (repository, Some(commit)) = (&old.repository, old.commit_id()?) else {
+            return Ok(false);
+        };
+        let log = repository.shared_log_of_files(&commit, &[&with_slashes(&old.path)])?;
+        let mut states = log
+            .iter()
+            .flat_map(|commit| &commit.files)
+            .flat_map(|file| &file.ids.new);
+        // A partial clone lacks old contents, so the file is then compared.
+        Ok(states.any(|id| {
+            repository
+                .content(id)
+                .is_ok_and(|text| declarations(text) == saved)
+        }))
     }
 
     fn rival(&self, old: &Path, new: &TreePath) -> Rival {
@@ -216,8 +254,7 @@ impl OldFile {
             (Some(old), Some(new)) => {
                 old.order() < new.order() || (old.is_dated() && !new.is_dated())
             }
-            // A version 1 is more likely an old copy of this file.
-            (None, Some(new)) => matches!(new.version[..], [(2..), ..] | [1, (1..), ..]),
+            (None, Some(_)) => true,
             (_, None) => self.is_in_entry,
         }
     }

@@ -18,7 +18,7 @@ use super::layout::{
 };
 use super::namesakes::Namesakes;
 use crate::history::Evidence;
-use crate::lang::is_schema;
+use crate::lang::{is_archived, is_schema};
 use crate::model::Result;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
@@ -70,13 +70,19 @@ pub(super) fn find(
                 let existing = family
                     .iter()
                     .filter(|old| !is_new(old) && old.label != new.label);
-                let predecessors = predecessors(new, &existing.collect_vec());
+                // Outside a history, nothing compares an existing entry as a whole.
+                let is_continued = is_within(&path, continued);
+                let predecessors = if is_new(new) || is_continued {
+                    predecessors(new, &existing.collect_vec())
+                } else {
+                    Vec::new()
+                };
                 for (file, change) in diff.files.below(&path) {
                     if change == FileChange::Added && (is_schema(file) || file == path) {
                         rivals.extend(namesakes.rivals(file, Some(new), &predecessors)?);
                     }
                 }
-                if is_new(new) && !is_within(&path, continued) {
+                if !is_continued {
                     rivals.extend(predecessors.iter().map(|old| as_successor(old, new)));
                 }
             }
@@ -85,7 +91,7 @@ pub(super) fn find(
     Ok(rivals)
 }
 
-/// Compares a new `order.avsc` with the `order_v2.avsc` or `v2/order.avsc` beside it.
+/// Compares a new `order.avsc` with the `order_v2.avsc`, `v2/order.avsc` or `archive/order_v2.avsc` beside it.
 fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let added = diff.files.below(checked).filter(|&(file, change)| {
@@ -104,8 +110,14 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
                 directory == parent
                     || !(is_named_like_version(&parent) || entry.is_package_dir(context))
             };
-            Ok(before.is_dir()?
-                && VersionEntry::list(context, &before)?
+            if !before.is_dir()? {
+                return Ok(false);
+            }
+            let children = before.tree.list(&before.path)?;
+            Ok(children
+                .iter()
+                .any(|child| child.is_dir && is_archived(child.name.as_ref()))
+                || VersionEntry::list(context, &before)?
                     .iter()
                     .any(may_precede))
         };
@@ -154,9 +166,10 @@ fn grown_paths(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<GrownPa
                 continue;
             };
             if !added.contains(path) && diff.roots.old.join(path).exists()? {
-                // A `v1/` has no predecessor. And each of the subjects `shard7/` or `v2/orders/` would scan all others.
-                let is_one_of_many = name.is_ordinal || (is_subject && !path.starts_with(checked));
-                if name.version != [1] && !is_one_of_many && !is_within(file, &added) {
+                // The subjects `shard7/` and `v2/orders/` are separate schemas, and each would scan all others.
+                let is_one_of_many = is_subject
+                    && ((name.is_ordinal && path == checked) || !path.starts_with(checked));
+                if !is_one_of_many && !is_within(file, &added) {
                     extended.insert(path.to_owned());
                 }
                 break;
