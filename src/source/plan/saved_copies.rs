@@ -19,7 +19,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
-use super::git::moves::{TypeFlow, movable_names, read_for_scan};
+use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan};
+use super::git::renames::MAX_NAMESAKES;
 use super::job::{ChangeScope, Job, Rival, VersionSource};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
@@ -174,6 +175,7 @@ fn find(
                 workspaces: &workspaces,
             };
             copies.extend(search.run()?);
+            copies.extend(search.deleted_copies(&index)?);
         }
     }
     Ok(copies)
@@ -238,6 +240,38 @@ impl CopySearch<'_> {
             Ok(may_be_stale.then_some((file, None)))
         });
         copies.into_iter().flatten_ok().collect()
+    }
+
+    /// Returns the deleted files that were saved from a source which remains. A stale `dist/oven.proto` can have a service
+    /// that `proto/oven.proto` dropped long ago.
+    fn deleted_copies(&self, old_files: &FileIndex) -> Result<Vec<FoundCopy>> {
+        let TreeDiff { roots, files } = &self.scope.diff;
+        let mut copies = Vec::new();
+        for copy in self
+            .changed
+            .iter()
+            .filter(|file| files.is_deleted(file.as_ref()))
+        {
+            let is_source = |source: &&str| {
+                !files.is_deleted(source.as_ref())
+                    && is_named_like_copy(copy.as_ref(), source.as_ref())
+            };
+            let namesakes = old_files.matches(file_name(copy)).take(MAX_NAMESAKES);
+            let saved = roots.old.join(copy);
+            for source in namesakes
+                .filter(is_source)
+                .map(|source| roots.old.join(source))
+            {
+                let names = movable_names(self.context, &source)?;
+                if !names.is_disjoint(&*movable_names(self.context, &saved)?)
+                    && is_saved_from(self.context, &saved, &source)?
+                {
+                    copies.push((copy.clone(), Some(SavedCopy::Excluded)));
+                    break;
+                }
+            }
+        }
+        Ok(copies)
     }
 
     fn loses_type(&self) -> Result<bool> {

@@ -13,10 +13,10 @@ use super::layout::{
     DeclaredTypes, VersionEntry, VersionName, is_named_like_version, schemas_below, words_of,
 };
 use crate::history::{Evidence, FormerState};
-use crate::lang::{Language, is_archived};
-use crate::model::{Result, with_slashes};
+use crate::lang::is_archived;
+use crate::model::Result;
 use crate::source::context::LoadContext;
-use crate::source::plan::git::moves::read_for_scan;
+use crate::source::plan::git::moves::is_saved_from;
 use crate::source::plan::job::{ChangeScope, PlannedVersion, Rival};
 use crate::vfs::TreePath;
 
@@ -118,7 +118,7 @@ impl<'a> Namesakes<'a> {
             mut unnumbered,
         } = self.latest(&earlier, entry, &types)?;
         if let Some(old) = unnumbered
-            && self.is_saved_from(old, &new)?
+            && is_saved_from(self.context, &new, &diff.roots.old.join(old))?
         {
             unnumbered = None;
         }
@@ -137,35 +137,6 @@ impl<'a> Namesakes<'a> {
             }
             _ => Ok(Vec::new()),
         }
-    }
-
-    /// Whether a `new` file declares what its `namesake` did in some commit, as a release that is saved from its tag does.
-    fn is_saved_from(&self, namesake: &Path, new: &TreePath) -> Result<bool> {
-        let declarations =
-            |text: Vec<u8>| Language::of_schema(namesake).scan_fingerprint(namesake, &text);
-        let old = self.scope.diff.roots.old.join(namesake);
-        let saved = declarations(read_for_scan(self.context, new)?);
-        if declarations(read_for_scan(self.context, &old)?) == saved {
-            return Ok(true);
-        }
-
-        let Some(old) = old.tree.track(&old.path)? else {
-            return Ok(false);
-        };
-        let (repository, Some(commit)) = (&old.repository, old.commit_id()?) else {
-            return Ok(false);
-        };
-        let log = repository.shared_log_of_files(&commit, &[&with_slashes(&old.path)])?;
-        let mut states = log
-            .iter()
-            .flat_map(|commit| &commit.files)
-            .flat_map(|file| &file.ids.new);
-        // A partial clone lacks old contents, so the file is then compared.
-        Ok(states.any(|id| {
-            repository
-                .content(id)
-                .is_ok_and(|text| declarations(text) == saved)
-        }))
     }
 
     fn rival(&self, old: &Path, new: &TreePath) -> Rival {

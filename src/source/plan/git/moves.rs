@@ -13,7 +13,7 @@ use itertools::Itertools;
 
 use crate::lang::avro::JsonSchemas;
 use crate::lang::{Language, is_schema};
-use crate::model::{ErrorKind, OldNew, Result};
+use crate::model::{ErrorKind, OldNew, Result, with_slashes};
 use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, cached};
 use crate::wording::simple_name;
@@ -224,6 +224,32 @@ pub fn movable_names(context: &LoadContext<'_>, file: &TreePath) -> Result<Arc<B
         Some(key) => cached(&context.movable_names, &key, scan),
         None => scan(),
     }
+}
+
+/// Whether `copy` declares what its `source` does, or did in an earlier commit, as a release that is saved from its tag does.
+pub fn is_saved_from(
+    context: &LoadContext<'_>,
+    copy: &TreePath,
+    source: &TreePath,
+) -> Result<bool> {
+    let language = Language::of_schema(&source.path);
+    let declarations = |text: Vec<u8>| language.scan_fingerprint(&source.path, &text);
+    let saved = declarations(read_for_scan(context, copy)?);
+    if declarations(read_for_scan(context, source)?) == saved {
+        return Ok(true);
+    }
+
+    let Some(tracked) = source.tree.track(&source.path)? else {
+        return Ok(false);
+    };
+    let (repository, Some(commit)) = (&tracked.repository, tracked.commit_id()?) else {
+        return Ok(false);
+    };
+    let log = repository.shared_log_of_files(&commit, &[&with_slashes(&tracked.path)])?;
+    let files = log.iter().flat_map(|commit| &commit.files);
+    // A partial clone lacks old contents, and so cannot show this.
+    let mut texts = files.filter_map(|file| repository.content(file.ids.new.as_ref()?).ok());
+    Ok(texts.any(|text| declarations(text) == saved))
 }
 
 /// Returns the package or namespace of a source file. An unreadable file has none.

@@ -12,7 +12,7 @@ use crate::source::context::LoadContext;
 use crate::vfs::{RenamedFile, Snapshot, TrackedPath, TreeDiff};
 
 /// How many old files are read for a new one. A branch can delete a `service.proto` in each of thousands of directories.
-const MAX_NAMESAKES: usize = 16;
+pub const MAX_NAMESAKES: usize = 16;
 
 /// Returns the location of `new` in each of `snapshots` (oldest first). Snapshots that predate
 /// it get the current path.
