@@ -115,8 +115,8 @@ pub fn extend_once(results: &mut Vec<ComparisonResult>, mut more: Vec<Comparison
     results.append(&mut more);
 }
 
-/// Reports a change that a transitive strategy could not compare, because the clone lacks its history, or a limit
-/// cuts it off.
+/// Reports a change that an audit or a transitive strategy could not compare, because the clone lacks its history, or a
+/// limit cuts it off.
 pub fn missing_history(
     context: &CheckContext<'_>,
     results: &[ComparisonResult],
@@ -143,15 +143,15 @@ pub fn missing_history(
     };
     // If nothing changed, the missing commits cannot hide a new break. But a new schema has no comparison
     // that would show a change, and an audit is about every version.
-    let has_changes = results.iter().any(is_changed)
-        || context.history.is_new()
-        || context.options.mode == Mode::Audit;
+    let has_changes = results.iter().any(is_changed) || context.history.is_new();
     let strategy = context.options.strategy;
-    if !strategy.is_transitive() || !has_changes {
-        return None;
-    }
+    let user = match context.options.mode {
+        Mode::Audit => "an audit".to_owned(),
+        Mode::Check if strategy.is_transitive() && has_changes => strategy.to_string(),
+        Mode::Check => return None,
+    };
 
-    let message = format!("{strategy} needs all earlier versions, but {problem}");
+    let message = format!("{user} needs all earlier versions, but {problem}");
     let violation = not_compared::change(cause, strategy.to_string(), message, help);
     Some(ComparisonResult::of_version(context.last(), violation))
 }

@@ -140,8 +140,8 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
         }
     }
 
-    if context.version_count() < 2 && !context.history.has_no_schema() && !diagnostics.has_errors()
-    {
+    let is_alone = context.version_count() < 2 && context.history.provenance.gap.is_none();
+    if is_alone && !context.history.has_no_schema() && !diagnostics.has_errors() {
         let advice = match &context.version(0).origin {
             Origin::Registry(_) | Origin::Stdin => String::new(),
             Origin::Path(path) if repository_top(path.as_ref()).is_none() => format!(

@@ -51,18 +51,10 @@ impl Repository {
     pub fn merged_tip(self: &Arc<Self>) -> Result<Option<Snapshot>> {
         let build = CiBuild::new(&self.environment);
         let branches = Branches::of_main_remote(self)?;
-        let target = branches.target_name(&build)?;
-        let builds_default_branch = match (&build.pushed_branch, &target) {
-            (Some(pushed), Some(target)) => pushed == target,
-            (Some(pushed), None) => USUAL_DEFAULTS.contains(&pushed.as_str()),
-            (None, _) => false,
-        };
-        // The branch of a pull request from a fork can be called `main`, too.
-        if build.target_branch.is_none()
-            && (builds_default_branch || built_tag(&self.environment).is_some())
-        {
+        if branches.is_merged_build(&build)? {
             return self.snapshot("HEAD").map(Some);
         }
+        let target = branches.target_name(&build)?;
         let tip = target
             .map(|target| branches.tip(&target))
             .transpose()?
@@ -158,6 +150,18 @@ impl<'r> Branches<'r> {
         let refs = self.repository.refs()?;
         let only = refs.below("refs/heads/").exactly_one().ok();
         Ok(only.map(|branch| branch.name.to_owned()))
+    }
+
+    /// Whether CI builds a tag or the default branch.
+    pub(super) fn is_merged_build(&self, build: &CiBuild) -> Result<bool> {
+        let builds_default_branch = match (&build.pushed_branch, self.target_name(build)?) {
+            (Some(pushed), Some(target)) => *pushed == target,
+            (Some(pushed), None) => USUAL_DEFAULTS.contains(&pushed.as_str()),
+            (None, _) => false,
+        };
+        // The branch of a pull request from a fork can be called `main`, too.
+        Ok(build.target_branch.is_none()
+            && (builds_default_branch || built_tag(&self.repository.environment).is_some()))
     }
 
     /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.

@@ -163,7 +163,7 @@ impl OtherBranches {
         let releases = repository.releases()?.into_iter();
         found.releases = releases.map(|release| release.id).collect();
         found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
-        found.is_merge_certain = branch.build.target_branch.is_some();
+        found.is_merge_expected = branch.is_merge_expected()?;
         Ok(found)
     }
 }
@@ -565,6 +565,20 @@ impl CheckedBranch<'_> {
         Ok(common != tip.id)
     }
 
+    /// Whether CI builds a pull request, or a branch that may become one. If the clone has a second branch, the job has
+    /// fetched what it merges into, and if CI builds a tag or the default branch, no merge follows.
+    fn is_merge_expected(&self) -> Result<bool> {
+        if self.build.target_branch.is_some() {
+            return Ok(true);
+        }
+        let is_final = self.branches.is_merged_build(&self.build)?;
+        let refs = self.repository.refs()?;
+        let is_alone = refs
+            .below("refs/remotes/")
+            .all(|branch| branch.id == self.head);
+        Ok(self.is_built_by_ci()? && !is_final && is_alone)
+    }
+
     /// Whether the checked commit is `HEAD` in a CI build.
     fn is_built_by_ci(&self) -> Result<bool> {
         if !self.repository.environment.is_ci() {
@@ -620,7 +634,9 @@ impl CheckedBranch<'_> {
             let id = short_id(before);
             let message = format!("this clone is missing {id}, the commit before this push");
             let command = repository.fetch_command(&[before], FetchDepth::OneCommit)?;
-            let help = format!("fetch it with `{command}`");
+            let help = format!(
+                "fetch it with `{command}`; if a force push has dropped it, pass the previous release to `--against`"
+            );
             return Err(repository.revision_error(message).help(help));
         };
 

@@ -424,7 +424,9 @@ impl<'a> ReleaseSearch<'a> {
             let range = CommandLine::argument(format!("git:{name}..{}", self.pattern));
             help = format!("{help}; if this is the first release, start at it: `{range}`");
         } else if self.has_checked_commit && self.first.is_none() {
-            help = format!("{help}; if there is no release yet, compare with `HEAD~1`");
+            let branch =
+                CommandLine::argument(format!("git:{}", self.repository.suggested_baseline()?));
+            help = format!("{help}; if there is no release yet, compare with `{branch}`");
         }
         Ok(self.repository.revision_error(message).help(help))
     }

@@ -44,8 +44,8 @@ pub struct OtherBranches {
     pub releases: Vec<String>,
     /// Set if the target branch is missing from the clone, or possibly outdated.
     pub incomplete: Option<Incomplete>,
-    /// Whether CI names the target, as it does for a pull request. Otherwise, no merge may ever follow.
-    pub is_merge_certain: bool,
+    /// Whether a merge is likely to follow, so that a check cannot pass a new number without the target branch.
+    pub is_merge_expected: bool,
 }
 
 impl Repository {

@@ -126,7 +126,7 @@ impl Search<'_, '_> {
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
             result.earlier.extend(saved);
-            if branches.is_merge_certain {
+            if branches.is_merge_expected {
                 result.missing_past.clone_from(&branches.incomplete);
             }
             result.missing_branch = branches.incomplete;
