@@ -160,8 +160,6 @@ impl OtherBranches {
                 found.tips.push(tip);
             }
         }
-        let releases = repository.releases()?.into_iter();
-        found.releases = releases.map(|release| release.id).collect();
         found.incomplete = branch.incomplete_without_target(MissingData::EarlierVersions)?;
         found.is_merge_expected = branch.is_merge_expected()?;
         Ok(found)

@@ -513,11 +513,11 @@ pub(super) struct TaggedCommit {
 }
 
 impl Repository {
-    /// Returns the final releases, highest version first.
+    /// Returns the final releases that `head` contains and `start` does not, highest version first.
     ///
     /// Tags that do not clearly name a version, such as `backup-1`, are ignored. If the repository has
     /// several series of tags, such as `v1.2` and `sdk/v0.3`, only `v1.2` and bare versions like `1.2` count.
-    pub(super) fn releases(&self) -> Result<Vec<TaggedCommit>> {
+    pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
         let refs = self.refs()?;
         let mut releases = Vec::new();
         for tag in refs.below("refs/tags/") {
@@ -535,6 +535,13 @@ impl Repository {
         {
             releases.retain(|(release, _)| matches!(release.prefix, "" | "v"));
         }
+        if releases.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
+        let commits: HashSet<&str> = commits.lines().collect();
+        releases.retain(|(_, id)| commits.contains(id));
         releases.sort_by(|(one, _), (other, _)| other.version.cmp(&one.version));
         Ok(releases
             .into_iter()
@@ -543,17 +550,6 @@ impl Repository {
                 id: id.to_owned(),
             })
             .collect())
-    }
-
-    /// Returns the [releases](Self::releases) that `head` contains and `start` does not.
-    pub(super) fn releases_between(&self, start: &str, head: &str) -> Result<Vec<TaggedCommit>> {
-        let mut releases = self.releases()?;
-        if !releases.is_empty() {
-            let commits = self.output(&["rev-list", head, "--not", start, "--"])?;
-            let commits: HashSet<&str> = commits.lines().collect();
-            releases.retain(|release| commits.contains(&*release.id));
-        }
-        Ok(releases)
     }
 
     /// Returns the commits that are ahead of `checked`: the non-merge commits of the default branch

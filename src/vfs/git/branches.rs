@@ -40,8 +40,6 @@ pub struct BranchTip {
 pub struct OtherBranches {
     /// The target and default branches, if they are available and have diverged.
     pub tips: Vec<BranchTip>,
-    /// The commit IDs of all releases, highest version first. Some may be on branches that are never merged.
-    pub releases: Vec<String>,
     /// Set if the target branch is missing from the clone, or possibly outdated.
     pub incomplete: Option<Incomplete>,
     /// Whether a merge is likely to follow, so that a check cannot pass a new number without the target branch.

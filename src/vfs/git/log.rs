@@ -94,18 +94,10 @@ impl Repository {
 
     /// Like [`Self::log_of_files`], for all files whose names end with one of `suffixes`, in any case.
     pub fn log_of_suffixes(&self, start: &str, suffixes: &[&str]) -> Result<Vec<LoggedCommit>> {
-        self.log_of_patterns(&[start], &suffix_patterns(suffixes))
-    }
-
-    /// Like [`Self::log_of_files`], for all schemas in a `range` of several revisions, such as `A B ^C`.
-    pub fn log_of_schemas(&self, range: &[&str]) -> Result<Vec<LoggedCommit>> {
-        self.log_of_patterns(range, &suffix_patterns(self.file_types.schema_suffixes))
-    }
-
-    /// Starts [`Self::log_of_schemas`] in the background.
-    pub fn prefetch_log_of_schemas(&self, range: &[&str]) {
-        let patterns = suffix_patterns(self.file_types.schema_suffixes);
-        self.start_in_background(&pattern_log_args(range, &patterns));
+        let patterns = suffixes
+            .iter()
+            .map(|suffix| format!(":(icase)*{}", globset::escape(suffix)));
+        self.log_of_patterns(start, &patterns.collect_vec())
     }
 
     /// Like [`Self::log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
@@ -119,11 +111,14 @@ impl Repository {
             let files = Path::new(&globset::escape(directory)).join(format!("*{suffix}"));
             format!(":(glob){}", with_slashes(&files))
         });
-        self.log_of_patterns(&[start], &patterns.collect_vec())
+        self.log_of_patterns(start, &patterns.collect_vec())
     }
 
-    fn log_of_patterns(&self, range: &[&str], patterns: &[String]) -> Result<Vec<LoggedCommit>> {
-        Ok(parse_log(&self.output(&pattern_log_args(range, patterns))?))
+    fn log_of_patterns(&self, start: &str, patterns: &[String]) -> Result<Vec<LoggedCommit>> {
+        let patterns = patterns.iter().map(String::as_str).collect_vec();
+        let mut args = vec!["--no-literal-pathspecs"];
+        args.extend(log_args(&["--first-parent"], start, &patterns));
+        Ok(parse_log(&self.output(&args)?))
     }
 
     /// Lists each distinct content that a file has had, from `start` backwards. An entry has the newest
@@ -164,11 +159,7 @@ impl Repository {
     /// Lists the commits in `range` that changed `paths`. Unless `options` include `--first-parent`, a
     /// merge is listed once for each parent that it differs from.
     pub fn log(&self, options: &[&str], range: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
-        Ok(parse_log(&self.output(&log_args(
-            options,
-            &[range],
-            paths,
-        ))?))
+        Ok(parse_log(&self.output(&log_args(options, range, paths))?))
     }
 
     /// Returns the regular files that differ between two commit IDs. Symlinks and submodules count as
@@ -288,7 +279,7 @@ fn differing_ids(
 }
 
 /// Returns the arguments for a log that [`parse_log`] understands.
-fn log_args<'a>(options: &[&'a str], range: &[&'a str], paths: &[&'a str]) -> Vec<&'a str> {
+fn log_args<'a>(options: &[&'a str], range: &'a str, paths: &[&'a str]) -> Vec<&'a str> {
     let mut args = vec![
         "log",
         // Print the changes of merges.
@@ -306,9 +297,7 @@ fn log_args<'a>(options: &[&'a str], range: &[&'a str], paths: &[&'a str]) -> Ve
         "--format=%H %T %P",
     ];
     args.extend(options);
-    args.push("--end-of-options");
-    args.extend(range);
-    args.push("--");
+    args.extend(["--end-of-options", range, "--"]);
     // Git rejects an empty path.
     args.extend(
         paths
@@ -316,18 +305,6 @@ fn log_args<'a>(options: &[&'a str], range: &[&'a str], paths: &[&'a str]) -> Ve
             .map(|&path| if path.is_empty() { "." } else { path }),
     );
     args
-}
-
-fn pattern_log_args<'a>(range: &[&'a str], patterns: &'a [String]) -> Vec<&'a str> {
-    let patterns = patterns.iter().map(String::as_str).collect_vec();
-    let mut args = vec!["--no-literal-pathspecs"];
-    args.extend(log_args(&["--first-parent"], range, &patterns));
-    args
-}
-
-fn suffix_patterns(suffixes: &[&str]) -> Vec<String> {
-    let pattern = |suffix: &&str| format!(":(icase)*{}", globset::escape(suffix));
-    suffixes.iter().map(pattern).collect()
 }
 
 /// Decodes a log. Each commit has a header with its id and those of its tree and parents, and then

@@ -214,7 +214,7 @@ impl Archive {
         self.run_log(|repository| repository.log_of_directories(range, directories, suffix))
     }
 
-    pub(super) fn run_log(
+    fn run_log(
         &mut self,
         log: impl FnOnce(&Repository) -> Result<Vec<LoggedCommit>>,
     ) -> Result<Option<Vec<LoggedCommit>>> {

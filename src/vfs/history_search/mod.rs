@@ -3,11 +3,10 @@
 //! If field 3 was deleted a year ago and a branch adds a new field 3, the baseline alone does not show the
 //! reuse.
 //!
-//! `walk` visits the commits, `releases` those of release branches, and `archive` reads their files within limits. Each language implements
+//! `walk` visits the commits, and `archive` reads their files within limits. Each language implements
 //! [`Trace`] to interpret those files.
 
 mod archive;
-mod releases;
 mod walk;
 
 pub use archive::{Archive, ArchivedText, ReadPurpose};

@@ -6,8 +6,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use itertools::Itertools;
-
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::compare::changed_types::keeps_most_fields;
 use crate::lang::avro::compiler::{
@@ -16,47 +14,24 @@ use crate::lang::avro::compiler::{
 use crate::lang::avro::load::{is_avro, may_hold_avro};
 use crate::model::{Incomplete, OldNew, Result, shared_parts};
 use crate::vfs::{
-    Archive, ArchivedText, ChangedFile, CommitRange, Followed, OtherBranches, Presence,
-    ReadPurpose, Trace,
+    Archive, ArchivedText, ChangedFile, CommitRange, Followed, Presence, ReadPurpose, Trace,
 };
 use crate::wording::simple_name;
 
-/// Searches the commits before the baseline, and the release branches. If the search was incomplete, returns the reason.
+/// Searches the commits before the baseline. If the search was incomplete, returns the reason.
 pub(super) fn search(
     mut archive: Archive,
-    branches: &OtherBranches,
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
-    archive.prefetch_release_branches(branches)?;
-    let located = records
-        .into_iter()
-        .filter_map(|record| Some((archive.path_of(&record.origin()?)?, record)))
-        .collect_vec();
-    let followed = located
-        .iter()
-        .map(|(path, record)| Followed::new(record.clone(), path));
+    let followed = records.into_iter().filter_map(|record| {
+        let path = archive.path_of(&record.origin()?)?;
+        Some(Followed::new(record, &path))
+    });
+    let followed: Vec<_> = followed.collect();
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut Past { reused }, followed)?;
-
-    let by_path = located.into_iter().into_group_map();
-    let is_wanted = |path: &str| by_path.contains_key(path);
-    archive.visit_release_branches(branches, is_wanted, |text, when| {
-        if let (Some(schema), Some(records)) = (parse(&text), by_path.get(&*text.path)) {
-            // Each release has its own data, so a compatible field in one says nothing about another.
-            let earlier = EarlierSchema::new(&schema, when);
-            for mut record in records.iter().cloned() {
-                reused.check(&mut record, &earlier);
-            }
-        }
-    })?;
     Ok(archive.into_incomplete())
-}
-
-fn parse(text: &ArchivedText) -> Option<AvroSchema> {
-    let bytes = &text.bytes;
-    let form = AvroForm::detect(Path::new(&*text.path), bytes);
-    AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok()
 }
 
 struct Past<'a> {
@@ -119,7 +94,10 @@ impl<'a> Past<'a> {
     ) where
         'a: 'f,
     {
-        let Some(schema) = parse(text) else {
+        let bytes = &text.bytes;
+        let form = AvroForm::detect(Path::new(&*text.path), bytes);
+        let Ok(schema) = AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial)
+        else {
             return;
         };
 

@@ -57,10 +57,7 @@ pub(super) fn find_reused_names(
         let search = options
             .archive(request.indices)
             .and_then(|archive| match archive {
-                Some(archive) => {
-                    let branches = options.other_branches(&archive)?;
-                    git::search(archive, &branches, records.clone(), &mut reused)
-                }
+                Some(archive) => git::search(archive, records.clone(), &mut reused),
                 None => Ok(None),
             });
         match search {

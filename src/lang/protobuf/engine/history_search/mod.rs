@@ -109,9 +109,8 @@ impl Search<'_, '_> {
         let old = self.files.old;
         let tracked = track(types, |file| archive.path_of(origin_of(old, file)?));
         if !tracked.is_empty() {
-            let branches = self.options.other_branches(&archive)?;
-            archive.prefetch_release_branches(&branches)?;
             // Search the branch tips first, because a long history can exhaust the search limits.
+            let branches = self.options.other_branches(&archive)?;
             for tip in &branches.tips {
                 let on_branch = search_branch(&mut archive, tip, &tracked)?;
                 result.earlier.extend(on_branch);
@@ -120,9 +119,7 @@ impl Search<'_, '_> {
                 result.earlier.extend(self.own_names(&mut archive)?);
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
-            let places = all_places(&before, &tracked);
-            let released = past::on_release_branches(&mut archive, &branches, &places)?;
-            result.earlier.extend(before.into_iter().chain(released));
+            result.earlier.extend(before);
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
             result.earlier.extend(saved);
@@ -465,22 +462,6 @@ fn as_found_in(found: &[Earlier], types: &[TrackedType]) -> Vec<TrackedType> {
         place: places.get(&tracked.start).unwrap_or(&tracked.place).clone(),
     };
     types.iter().map(moved).collect()
-}
-
-/// Returns the `types` at their own places, and at each other one that they have in the `found` versions.
-fn all_places(found: &[Earlier], types: &[TrackedType]) -> Vec<TrackedType> {
-    let mut places = types.to_vec();
-    for version in found {
-        for (start, target) in &version.types {
-            places.extend(
-                TypeAddress::of(&version.pool, *target).map(|place| TrackedType {
-                    start: start.clone(),
-                    place,
-                }),
-            );
-        }
-    }
-    places.into_iter().unique().collect()
 }
 
 fn addresses<'t>(pool: &Pool, types: impl IntoIterator<Item = &'t Target>) -> Vec<TypeAddress> {

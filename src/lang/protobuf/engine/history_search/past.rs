@@ -16,7 +16,7 @@ use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{FullName, OldNew, Result};
-use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, OtherBranches, Presence, Trace};
+use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Trace};
 use crate::wording::simple_name;
 
 /// Returns the versions of `types` before the baseline, newest first for each type.
@@ -81,26 +81,6 @@ pub(super) fn within(
     }
     past.record_absent(&followed);
     archive.walk(commits, &mut past, followed)?;
-    Ok(past.earlier)
-}
-
-/// Returns the versions of `types` on release branches. A type is listed once for each place that it has had.
-pub(super) fn on_release_branches(
-    archive: &mut Archive,
-    branches: &OtherBranches,
-    types: &[TrackedType],
-) -> Result<Vec<Earlier>> {
-    let by_path = types
-        .iter()
-        .into_group_map_by(|tracked| &*tracked.place.file);
-    let is_wanted = |path: &str| by_path.contains_key(path);
-    let mut past = Past::default();
-    archive.visit_release_branches(branches, is_wanted, |text, when| {
-        let in_file = by_path.get(&*text.path).into_iter().flatten();
-        let mut followed = in_file.copied().map(follow).collect_vec();
-        past.occasion = Some(Occasion::Past(when.into()));
-        past.search_version(text, &mut followed, "");
-    })?;
     Ok(past.earlier)
 }
 

@@ -22,7 +22,7 @@ use crate::{compiler, parallel};
 const MANY_TEXTS: usize = 16;
 
 /// A type to search for in other commits.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone)]
 pub(super) struct TrackedType {
     /// The type's address in the compared files.
     pub(super) start: TypeAddress,
