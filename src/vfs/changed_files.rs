@@ -29,8 +29,8 @@ pub struct ChangedFiles {
     paths: BTreeMap<PathBuf, FileChange>,
     /// The subset of `paths` that is only listed because a symlink leads to another changed file.
     mirrored: BTreeSet<PathBuf>,
-    /// The subset of `paths` that counts as deleted, because buf [builds a copy](super::buf::superseded_files) instead.
-    superseded: BTreeSet<PathBuf>,
+    /// The `paths` that count as deleted and as added, because buf [builds the latter instead](super::buf::switched_files).
+    switched: OldNew<BTreeSet<PathBuf>>,
     /// Details for the changed paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }
@@ -118,14 +118,16 @@ impl ChangedFiles {
         changes
     }
 
-    pub(super) fn with_superseded(&self, superseded: BTreeSet<PathBuf>) -> Self {
-        let deleted = superseded
-            .iter()
-            .map(|file| (file.clone(), FileChange::Deleted));
+    pub(super) fn with_switched(&self, switched: OldNew<BTreeSet<PathBuf>>) -> Self {
         let mut changes = self.clone();
-        changes.paths.extend(deleted);
+        for file in &switched.old {
+            changes.paths.insert(file.clone(), FileChange::Deleted);
+        }
+        for file in &switched.new {
+            changes.paths.insert(file.clone(), FileChange::Added);
+        }
         Self {
-            superseded,
+            switched,
             ..changes
         }
     }
@@ -152,18 +154,26 @@ impl ChangedFiles {
         self.paths.get(path) == Some(&FileChange::Deleted)
     }
 
-    /// Returns the deleted files that the new version must not read, although it could: the superseded ones, and on macOS
-    /// and Windows those that were renamed only in case, such as `Order.proto` to `order.proto`.
-    pub fn deleted_but_readable(&self) -> BTreeSet<&Path> {
+    pub fn is_added(&self, path: &Path) -> bool {
+        self.paths.get(path) == Some(&FileChange::Added)
+    }
+
+    /// Returns the files that each version must not read, although it may be able to: those that buf does not build, and
+    /// on macOS and Windows the old paths of those that were renamed only in case, such as `Order.proto` to `order.proto`.
+    pub fn absent_but_readable(&self) -> OldNew<BTreeSet<&Path>> {
         let lowercase = |file: &Path| file.to_string_lossy().to_lowercase();
         let with = |wanted| {
             let files = self.all().filter(move |(_, change)| *change == wanted);
             files.map(|(file, _)| file)
         };
         let added: BTreeSet<_> = with(FileChange::Added).map(lowercase).collect();
-        with(FileChange::Deleted)
-            .filter(|file| self.superseded.contains(*file) || added.contains(&lowercase(file)))
-            .collect()
+        let renamed = with(FileChange::Deleted).filter(|file| added.contains(&lowercase(file)));
+
+        let switched = self.switched.as_ref().swapped();
+        let mut absent =
+            switched.map(|files| files.iter().map(PathBuf::as_path).collect::<BTreeSet<_>>());
+        absent.new.extend(renamed);
+        absent
     }
 
     /// Returns the changes at or below `path`, in sorted order.

@@ -31,6 +31,10 @@ pub struct FileTypes {
     /// Selects the *inputs*: schema sources, and all other files that can contain a schema, such as
     /// descriptor sets.
     pub is_input: FileFilter,
+    /// Lists the full names of the types in the text of a source.
+    pub type_names: fn(&Path, &[u8]) -> Vec<String>,
+    /// Returns bytes that are equal for two texts which differ only in comments and formatting.
+    pub fingerprint: fn(&Path, &[u8]) -> Vec<u8>,
 }
 
 impl FileTypes {

@@ -79,11 +79,7 @@ pub(super) fn branch_changes(
                 .proposed
                 .iter()
                 .any(|source| source.commit().is_some());
-            changes.diff = match changes.project {
-                _ if checks_commit => None,
-                Some(_) => Some(branch.changes_since_baseline(&inputs)?),
-                None => Some(branch.diff),
-            };
+            changes.diff = (!checks_commit).then_some(branch.diff);
             changes.base = Some(branch.base);
         }
         BranchSearch::BaseNotFetched(incomplete) if settings_matter => {

@@ -10,8 +10,8 @@ use super::source::{Source, place_of};
 use crate::client::Connection;
 #[cfg(feature = "registries")]
 use crate::client::Registries;
-use crate::lang::SCHEMA_SUFFIXES;
 use crate::lang::protobuf::image::Images;
+use crate::lang::{Language, SCHEMA_SUFFIXES};
 use crate::model::{ErrorKind, Exclusions, InputError, Result, Share};
 use crate::registry::Locator;
 use crate::shell::CommandLine;
@@ -21,6 +21,8 @@ use crate::vfs::{Environment, FileTypes, MaxSize, Workspace};
 pub const FILE_TYPES: FileTypes = FileTypes {
     schema_suffixes: SCHEMA_SUFFIXES,
     is_input: is_input_name,
+    type_names: |path, text| Language::of_schema(path).scan_type_names(path, text),
+    fingerprint: |path, text| Language::of_schema(path).scan_fingerprint(path, text),
 };
 
 /// The schemas to check and how to read them.

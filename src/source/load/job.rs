@@ -163,16 +163,21 @@ impl<'a> JobLoader<'a> {
     /// another job or a violation accounts for.
     fn select_files(&self, job: &Job) -> OldNew<LoadSelection> {
         let mut omitted = job.omitted.clone();
-        let mut new_candidates = job.move_candidates.clone();
+        let mut candidates = OldNew::from([&job.move_candidates; 2]).map(Vec::clone);
         if let Some(changes) = job.changes() {
-            // Only Protobuf opens its candidates by path. Avro takes its files from git's listing.
-            let mut deleted = changes.diff.files.deleted_but_readable();
-            deleted.retain(|file| !Language::Avro.owns(file));
-            new_candidates.retain(|file| !deleted.contains(&**file));
-            let checked = deleted
-                .iter()
-                .flat_map(|file| file.strip_prefix(&changes.checked));
-            omitted.new.extend(checked.map(Path::to_owned));
+            let absent = changes.diff.files.absent_but_readable();
+            for (mut absent, omitted, candidates) in [
+                (absent.old, &mut omitted.old, &mut candidates.old),
+                (absent.new, &mut omitted.new, &mut candidates.new),
+            ] {
+                // Only Protobuf opens its candidates by path. Avro takes its files from git's listing.
+                absent.retain(|file| !Language::Avro.owns(file));
+                candidates.retain(|file| !absent.contains(&**file));
+                let checked = absent
+                    .iter()
+                    .flat_map(|file| file.strip_prefix(&changes.checked));
+                omitted.extend(checked.map(Path::to_owned));
+            }
 
             // An error can be ignored here, because `links::uncompared` reports it later.
             omitted.old.extend(
@@ -190,11 +195,8 @@ impl<'a> JobLoader<'a> {
             side.scope = job.scope;
             side.json_schemas.clone_from(&job.json_schemas);
         }
-        selection
-            .old
-            .move_candidates
-            .clone_from(&job.move_candidates);
-        selection.new.move_candidates = new_candidates;
+        selection.old.move_candidates = candidates.old;
+        selection.new.move_candidates = candidates.new;
         selection.old.omitted.clone_from(&omitted.old);
         selection.new.omitted.clone_from(&omitted.new);
         selection.new.shared_types.clone_from(&job.shared_types);

@@ -89,28 +89,6 @@ impl Branch {
         }
     }
 
-    /// Returns the changes since the release that `inputs` name, or else those of the branch. A check against a
-    /// release answers for all that has landed since.
-    pub fn changes_since_baseline(&self, inputs: &Inputs) -> Result<TreeDiff> {
-        let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
-            return Ok(self.diff.clone());
-        };
-        let exclusions = Exclusions::default();
-        let path = CheckedPath::new(Path::new(""), &exclusions);
-        let baseline = match NamedCommits::find(&self.base.repository, revision, path, Some("HEAD"))
-        {
-            Ok(mut commits) => commits.snapshots.pop(),
-            // Each subject reports a missing revision.
-            Err(error) if error.kind != ErrorKind::Git => None,
-            Err(error) => return Err(error),
-        };
-        let head = self.base.repository.commit_id("HEAD")?;
-        match baseline.filter(|baseline| baseline.commit.as_deref() != head.as_deref()) {
-            Some(baseline) => self.project.diff_since(&baseline),
-            None => Ok(self.diff.clone()),
-        }
-    }
-
     /// Maps an on-disk source to the same path in the base commit.
     pub fn in_base_commit(&self, source: &Source) -> Source {
         let commit = self.base.commit.as_deref().map(str::to_owned);

@@ -131,6 +131,22 @@ struct BuildSection {
 type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 
 impl BufConfig {
+    pub fn module_of(&self, file: &Path) -> Option<&BufModule> {
+        self.modules.iter().find(|module| module.contains(file))
+    }
+
+    /// False for a `buf.yaml` before version 2, which only describes its own module.
+    pub fn is_workspace(&self) -> bool {
+        let is_module_file = MODULE_FILES
+            .iter()
+            .any(|name| self.files[0].ends_with(name));
+        !is_module_file
+            || self
+                .modules
+                .iter()
+                .all(|module| module.version == BufVersion::V2)
+    }
+
     /// Parses the file at `path`. For a `buf.work.yaml`, `read` returns the file of each module, or `None` if
     /// there is no such file.
     pub fn parse(

@@ -1,21 +1,18 @@
 //! The modules that buf's own files declare.
 //!
 //! A team that builds with buf has already said where its imports come from, so a check needs no guess, and no
-//! settings. `config` parses the files.
+//! settings. `config` parses the files, and `superseded` recognizes a module that moves without a trace in git.
 
 mod config;
+mod superseded;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub use config::{BUF_FILES, BufConfig, BufModule, BufVersion, MODULE_FILES};
-use foldhash::{HashMap, HashSet};
+pub(super) use superseded::switched_files;
 
 use super::cache::{Cache, memoized};
-use super::changed_files::{ChangedFiles, FileChange};
-use super::file_index::FileIndex;
-use super::file_names::is_file_of_type;
 use super::max_size::MaxSize;
 use super::paths::absolute_path;
 use super::tree::TreePath;
@@ -47,25 +44,15 @@ impl BufWorkspaces {
             let Some(config) = memoized(&self.by_directory, directory.to_owned(), read) else {
                 continue;
             };
-            let Some(module) = config.modules.iter().find(|module| module.contains(file)) else {
+            if config.module_of(file).is_none() {
                 continue;
-            };
-            let is_module_file = MODULE_FILES
-                .iter()
-                .any(|name| config.files[0].ends_with(name));
-            if module.version == BufVersion::V2 || !is_module_file {
+            }
+            if config.is_workspace() {
                 return Some(config);
             }
             single_module.get_or_insert(config);
         }
         single_module
-    }
-
-    /// Returns the directory of the module that builds `file`, which its import path starts from.
-    fn module_of(&self, file: &Path) -> Option<PathBuf> {
-        let config = self.around(file)?;
-        let module = config.modules.iter().find(|module| module.contains(file))?;
-        Some(module.path.clone())
     }
 
     /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.
@@ -84,49 +71,6 @@ impl BufWorkspaces {
     }
 }
 
-/// Returns the files that buf no longer builds, in each module of which it builds a new copy instead.
-///
-/// A team can split or merge modules by copying them, and delete the originals later. Git then sees no move, and the copies
-/// would pass as new. To buf, a file with the same import path is the same file.
-pub(super) fn superseded_files(
-    roots: &OldNew<TreePath>,
-    changes: &ChangedFiles,
-    old_files: &FileIndex,
-) -> BTreeSet<PathBuf> {
-    let is_buf_file = |file: &Path| BUF_FILES.iter().any(|name| file.ends_with(name));
-    if !changes.all().any(|(file, _)| is_buf_file(file)) {
-        return BTreeSet::new();
-    }
-
-    let OldNew { old, new } = roots.clone().map(BufWorkspaces::below);
-    let mut added = HashSet::default();
-    for (file, change) in changes.all() {
-        if change == FileChange::Added && is_file_of_type(file, ".proto") {
-            let module = new.module_of(file);
-            added.extend(module.and_then(|module| file.strip_prefix(module).ok()));
-        }
-    }
-    if added.is_empty() {
-        return BTreeSet::new();
-    }
-
-    let mut dropped: HashMap<PathBuf, Vec<PathBuf>> = HashMap::default();
-    for file in old_files.files().iter().map(Path::new) {
-        if is_file_of_type(file, ".proto")
-            && !changes.is_deleted(file)
-            && let Some(module) = old.module_of(file)
-            && new.around(file).is_none()
-        {
-            dropped.entry(module).or_default().push(file.to_owned());
-        }
-    }
-    dropped.retain(|module, files| {
-        let mut names = files.iter().flat_map(|file| file.strip_prefix(module));
-        names.any(|name| added.contains(name))
-    });
-    dropped.into_values().flatten().collect()
-}
-
 /// Whether `file` would be exempt as test or third-party code, but a module names its directory, and `buf breaking`
 /// does not ignore it. The old workspace decides if the new one lacks the file.
 ///
@@ -139,10 +83,7 @@ pub fn is_enforced_by_buf(file: OldNew<TreePath>, package: &str) -> bool {
             .or_else(|| absolute_path(Path::new(".")))?;
         let path = tree.path_below(&top, &path)?;
         let config = BufWorkspaces::below(tree.at(top)).around(&path)?;
-        let module = config
-            .modules
-            .iter()
-            .find(|module| module.contains(&path))?;
+        let module = config.module_of(&path)?;
 
         let breaking = &module.breaking;
         let is_ignored = breaking

@@ -12,7 +12,7 @@ use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
 use crate::model::{OldNew, Result, with_lf};
-use crate::vfs::buf::superseded_files;
+use crate::vfs::buf::switched_files;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
 use crate::vfs::file_names::FileFilter;
 use crate::vfs::git::Snapshot;
@@ -191,10 +191,11 @@ impl TrackedPath {
             old: old.top(),
             new: self.top(),
         };
-        let superseded = superseded_files(&roots, &files, indexes.old);
-        if !superseded.is_empty() {
-            files = Arc::new(files.with_superseded(superseded));
+        let mut diff = TreeDiff { roots, files };
+        let switched = switched_files(&diff, indexes);
+        if !switched.old.is_empty() {
+            diff.files = Arc::new(diff.files.with_switched(switched));
         }
-        Ok(TreeDiff { roots, files })
+        Ok(diff)
     }
 }

@@ -441,7 +441,7 @@ impl FileTree {
         &self.workspace().0.file_system
     }
 
-    fn repositories(&self) -> &Repositories {
+    pub(super) fn repositories(&self) -> &Repositories {
         self.workspace().repositories()
     }
 

@@ -18,6 +18,9 @@ use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, cached};
 use crate::wording::simple_name;
 
+/// How many earlier states of a file [`is_saved_from`] reads, newest first.
+const MAX_STATES: usize = 200;
+
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
 /// type while `checked` gained one, or the reverse. Also returns those that lost a copy of a type that
 /// `checked` lost too, and symlinks into `checked`.
@@ -194,12 +197,15 @@ impl TypeFlow {
     }
 
     pub fn scan(context: &LoadContext<'_>, diff: &TreeDiff, file: &Path) -> Result<Self> {
-        let old = movable_names(context, &diff.roots.old.join(file))?;
-        let new = if diff.files.is_deleted(file) {
-            Arc::default()
-        } else {
-            movable_names(context, &diff.roots.new.join(file))?
-        };
+        // A file can be readable in a version that does not count it.
+        let mut names = OldNew::<Arc<BTreeSet<String>>>::default();
+        if !diff.files.is_added(file) {
+            names.old = movable_names(context, &diff.roots.old.join(file))?;
+        }
+        if !diff.files.is_deleted(file) {
+            names.new = movable_names(context, &diff.roots.new.join(file))?;
+        }
+        let OldNew { old, new } = names;
         Ok(Self {
             gained: &*new - &*old,
             lost: &*old - &*new,
@@ -246,8 +252,8 @@ pub fn is_saved_from(
         return Ok(false);
     };
     let log = repository.shared_log_of_files(&commit, &[&with_slashes(&tracked.path)])?;
-    let files = log.iter().flat_map(|commit| &commit.files);
-    // A partial clone lacks old contents, and so cannot show this.
+    let files = log.iter().flat_map(|commit| &commit.files).take(MAX_STATES);
+    // A state that cannot be read, as in a partial clone, is no evidence.
     let mut texts = files.filter_map(|file| repository.content(file.ids.new.as_ref()?).ok());
     Ok(texts.any(|text| declarations(text) == saved))
 }

@@ -71,10 +71,7 @@ impl ImportResolver<'_> {
     pub fn name_in_module(&self, file: &TreePlace) -> Option<String> {
         let path = file.is_in_input_tree().then(|| Path::new(&*file.path))?;
         let workspace = self.buf_workspaces.around(path)?;
-        let module = workspace
-            .modules
-            .iter()
-            .find(|module| module.contains(path))?;
+        let module = workspace.module_of(path)?;
         Some(with_slashes(path.strip_prefix(&module.path).ok()?))
     }
 
