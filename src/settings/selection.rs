@@ -185,7 +185,7 @@ impl Selection {
 
     /// Whether every subject in the file is checked in full, and nothing else.
     pub fn selects_all_subjects(&self) -> bool {
-        self.command_line.proposed.is_empty() && self.command_line.root.is_empty()
+        Source::are_bare_revisions(&self.command_line.proposed) && self.command_line.root.is_empty()
     }
 
     /// Gives the arguments that are [saved histories](is_saved_history) a subject without the configured baseline,

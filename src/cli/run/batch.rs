@@ -68,12 +68,24 @@ fn plan_outside_subjects(
         })
     };
 
-    let outside = plan.outside(&selection.template.inputs, is_allowed)?;
+    let outside = plan.outside(
+        &selection.template.inputs,
+        &added[0].inputs.against,
+        is_allowed,
+    )?;
     plan.branch
         .violations
         .extend(outside.allowed.iter().map(file_skipped::is_allowed));
     if !outside.checked.is_empty() {
-        added[0].inputs.proposed = outside.checked.into_iter().map(Source::Path).collect();
+        let revision = selection
+            .command_line
+            .proposed
+            .iter()
+            .find_map(Source::bare_revision);
+        let paths = outside.checked.into_iter().map(Source::Path);
+        let at_revision =
+            |path: Source| revision.map_or(path.clone(), |name| path.at_revision(name));
+        added[0].inputs.proposed = paths.map(at_revision).collect();
         plan.subjects
             .extend(check::plan(&mut added, BranchChanges::default(), Mode::Check).subjects);
         subjects.extend(added);

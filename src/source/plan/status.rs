@@ -25,7 +25,7 @@ use crate::model::{
     is_for_tests, is_test_or_third_party, with_slashes,
 };
 use crate::shell::CommandLine;
-use crate::source::arguments::{Inputs, is_set_name};
+use crate::source::arguments::{Inputs, Source, is_set_name};
 use crate::source::context::LoadContext;
 use crate::vfs::buf::is_enforced_by_buf;
 use crate::vfs::{
@@ -105,14 +105,16 @@ impl Plan {
     /// Decides what to do with the changed schemas that belong to no subject, and are not excluded.
     ///
     /// Test and third-party files stay exempt, which they would not be in a check of their own directory. The
-    /// schemas that may use a third-party file are checked in its place.
+    /// schemas that may use a third-party file are checked in its place. `against` is the baseline that all would get.
     pub fn outside(
         &self,
         inputs: &Inputs,
+        against: &[Source],
         is_allowed: impl Fn(&Origin) -> bool,
     ) -> Result<OutsideSubjects> {
         let mut outside = OutsideSubjects::default();
-        let (Some(project), Some(diff)) = (&self.branch.project, &self.branch.diff) else {
+        let (Some(project), Some(diff)) = (&self.branch.project, self.changes_since(against))
+        else {
             return Ok(outside);
         };
         let claims = Claims::new(self);
@@ -122,7 +124,7 @@ impl Plan {
         let context = LoadContext::new(inputs)?;
         let may_be_schema =
             |file: &Path| is_schema(file) || may_hold_avro(file) || may_be_set(file);
-        for file in self.outside_subjects(may_be_schema) {
+        for file in self.outside_subjects(Some(diff), may_be_schema) {
             let is_set =
                 || committed_sets::classify(&context, diff, file.path, file.change).is_some();
             if !claims.has_no_subject(&file)
@@ -151,6 +153,24 @@ impl Plan {
         }
         outside.checked = claims.outermost_free_paths(diff, project, &checked, &left_out);
         Ok(outside)
+    }
+
+    /// Returns the changes to the project since a baseline. A release has more of them than the branch, and a checked
+    /// commit is on no branch, so a subject with that baseline supplies them.
+    fn changes_since(&self, against: &[Source]) -> Option<&TreeDiff> {
+        let project = self.branch.project.as_ref()?;
+        let subjects = self
+            .subjects
+            .iter()
+            .filter(|subject| subject.inputs.against == against);
+        let mut diffs = subjects
+            .flat_map(|subject| &subject.changes)
+            .map(|scope| &scope.diff);
+        let of_subject = diffs.find(|diff| project.starts_with(diff.roots.new.location()));
+        match against {
+            [] => self.branch.diff.as_ref().or(of_subject),
+            [_, ..] => of_subject.or(self.branch.diff.as_ref()),
+        }
     }
 
     /// Whether a `deleted` file was a copy, such as an export: a subject has its types in a file of the same name.
@@ -207,18 +227,23 @@ impl Plan {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let inside = scopes
             .flat_map(|scope| ChangedSchema::list(&scope.diff, Some(&scope.checked), is_schema));
-        inside.chain(self.outside_subjects(is_schema))
+        inside.chain(self.outside_subjects(self.branch.diff.as_ref(), is_schema))
     }
 
-    /// Lists the matching files that the branch may have changed, and that no subject selects.
-    fn outside_subjects(&self, filter: FileFilter) -> impl Iterator<Item = ChangedSchema<'_>> {
+    /// Lists the matching files of `diff` that no subject selects.
+    fn outside_subjects<'p>(
+        &'p self,
+        diff: Option<&'p TreeDiff>,
+        filter: FileFilter,
+    ) -> impl Iterator<Item = ChangedSchema<'p>> {
         let scopes = self.subjects.iter().flat_map(|subject| &subject.changes);
         let selected: HashSet<PathBuf> = scopes
             .map(|scope| scope.diff.roots.new.join(&scope.checked).location())
             .collect();
 
-        let diff = self.branch.diff.iter();
-        let files = diff.flat_map(move |diff| ChangedSchema::list(diff, None, filter));
+        let files = diff
+            .into_iter()
+            .flat_map(move |diff| ChangedSchema::list(diff, None, filter));
         files.filter(move |file| !is_within(&file.location, &selected))
     }
 }
