@@ -117,8 +117,11 @@ impl<'a> Namesakes<'a> {
             dated,
             mut unnumbered,
         } = self.latest(&earlier, entry, &types)?;
-        if let Some(old) = unnumbered
-            && is_saved_from(self.context, &new, &diff.roots.old.join(old))?
+        // A team that starts a history saves an old release as its first version. A later one can also be a rollback.
+        let is_first =
+            version.is_some_and(|name| !matches!(name.version[..], [(2..), ..] | [1, (1..), ..]));
+        if let (Some(old), true) = (unnumbered, is_first)
+            && (is_archived(file) || is_saved_from(self.context, &new, &diff.roots.old.join(old))?)
         {
             unnumbered = None;
         }

@@ -5,6 +5,7 @@
 //! A break would then pass as a new schema. Names that contain their version, such as `shop.v2`,
 //! are separate APIs.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -101,6 +102,8 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
             && !context.is_exempt(file, checked)
     });
     let mut rivals = Vec::new();
+    // Each of many new directories can have the whole repository around it.
+    let mut by_directory: BTreeMap<PathBuf, Namesakes<'_>> = BTreeMap::new();
     for (parent, files) in &added.chunk_by(|(file, _)| file.with_file_name("")) {
         let mut around = old_directory_around(scope, &parent)?;
         let has_predecessor = |directory: &Path| -> Result<bool> {
@@ -129,7 +132,10 @@ fn unnumbered_successors(context: &LoadContext<'_>, scope: &ChangeScope) -> Resu
                 _ => continue,
             }
         }
-        let namesakes = Namesakes::below(context, scope, around)?;
+        let namesakes = match by_directory.entry(around.to_owned()) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(slot) => slot.insert(Namesakes::below(context, scope, around)?),
+        };
         for (file, _) in files {
             rivals.extend(namesakes.rivals(file, None, &[])?);
         }
