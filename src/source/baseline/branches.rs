@@ -14,26 +14,34 @@ const UPSTREAM: &str = "upstream";
 /// The guesses for a default branch that neither the clone nor CI names.
 const USUAL_DEFAULTS: [&str; 2] = ["main", "master"];
 
-/// Words in the names of long-lived branches, such as `release/1.x`, `3.2-stable` and `branch-3.0`.
-const RELEASE_WORDS: [&str; 9] = [
+/// Words in the names of long-lived branches, such as `support/1.4`, `3.2-stable` and `branch-3.0`.
+const RELEASE_WORDS: [&str; 12] = [
     "branch",
+    "hotfix",
     "lts",
     "maint",
     "maintenance",
+    "prod",
+    "production",
     "rel",
     "release",
-    "releases",
     "stable",
     "support",
+    "v",
 ];
 
-/// Whether a branch is named like a line of releases: by nothing but a version and [`RELEASE_WORDS`], or with such a
-/// word as its directory. `bump-1.1` and `prepare-release` are not.
+/// Whether a branch is named like a line of releases: `release/orders`, `sdk-1.x`, or by nothing but [`RELEASE_WORDS`] and a
+/// version. `bump-1.1`, `support/ticket-12` and `1234` are not.
 pub(super) fn is_release_branch(name: &str) -> bool {
     let name = name.to_lowercase();
-    let outermost = name.split('/').next().unwrap_or_default();
-    let mut words = outermost.split(|c: char| !c.is_alphabetic());
-    words.all(|word| matches!(word, "" | "v" | "x") || RELEASE_WORDS.contains(&word))
+    if name.starts_with("release/") || name.starts_with("releases/") || name.ends_with(".x") {
+        return true;
+    }
+    let mut words = name
+        .split(|c: char| !c.is_alphabetic())
+        .filter(|word| !word.is_empty());
+    let is_number = words.clone().next().is_none() && !name.contains('.');
+    !is_number && words.all(|word| RELEASE_WORDS.contains(&word))
 }
 
 impl Repository {
@@ -225,4 +233,24 @@ fn may_have_used_remote(repository: &Repository) -> Result<bool> {
 
     let has_remote_branch = repository.refs()?.below("refs/remotes/").next().is_some();
     Ok(has_remote_branch || repository.is_shallow()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_of_release_branches() {
+        for name in
+            "release/orders release-0.2 sdk-1.x 1.4 v2 REL_16_STABLE hotfix/1.1.1 production"
+                .split(' ')
+        {
+            assert!(is_release_branch(name), "{name}");
+        }
+        for name in
+            "bump-1.1 prepare-release support/ticket-12 1234 1234/fix 2027-01-08 x/foo".split(' ')
+        {
+            assert!(!is_release_branch(name), "{name}");
+        }
+    }
 }

@@ -410,7 +410,7 @@ impl CheckedBranch<'_> {
         Ok(None)
     }
 
-    /// Whether `commit` is on a branch that is never merged, but released from.
+    /// Whether a branch with `commit` is [named like a line of releases](is_release_branch).
     fn is_on_release_branch(&self, commit: &str) -> Result<bool> {
         let containing = |format: &str, refs: &str| {
             let arguments = ["for-each-ref", format, "--contains", commit, refs];

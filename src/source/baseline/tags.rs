@@ -424,12 +424,22 @@ impl<'a> ReleaseSearch<'a> {
             let range = CommandLine::argument(format!("git:{name}..{}", self.pattern));
             help = format!("{help}; if this is the first release, start at it: `{range}`");
         } else if self.has_checked_commit && self.first.is_none() {
-            let branch =
-                CommandLine::argument(format!("git:{}", self.repository.suggested_baseline()?));
-            help = format!("{help}; if there is no release yet, compare with `{branch}`");
+            let baseline = CommandLine::argument(baseline_without_tags(self.repository)?);
+            help = format!("{help}; if there is no release yet, compare with `{baseline}`");
         }
         Ok(self.repository.revision_error(message).help(help))
     }
+}
+
+/// On another branch than the default one, `HEAD~1` would leave out all of its commits but the last.
+fn baseline_without_tags(repository: &Repository) -> Result<String> {
+    let build = CiBuild::new(&repository.environment);
+    let head = repository.commit_id("HEAD")?;
+    let tips = Branches::default_tips(repository, &build)?;
+    if tips.iter().any(|tip| Some(&tip.id) == head.as_ref()) {
+        return Ok("HEAD~1".to_owned());
+    }
+    Ok(format!("git:{}", repository.suggested_baseline()?))
 }
 
 /// A tag listed by git. Fields are ordered so that tags sort by version.
