@@ -2,6 +2,8 @@
 //!
 //! See `JSON_ENUM_VALUE_RENAMED.md` for the user documentation.
 
+use std::cell::LazyCell;
+
 use foldhash::{HashMap, HashSet};
 
 use super::json_name_changed::with_json_names;
@@ -19,8 +21,9 @@ pub static RULE: Rule = rule!(
 /// Reports enum values that the reader knows by number but not by name.
 pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufViolation> {
     let enums = reading.pools.get(ids);
-    let first_indices = enums.map(first_index_by_number);
-    let renumbered = renumbered(enums);
+    // The reader knows most values by name, and then needs neither.
+    let first_indices = LazyCell::new(|| enums.map(first_index_by_number));
+    let renumbered = LazyCell::new(|| renumbered(enums));
 
     let custom_names: HashSet<_> = enums
         .reader
@@ -31,8 +34,6 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufVi
 
     let mut violations = Vec::new();
     for (written, writer_index) in enums.writer.values.iter().zip(0..) {
-        // If a number has aliases, writers emit the first name and readers accept any of them.
-        let is_used_in_json = first_indices.writer[&written.number] == writer_index;
         let name = json_name(written);
         // Parsers also accept the declared name. Another rule reports if that has another number.
         let is_known = enums
@@ -40,8 +41,9 @@ pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufVi
             .value_named(&name)
             .is_some_and(|read| read.name == written.name || read.number == written.number)
             || custom_names.contains(&(name, written.number));
-        if is_used_in_json
-            && !is_known
+        // If a number has aliases, writers emit the first name and readers accept any of them.
+        if !is_known
+            && first_indices.writer[&written.number] == writer_index
             && let Some(&reader_index) = first_indices.reader.get(&written.number)
             && !renumbered.contains(&written.number)
         {
@@ -84,7 +86,7 @@ fn renumbered(enums: WriterReader<&Enum>) -> HashSet<i32> {
 }
 
 /// Returns the JSON text that a value chooses in Edition 2026.
-fn custom_name(value: &EnumValue) -> Option<String> {
+pub fn custom_name(value: &EnumValue) -> Option<String> {
     let options = value.options.read();
     options
         .get(ENUM_VALUE_JSON)
