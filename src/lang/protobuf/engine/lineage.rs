@@ -24,6 +24,9 @@ type Predecessors = HashMap<Target, Target>;
 /// Maps each type to the types of the previous version from which a field or a method switched to it.
 type FormerTypes = HashMap<Target, Vec<Target>>;
 
+/// Maps each earlier version that has a type to its counterpart there.
+type Counterparts = HashMap<usize, Target>;
+
 type DeletedTypes = HashMap<Arc<str>, Target>;
 
 /// The types of a version, sorted by name. An audit has hundreds of these, and a hash table takes ten times the memory.
@@ -42,6 +45,7 @@ pub(super) struct Lineage {
     renamed_packages: Cache<Step, Arc<RenamedPackages>>,
     deleted_types: Cache<Step, Arc<DeletedTypes>>,
     types: Cache<usize, Arc<TypeIndex>>,
+    counterparts: Cache<(usize, Target), Arc<Counterparts>>,
 }
 
 /// A message or enum in an earlier version.
@@ -123,6 +127,20 @@ impl ProtobufEngine {
         })
     }
 
+    /// Whether the old one of two `types` is among the [ancestors](Self::ancestors) of the new one.
+    pub(super) fn is_ancestor(&self, indices: OldNew<usize>, types: OldNew<Target>) -> bool {
+        let key = (indices.new, types.new);
+        let counterparts = memoized(&self.lineage.counterparts, key, || {
+            let ancestors = self.ancestors(indices.new, types.new);
+            Arc::new(
+                ancestors
+                    .filter_map(|ancestor| Some((ancestor.version, ancestor.target?)))
+                    .collect(),
+            )
+        });
+        counterparts.get(&indices.old) == Some(&types.old)
+    }
+
     fn renamed_packages(&self, step: Step) -> Arc<RenamedPackages> {
         memoized(&self.lineage.renamed_packages, step, || {
             let pools = self.pools(step).unwrap_or_default();
@@ -194,26 +212,31 @@ impl ProtobufEngine {
         versions.filter_map(|version| Some((version, self.pool(version)?)))
     }
 
-    pub(super) fn find_type(&self, version: usize, address: &TypeAddress) -> Option<Target> {
-        let pool = self.pool(version)?;
+    /// Returns the types of a version that have this full name.
+    pub(super) fn types_named(&self, version: usize, name: &str) -> Vec<Target> {
+        let Some(pool) = self.pool(version) else {
+            return Vec::new();
+        };
         let name_of = |target: &Target| pool.target_name(*target).unwrap_or_default();
         let types = memoized(&self.lineage.types, version, || {
             Arc::new(pool.types().sorted_by_key(name_of).collect())
         });
-        let first = types.partition_point(|target| name_of(target) < &*address.name);
-        let namesakes = types[first..]
-            .iter()
-            .take_while(|target| name_of(target) == &*address.name);
+        let first = types.partition_point(|target| name_of(target) < name);
+        let later = types[first..].iter().copied();
+        later.take_while(|target| name_of(target) == name).collect()
+    }
 
+    pub(super) fn find_type(&self, version: usize, address: &TypeAddress) -> Option<Target> {
+        let pool = self.pool(version)?;
         // A directory or a descriptor set needs the file to tell copies of a type apart, whereas a single file can
         // have another name in each version.
         let is_tree = self.files(version).is_some_and(|files| files.is_tree);
         let is_in_file =
             |target: &Target| TypeAddress::of(&pool, *target).as_ref() == Some(address);
+        let namesakes = self.types_named(version, &address.name);
         namesakes
-            .copied()
-            .filter(|target| !is_tree || is_in_file(target))
-            .last()
+            .into_iter()
+            .rfind(|target| !is_tree || is_in_file(target))
     }
 
     pub(super) fn predecessors(&self, step: Step) -> Arc<Predecessors> {

@@ -215,9 +215,7 @@ impl ProtobufEngine {
                 .filter_map(|followed| followed.name_in_found(names.new));
             return former_names.any(|name| name == names.old);
         }
-        let mut ancestors = self.ancestors(indices.new, types.new);
-        let ancestor = ancestors.find(|ancestor| ancestor.version == indices.old);
-        ancestor.is_some_and(|ancestor| ancestor.target == Some(types.old))
+        self.is_ancestor(indices, types)
     }
 }
 
