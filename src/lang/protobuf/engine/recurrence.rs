@@ -2,6 +2,7 @@
 
 use super::ProtobufEngine;
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
+use crate::lang::copies::is_archived;
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::files::FileSet;
 use crate::model::OldNew;
@@ -11,7 +12,8 @@ impl ProtobufEngine {
     ///
     /// That holds if the later version has their message unchanged, and if nothing outside that message has a say:
     ///
-    /// - The message kept its name and file. Whether a renamed one is recognized depends on all other messages.
+    /// - The message kept its name, and either kept its file or has no copies. Whether a renamed one is recognized
+    ///   depends on all other messages.
     /// - One of the fields is a scalar. Otherwise, the contents of their types are compared, too.
     /// - The message uses no closed enum, whose values decide what a reader drops.
     /// - All types are compared, and not only those that a service or the broker's root still uses.
@@ -32,16 +34,42 @@ impl ProtobufEngine {
         }
 
         let owners = pools.zip(fields).map(|(pool, id)| pool.owner(id));
-        let is_in_place =
-            TypeAddress::of(pools.old, owners.old) == TypeAddress::of(pools.new, owners.new);
+        let Some(OldNew { old, new }) = pools
+            .zip(owners)
+            .map(|(pool, owner)| TypeAddress::of(pool, owner))
+            .both()
+        else {
+            return false;
+        };
         let Some((later_pool, later_owner)) = self.find_unchanged(files.new, owners.new, later)
         else {
             return false;
         };
-        is_in_place
+        let is_matched = old == new
+            || (old.name == new.name
+                && self.is_only_copy(indices.old, &old)
+                && self.is_only_copy(later, &new));
+        is_matched
             && !uses_closed_enum(pools.old, owners.old)
             && !uses_closed_enum(pools.new, owners.new)
             && !uses_closed_enum(later_pool, later_owner)
+    }
+
+    /// Whether a type is checked production code, and its version has no other of that name. Two such types are matched
+    /// by their name, whatever their files.
+    fn is_only_copy(&self, version: usize, address: &TypeAddress) -> bool {
+        let Some(files) = self.files(version) else {
+            return false;
+        };
+        let is_production = |file| files.is_own(file) && !files.is_auxiliary(file);
+        self.types_named(version, &address.name).len() == 1
+            && files
+                .pool()
+                .file_named(&address.file)
+                .is_some_and(is_production)
+            && !is_archived((*address.file).as_ref())
+            && !files.is_broken(&address.file)
+            && !files.shared_types.leaves_out(&*address.file, &address.name)
     }
 
     /// Finds a type of `files` in the `later` version, if it has the same shape there and takes part in comparisons.
