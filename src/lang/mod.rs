@@ -33,7 +33,7 @@ pub use loader::{
     SearchScope, SharedTypes, VersionRoot, highest_importable_directory,
 };
 pub use node::{AnyViolation, Fixable, Usage};
-pub use request::ComparisonRequest;
+pub use request::{ComparisonRequest, Focus};
 pub use resolution::{Choice, Import, Resolution};
 pub use result::{ComparisonResult, InheritedReuse, Removals, Rollout};
 pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};

@@ -4,11 +4,21 @@ use super::node::AnyViolation;
 use super::result::ComparisonResult;
 use crate::model::{Component, Direction, Level, LevelPolicy, OldNew, Rule, RuleClass, Strategy};
 
+/// What a comparison is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Focus {
+    Everything,
+    /// The violations alone, without the [`Rollout`](super::Rollout) that advice needs. An engine can then leave out the changes
+    /// that no wanted rule objects to. If it does, it sets [`ComparisonResult::skips_changes`].
+    Violations,
+}
+
 /// The parameters of a single comparison.
 pub struct ComparisonRequest<'a> {
     pub levels: &'a LevelPolicy,
     /// Whether to apply all rules, not just the readability rules.
     pub applies_edit_rules: bool,
+    pub focus: Focus,
     /// The indices of the two versions.
     pub indices: OldNew<usize>,
     /// The `KEY_VALUE` component being compared, if any.

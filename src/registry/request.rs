@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::lang::{ComparisonRequest, ComparisonResult};
+use crate::lang::{ComparisonRequest, ComparisonResult, Focus};
 use crate::model::{Broker, Checker, LevelPolicy, OldNew, Operation, Strategy};
 
 /// A proposed version and the history to check it against.
@@ -18,6 +18,7 @@ pub struct CheckRequest {
     /// Whether to apply the rules that judge the edit itself, such as `NOT_RESERVED`, as well as the rules
     /// that ask whether one version can read the other's data. False for a consumer, which edits nothing.
     pub applies_edit_rules: bool,
+    pub focus: Focus,
     /// Whether to assume that the client serializes the proposed schema differently from every registered
     /// version, as a client in another language might. The broker then cannot reuse a version.
     pub assumes_different_bytes: bool,
@@ -33,6 +34,7 @@ impl CheckRequest {
             broker,
             // A consumer does not change the schema.
             applies_edit_rules: broker.operation != Some(Operation::Consume),
+            focus: Focus::Everything,
             assumes_different_bytes: false,
         }
     }
@@ -56,6 +58,7 @@ impl CheckRequest {
         ComparisonRequest {
             levels,
             applies_edit_rules: self.applies_edit_rules,
+            focus: self.focus,
             indices: OldNew {
                 old: existing,
                 new: self.proposed,

@@ -19,7 +19,7 @@ use super::runs::{MANY_RUNS, SharedResults, can_share, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
-use crate::lang::{AnyViolation, ComparisonResult};
+use crate::lang::{AnyViolation, ComparisonResult, Focus};
 use crate::model::{
     Cell, CellCause, Direction, Impact, Matrix, OldNew, RuleClass, Strategy, Verdict, WriterReader,
 };
@@ -299,6 +299,7 @@ fn compare_both_ways(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<
     let request = CheckRequest {
         strategy: Strategy::Full,
         applies_edit_rules: false,
+        focus: Focus::Violations,
         ..context.request(indices.new).only_against(indices.old)
     };
     compare(context, &request).results

@@ -12,8 +12,9 @@ use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
 use crate::check::violation_key::{ViolationKey, keys_of};
-use crate::lang::ComparisonResult;
+use crate::lang::{ComparisonResult, Focus};
 use crate::model::{Comparison, OldNew};
+use crate::registry::CheckRequest;
 
 /// The strategy's comparisons of one existing version with later versions.
 pub struct AuditRow<'a> {
@@ -80,13 +81,9 @@ impl<'a> AuditRow<'a> {
         shared: &mut SharedResults,
     ) {
         // A new violation is reported, so it needs a real comparison that locates it in this pair.
-        let is_known =
-            |results: &mut Vec<_>| keys_of(context.levels(), results).is_subset(&self.known);
-        let results = if let Some(results) = shared.take_if(is_known) {
-            relabel(results, indices)
-        } else {
-            let request = context.request(indices.new).only_against(indices.old);
-            compare(context, &request).results
+        let results = match shared.take_if(|results| !self.has_news(context, results)) {
+            Some(results) => relabel(results, indices),
+            None => self.compare(context, indices),
         };
         if !results.is_empty() {
             self.compared.push(indices.new);
@@ -112,6 +109,30 @@ impl<'a> AuditRow<'a> {
         for result in results {
             self.add(context, result, &made_earlier);
         }
+    }
+
+    /// Compares two versions as far as the report needs. Most distant pairs only repeat known violations, and so only
+    /// supply their verdicts.
+    fn compare(&self, context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
+        let request = context.request(indices.new).only_against(indices.old);
+        if indices.old + 1 < indices.new {
+            let for_verdicts = CheckRequest {
+                focus: Focus::Violations,
+                ..request.clone()
+            };
+            let results = compare(context, &for_verdicts).results;
+            let is_whole = !results.iter().any(|result| result.skips_changes);
+            if is_whole || !self.has_news(context, &results) {
+                return results;
+            }
+        }
+        compare(context, &request).results
+    }
+
+    /// Whether the report shows more of `results` than their verdicts.
+    fn has_news(&self, context: &CheckContext<'_>, results: &[ComparisonResult]) -> bool {
+        results.iter().any(|result| result.is_incomplete)
+            || !keys_of(context.levels(), results).is_subset(&self.known)
     }
 
     /// Adds a result, dropping the violations introduced by earlier versions.

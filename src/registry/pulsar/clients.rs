@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::stored::StoredSchema;
 use super::topic::TopicHistory;
-use crate::lang::AnyViolation;
+use crate::lang::{AnyViolation, Focus};
 use crate::model::{
     ASSUMES_PIP_246, BrokerFacts, Checker, Diagnostic, Diagnostics, Direction, Finding, Level,
     LineForm, Matrix, OldNew, Operation, RejectedClients, Rejection, Verdict, WriterReader,
@@ -219,6 +219,7 @@ fn request_of_client(
         strategy: topic.options().strategy,
         broker: client.request(checker),
         applies_edit_rules: false,
+        focus: Focus::Everything,
         assumes_different_bytes: client == ReturningClient::ProducerWithOtherBytes,
     }
 }

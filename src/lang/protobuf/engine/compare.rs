@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
+use super::focus::partial_diff;
 use super::history_search::{ForkPoints, SearchResult, VersionedDeclaration, search_history};
 use super::node::EngineNode;
 use super::reuse::{ends_before, find_reuse_in_git};
@@ -102,7 +103,9 @@ impl ProtobufEngine {
         matching: &Matching<'_>,
         checker: DiffChecker,
     ) -> ComparisonResult {
-        let diff = Diff::new(matching);
+        let partial = partial_diff(request, matching);
+        let is_partial = partial.is_some();
+        let diff = partial.unwrap_or_else(|| Diff::new(matching));
         let mut diagnostics = Diagnostics::default();
         let (earlier_in_git, hidden_pasts) = self.search_git(request, &diff, &mut diagnostics);
 
@@ -129,6 +132,7 @@ impl ProtobufEngine {
         compared.violations.extend(hidden_pasts);
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
+        result.skips_changes |= is_partial;
         result.work = compared.work;
         result.rollout = compared.rollout;
         result.unlisted = compared.unlisted_additions;

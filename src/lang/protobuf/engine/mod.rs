@@ -8,6 +8,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `compare` | runs the stages of one comparison; start here |
+//! | `focus` | leaves out the changes that a verdict does not need |
 //! | `rule_results` | applies the rules to a diff |
 //! | `rollout` | finds the changes that restrict the upgrade order |
 //! | `copies` | compares declarations that have several possible counterparts |
@@ -19,6 +20,7 @@
 //! | `validate`, `missing_types` | report invalid files, and types that no longer resolve |
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
+mod focus;
 mod rollout;
 pub mod rule_results;
 mod history_search;

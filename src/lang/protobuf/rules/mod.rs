@@ -8,7 +8,7 @@
 //! - An *edit* rule scans the whole diff, and is called from [`handle_edits`].
 //!
 //! To add a rule, write its module and page, declare the module here, add the rule to [`RULES`],
-//! and call it.
+//! and call it. If the rule is about reading, check that `engine/focus.rs` leaves its changes in the diff.
 
 pub(super) mod violation;
 /// Common imports for rules.

@@ -21,14 +21,22 @@ const TYPES_PER_TASK: usize = 1_000;
 /// pairs. Past this limit, the switch and its impact on readers are still reported.
 const MAX_SWITCHED_MEMBERS: usize = 100_000;
 
+/// Whether to compare a declaration, given its id in each version that has it.
+type IsWanted<'w> = &'w (dyn Fn(OldNew<Option<ElementId>>) -> bool + Sync);
+
 impl<'a> Diff<'a> {
     /// Compares all declarations in `matching`.
     pub fn new(matching: &'a Matching<'a>) -> Self {
-        let comparer = TypeComparer::new(matching);
-        let types = type_diffs(matching, &comparer);
+        Self::of_some(matching, &|_| true)
+    }
 
-        let mut other_edits = kept_edits(matching, &comparer);
-        other_edits.extend(one_sided_edits(matching));
+    /// Compares the wanted files, types, services and methods, and the types that they switch between.
+    pub fn of_some(matching: &'a Matching<'a>, is_wanted: IsWanted<'_>) -> Self {
+        let comparer = TypeComparer::new(matching);
+        let types = type_diffs(matching, &comparer, is_wanted);
+
+        let mut other_edits = kept_edits(matching, &comparer, is_wanted);
+        other_edits.extend(one_sided_edits(matching, is_wanted));
         other_edits.retain(|edit| is_reported(matching, edit));
 
         let in_types = types.iter().flat_map(|types| &types.edits);
@@ -49,8 +57,14 @@ impl<'a> Diff<'a> {
 
 /// Compares all matched messages and enums and returns the ones that differ. Declared types are
 /// numerous, so they are compared in parallel.
-fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
-    let may_differ = |ids: &&OldNew<Target>| !matching.have_same_shape(**ids);
+fn type_diffs<'a>(
+    matching: &'a Matching<'a>,
+    comparer: &TypeComparer<'a>,
+    is_wanted: IsWanted<'_>,
+) -> Vec<TypeDiff<'a>> {
+    let may_differ = |ids: &&OldNew<Target>| {
+        !matching.have_same_shape(**ids) && is_wanted(ids.map(ElementId::from_target))
+    };
     let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
     let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
         let mut diffs = Vec::new();
@@ -103,26 +117,36 @@ fn is_reported(matching: &Matching<'_>, edit: &Edit) -> bool {
 }
 
 /// Returns the edits to files, services and methods present in both versions.
-fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit> {
+fn kept_edits(
+    matching: &Matching<'_>,
+    comparer: &TypeComparer<'_>,
+    is_wanted: IsWanted<'_>,
+) -> Vec<Edit> {
     let mut edits = Vec::new();
+    let mut add = |declarations: OldNew<ElementId>, changes: &dyn Fn() -> Vec<Change>| {
+        if is_wanted(declarations.map(Some)) {
+            edits.extend(Edit::new(NodePair::of(declarations), changes()));
+        }
+    };
     for &ids in &matching.files {
-        let node = NodePair::of(ids.map(ElementId::File));
-        edits.extend(Edit::new(node, file_changes(matching, ids)));
+        add(ids.map(ElementId::File), &|| file_changes(matching, ids));
     }
     for &ids in &matching.services {
         let declarations = ids.map(ElementId::Service);
-        let mut changes = service_changes(matching, ids);
-        changes.extend(comparer.file_change(declarations));
-        edits.extend(Edit::new(NodePair::of(declarations), changes));
+        add(declarations, &|| {
+            let mut changes = service_changes(matching, ids);
+            changes.extend(comparer.file_change(declarations));
+            changes
+        });
     }
     for &ids in &matching.methods {
-        edits.extend(Edit::new(NodePair::of(ids), method_changes(matching, ids)));
+        add(ids, &|| method_changes(matching, ids));
     }
     edits
 }
 
 /// Returns the edits for added and removed declarations, excluding members of types.
-fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
+fn one_sided_edits(matching: &Matching<'_>, is_wanted: IsWanted<'_>) -> Vec<Edit> {
     let removed = matching.removed.iter().map(|removal| NodePair {
         declarations: OldNew::only_old(removal.declaration),
         containers: OldNew {
@@ -139,7 +163,11 @@ fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
         node,
         changes: vec![existence_change(matching.pools, node.declarations)],
     };
-    removed.chain(added).map(edit).collect()
+    let nodes = removed.chain(added);
+    nodes
+        .filter(|node| is_wanted(node.declarations))
+        .map(edit)
+        .collect()
 }
 
 /// Returns the change that represents adding or removing a declaration.
