@@ -23,6 +23,9 @@ impl Child {
 /// Selects files by their paths.
 pub type FileFilter = fn(&Path) -> bool;
 
+/// Extracts something from the path and the text of a source, without parsing it.
+type Scan<T> = fn(&Path, &[u8]) -> T;
+
 /// The file types that the caller supports.
 #[derive(Clone, Copy, Debug)]
 pub struct FileTypes {
@@ -32,9 +35,9 @@ pub struct FileTypes {
     /// descriptor sets.
     pub is_input: FileFilter,
     /// Lists the full names of the types in the text of a source.
-    pub type_names: fn(&Path, &[u8]) -> Vec<String>,
+    pub type_names: Scan<Vec<String>>,
     /// Returns bytes that are equal for two texts which differ only in comments and formatting.
-    pub fingerprint: fn(&Path, &[u8]) -> Vec<u8>,
+    pub fingerprint: Scan<Vec<u8>>,
 }
 
 impl FileTypes {

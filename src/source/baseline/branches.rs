@@ -34,7 +34,8 @@ const RELEASE_WORDS: [&str; 12] = [
 /// version. `bump-1.1`, `support/ticket-12` and `1234` are not.
 pub(super) fn is_release_branch(name: &str) -> bool {
     let name = name.to_lowercase();
-    if name.starts_with("release/") || name.starts_with("releases/") || name.ends_with(".x") {
+    let is_series = matches!(name.rsplit_once('.'), Some((_, "x")));
+    if is_series || matches!(name.split_once('/'), Some(("release" | "releases", _))) {
         return true;
     }
     let mut words = name

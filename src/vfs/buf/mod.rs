@@ -18,11 +18,14 @@ use super::paths::absolute_path;
 use super::tree::TreePath;
 use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
 
+/// What each directory's own buf file says, if it has a valid one.
+type Configs = Cache<PathBuf, Option<Arc<BufConfig>>>;
+
 /// Finds the buf workspaces in one version of a directory tree. All paths are relative to its top.
 pub struct BufWorkspaces {
     top: TreePath,
     /// Shared by all users of the tree, since each version is resolved several times in a run.
-    by_directory: Arc<Cache<PathBuf, Option<Arc<BufConfig>>>>,
+    by_directory: Arc<Configs>,
 }
 
 impl BufWorkspaces {
