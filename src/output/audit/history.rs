@@ -4,8 +4,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    AuditResult, Cell, Diagnostics, Direction, Finding, Impact, Ledger, Matrix, OldNew, Verdict,
-    WriterReader,
+    AuditResult, Cause, Cell, Diagnostics, Direction, Finding, Impact, Ledger, Matrix, OldNew,
+    Verdict, WriterReader,
 };
 use crate::output::parts::entry::{Entry, Severity};
 use crate::output::parts::summary::PassingCounts;
@@ -68,7 +68,9 @@ impl<'a> AuditedHistory<'a> {
     /// Describes the strictest strategies that the history satisfies, if any.
     pub fn describe_strategies(&self) -> Option<VerdictSentence> {
         let strictest = self.matrix.strictest();
-        if strictest.is_empty() {
+        let mut findings = self.result.subject.findings.iter();
+        let lacks_versions = findings.any(|finding| finding.cause == Some(Cause::MissingHistory));
+        if strictest.is_empty() || lacks_versions {
             return None;
         }
         // In an audit that fails FULL_TRANSITIVE, "satisfies FULL" would sound like its verdict.
