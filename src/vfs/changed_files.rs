@@ -30,7 +30,7 @@ pub struct ChangedFiles {
     /// The subset of `paths` that is only listed because a symlink leads to another changed file.
     mirrored: BTreeSet<PathBuf>,
     /// The `paths` that count as deleted and as added, because buf [builds the latter instead](super::buf::switched_files).
-    switched: OldNew<BTreeSet<PathBuf>>,
+    pub switched: OldNew<BTreeSet<PathBuf>>,
     /// Details for the changed paths that are a symlink or submodule in either version.
     pub links: Vec<ChangedPath>,
 }

@@ -156,8 +156,8 @@ pub struct PlannedVersion {
     /// Replaces the subject's exclusions, if those would empty a [named version](super::named_versions), or the
     /// path has moved since.
     pub exclusions: Option<Arc<Exclusions>>,
-    /// The files that this directory leaves out because of [inner versions](super::inner_versions), relative
-    /// to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.
+    /// The files that this directory leaves out because of [inner versions](super::inner_versions) or a copy
+    /// that buf builds instead, relative to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.
     pub inner_files: BTreeSet<PathBuf>,
 }
 

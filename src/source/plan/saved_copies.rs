@@ -11,6 +11,7 @@
 //! Both guesses can be wrong. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that
 //! the copies in ordinary directories are stale.
 
+use std::collections::BTreeSet;
 use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -21,7 +22,7 @@ use itertools::Itertools;
 use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
 use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan};
 use super::git::renames::MAX_NAMESAKES;
-use super::job::{ChangeScope, Job, Rival, VersionSource};
+use super::job::{ChangeScope, Job, PlannedVersion, Rival, VersionSource};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
 use crate::lang::{Language, is_schema};
@@ -85,6 +86,7 @@ pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> 
 /// Adds the saved copies of the types that any commit of a `job` loses. They stay checked, because each may be live
 /// in another commit.
 pub(super) fn set_aside_in_each_step(context: &LoadContext<'_>, job: &mut Job) -> Result<()> {
+    omit_superseded(&mut job.versions)?;
     let sources = job.versions.iter().map(|version| &version.source);
     let directories = sources.filter_map(VersionSource::directory).collect_vec();
     for (&old, &new) in directories.iter().tuple_windows() {
@@ -99,6 +101,38 @@ pub(super) fn set_aside_in_each_step(context: &LoadContext<'_>, job: &mut Job) -
                 let copies = find(context, &scope, &[])?.into_iter();
                 for (file, _) in copies.filter(|(_, state)| state.is_some()) {
                     job.saved_copies.entry(file).or_insert(SavedCopy::Checked);
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Leaves the files of a module out of each commit in which buf builds a copy instead, until they change. Before that,
+/// leaves out the copy.
+fn omit_superseded(versions: &mut [PlannedVersion]) -> Result<()> {
+    let mut superseded: BTreeSet<PathBuf> = BTreeSet::new();
+    for index in 1..versions.len() {
+        let places = OldNew::from([index - 1, index])
+            .map(|index| versions[index].source.directory().cloned());
+        let Some(places) = places
+            .both()
+            .filter(|places| places.old.location() == places.new.location())
+        else {
+            continue;
+        };
+        let Some(ChangeScope { diff, checked }) = ChangeScope::between(&places)? else {
+            continue;
+        };
+        let switched = &diff.files.switched;
+        let unbuilt_copies = &switched.new - &superseded;
+        superseded.retain(|file| !diff.files.contains(file));
+        superseded.extend(switched.old.iter().cloned());
+
+        for (range, files) in [(0..index, &unbuilt_copies), (index..index + 1, &superseded)] {
+            for name in files.iter().flat_map(|file| file.strip_prefix(&checked)) {
+                for version in &mut versions[range.clone()] {
+                    version.inner_files.insert(name.to_owned());
                 }
             }
         }
