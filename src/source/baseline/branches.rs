@@ -15,12 +15,13 @@ const UPSTREAM: &str = "upstream";
 const USUAL_DEFAULTS: [&str; 2] = ["main", "master"];
 
 /// Words in the names of long-lived branches, such as `support/1.4`, `3.2-stable` and `branch-3.0`.
-const RELEASE_WORDS: [&str; 12] = [
+const RELEASE_WORDS: [&str; 13] = [
     "branch",
     "hotfix",
     "lts",
     "maint",
     "maintenance",
+    "next",
     "prod",
     "production",
     "rel",

@@ -564,12 +564,14 @@ impl CheckedBranch<'_> {
     }
 
     /// Whether CI builds a pull request, or a branch that may become one. If the clone has a second branch, the job has
-    /// fetched what it merges into, and if CI builds a tag or the default branch, no merge follows.
+    /// fetched what it merges into, and if CI builds a tag, a release branch or the default one, no merge follows.
     fn is_merge_expected(&self) -> Result<bool> {
         if self.build.target_branch.is_some() {
             return Ok(true);
         }
-        let is_final = self.branches.is_merged_build(&self.build)?;
+        let pushed = self.build.pushed_branch.as_deref();
+        let is_final =
+            self.branches.is_merged_build(&self.build)? || pushed.is_some_and(is_release_branch);
         let refs = self.repository.refs()?;
         let is_alone = refs
             .below("refs/remotes/")

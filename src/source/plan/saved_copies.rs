@@ -11,7 +11,6 @@
 //! Both guesses can be wrong. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that
 //! the copies in ordinary directories are stale.
 
-use std::collections::BTreeSet;
 use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -22,7 +21,7 @@ use itertools::Itertools;
 use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
 use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan};
 use super::git::renames::MAX_NAMESAKES;
-use super::job::{ChangeScope, Job, PlannedVersion, Rival, VersionSource};
+use super::job::{ChangeScope, Job, PlannedVersion, Rival};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
 use crate::lang::{Language, is_schema};
@@ -86,58 +85,64 @@ pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> 
 /// Adds the saved copies of the types that any commit of a `job` loses. They stay checked, because each may be live
 /// in another commit.
 pub(super) fn set_aside_in_each_step(context: &LoadContext<'_>, job: &mut Job) -> Result<()> {
-    omit_superseded(&mut job.versions)?;
-    let sources = job.versions.iter().map(|version| &version.source);
-    let directories = sources.filter_map(VersionSource::directory).collect_vec();
-    for (&old, &new) in directories.iter().tuple_windows() {
+    let directories = job
+        .versions
+        .iter()
+        .map(|version| version.source.directory().cloned());
+    let directories = directories
+        .enumerate()
+        .filter_map(|(index, place)| Some((index, place?)))
+        .collect_vec();
+    let mut steps = Vec::new();
+    for ((_, old), (index, new)) in directories.iter().tuple_windows() {
         let changes_until = |new| ChangeScope::between(&OldNew { old, new }.map(Clone::clone));
-        if old.location() == new.location()
-            && let Some(step) = changes_until(new)?
-            && !flow_in(context, &step)?.gone().is_empty()
-        {
+        if old.location() != new.location() {
+            continue;
+        }
+        let Some(step) = changes_until(new)? else {
+            continue;
+        };
+        if !flow_in(context, &step)?.gone().is_empty() {
             // A release can be saved long after the next one has deleted a service.
-            let rest = changes_until(directories[directories.len() - 1])?;
-            for scope in [step].into_iter().chain(rest) {
-                let copies = find(context, &scope, &[])?.into_iter();
+            let rest = changes_until(&directories[directories.len() - 1].1)?;
+            for scope in [&step].into_iter().chain(&rest) {
+                let copies = find(context, scope, &[])?.into_iter();
                 for (file, _) in copies.filter(|(_, state)| state.is_some()) {
                     job.saved_copies.entry(file).or_insert(SavedCopy::Checked);
                 }
             }
         }
+        steps.push((*index, step));
     }
+    omit_superseded(&mut job.versions, &steps);
     Ok(())
 }
 
-/// Leaves the files of a module out of each commit in which buf builds a copy instead, until they change. Before that,
-/// leaves out the copy.
-fn omit_superseded(versions: &mut [PlannedVersion]) -> Result<()> {
-    let mut superseded: BTreeSet<PathBuf> = BTreeSet::new();
-    for index in 1..versions.len() {
-        let places = OldNew::from([index - 1, index])
-            .map(|index| versions[index].source.directory().cloned());
-        let Some(places) = places
-            .both()
-            .filter(|places| places.old.location() == places.new.location())
-        else {
-            continue;
-        };
-        let Some(ChangeScope { diff, checked }) = ChangeScope::between(&places)? else {
-            continue;
-        };
+/// Leaves a module out of the commits in which buf builds a copy instead, and that copy out of the earlier ones. Each of the
+/// `steps` leads to the version with its index.
+fn omit_superseded(versions: &mut [PlannedVersion], steps: &[(usize, ChangeScope)]) {
+    for (position, (index, ChangeScope { diff, checked })) in steps.iter().enumerate() {
         let switched = &diff.files.switched;
-        let unbuilt_copies = &switched.new - &superseded;
-        superseded.retain(|file| !diff.files.contains(file));
-        superseded.extend(switched.old.iter().cloned());
+        // An original that is edited later is still in use. And a history of its own path has no copy to go on with.
+        let is_edited = |file: &PathBuf| {
+            let mut later = steps[position + 1..]
+                .iter()
+                .map(|(_, step)| &step.diff.files);
+            later.any(|files| files.contains(file) && !files.is_deleted(file))
+        };
+        let is_copy = |(file, change)| change == FileChange::Added && is_schema(file);
+        if switched.old.iter().any(is_edited) || !diff.files.below(checked).any(is_copy) {
+            continue;
+        }
 
-        for (range, files) in [(0..index, &unbuilt_copies), (index..index + 1, &superseded)] {
-            for name in files.iter().flat_map(|file| file.strip_prefix(&checked)) {
-                for version in &mut versions[range.clone()] {
-                    version.inner_files.insert(name.to_owned());
-                }
+        let (before, after) = versions.split_at_mut(*index);
+        for (versions, files) in [(before, &switched.new), (after, &switched.old)] {
+            for version in versions {
+                let names = files.iter().flat_map(|file| file.strip_prefix(checked));
+                version.inner_files.extend(names.map(Path::to_owned));
             }
         }
     }
-    Ok(())
 }
 
 fn flow_in(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<TypeFlow> {
@@ -279,27 +284,23 @@ impl CopySearch<'_> {
     /// Returns the deleted files that were saved from a source which remains. A stale `dist/oven.proto` can have a service
     /// that `proto/oven.proto` dropped long ago.
     fn deleted_copies(&self, old_files: &FileIndex) -> Result<Vec<FoundCopy>> {
-        let TreeDiff { roots, files } = &self.scope.diff;
+        let ChangeScope { diff, checked } = self.scope;
+        let is_deleted = |file: &str| diff.files.is_deleted(file.as_ref());
         let mut copies = Vec::new();
-        for copy in self
-            .changed
-            .iter()
-            .filter(|file| files.is_deleted(file.as_ref()))
-        {
+        for copy in self.changed.iter().filter(|file| is_deleted(file)) {
             let is_source = |source: &&str| {
-                !files.is_deleted(source.as_ref())
+                !is_deleted(source)
                     && is_named_like_copy(copy.as_ref(), source.as_ref())
+                    && !self.context.is_exempt(source.as_ref(), checked)
             };
             let namesakes = old_files.matches(file_name(copy)).take(MAX_NAMESAKES);
-            let saved = roots.old.join(copy);
-            for source in namesakes
-                .filter(is_source)
-                .map(|source| roots.old.join(source))
-            {
+            for source in namesakes.filter(is_source) {
+                let [saved, source] = [copy, source].map(|file| diff.roots.old.join(file));
+                let saved_names = movable_names(self.context, &saved)?;
                 let names = movable_names(self.context, &source)?;
-                if !names.is_disjoint(&*movable_names(self.context, &saved)?)
-                    && is_saved_from(self.context, &saved, &source)?
-                {
+                // Without a type of its own, the file can be a live one in `services/history/`, and the other its copy.
+                let is_stale = !saved_names.is_disjoint(&names) && !saved_names.is_subset(&names);
+                if is_stale && is_saved_from(self.context, &saved, &source)? {
                     copies.push((copy.clone(), Some(SavedCopy::Excluded)));
                     break;
                 }

@@ -4,21 +4,32 @@
 //! later. Git then sees no move, and a break in a copy would pass as a new schema.
 
 use std::collections::BTreeSet;
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::{BUF_FILES, BufWorkspaces};
+use super::{BUF_FILES, BufConfig, BufWorkspaces};
 use crate::model::OldNew;
 use crate::vfs::{FileIndex, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
 /// How far buf's files include a source. A module that a workspace no longer lists can keep its own `buf.yaml`.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Membership {
     Outside,
     LoneModule,
     Workspace,
+}
+
+impl Membership {
+    fn of(config: &BufConfig) -> Self {
+        if config.is_workspace() {
+            Self::Workspace
+        } else {
+            Self::LoneModule
+        }
+    }
 }
 
 /// A source that one version includes further than the other.
@@ -26,6 +37,9 @@ struct SwitchedFile<'f> {
     path: &'f Path,
     /// The directory of its module.
     module: PathBuf,
+    /// How far that version includes it, and how far the other one does.
+    most: Membership,
+    least: Membership,
 }
 
 impl<'f> SwitchedFile<'f> {
@@ -45,38 +59,41 @@ pub fn switched_files(diff: &TreeDiff, indexes: OldNew<&FileIndex>) -> OldNew<BT
     }
 
     let workspaces = diff.roots.clone().map(BufWorkspaces::below);
-    let mut dropped = only_built_by_old(workspaces.as_ref(), indexes);
-    dropped.retain(|file| !diff.files.is_deleted(file.path));
+    let (deleted, dropped): (Vec<_>, Vec<_>) = only_built_by_old(workspaces.as_ref(), indexes)
+        .into_iter()
+        .partition(|file| diff.files.is_deleted(file.path));
     if dropped.is_empty() {
         return switched;
     }
-    let adopted = only_built_by_old(workspaces.as_ref().swapped(), indexes.swapped());
-    let adopted: HashMap<_, _> = adopted
-        .iter()
-        .map(|file| (file.import_path(), file.path))
-        .collect();
 
-    for originals in dropped
+    // A file that was really moved has its earlier version, and a stale copy must not stand in for that.
+    let adopted = only_built_by_old(workspaces.as_ref().swapped(), indexes.swapped());
+    let mut adopted: HashMap<_, _> = adopted
         .iter()
-        .into_group_map_by(|file| &file.module)
-        .into_values()
-    {
-        let copy_of = |original: &SwitchedFile<'_>| {
-            let copy = *adopted.get(original.import_path())?;
-            shares_type(diff, original.path, copy).then_some(copy)
-        };
-        let copies = originals.iter().map(|file| copy_of(file)).collect_vec();
-        let is_maintained = std::iter::zip(&originals, &copies)
-            .any(|(file, copy)| has_own_edit(diff, file.path, *copy));
-        // A new module that vendors a few files does not take the place of theirs.
-        if 2 * copies.iter().flatten().count() >= originals.len() && !is_maintained {
-            switched
-                .old
-                .extend(originals.iter().map(|file| file.path.to_owned()));
-            let earlier = copies
-                .into_iter()
-                .flatten()
-                .filter(|copy| !diff.files.is_added(copy));
+        .map(|file| (file.import_path(), file))
+        .collect();
+    for file in &deleted {
+        adopted.remove(file.import_path());
+    }
+    let copy_of = |original: &&SwitchedFile<'_>| {
+        let copy = adopted.get(original.import_path())?;
+        // If buf built both alike, the one that it keeps is no copy, and has its own past.
+        (copy.least < original.most && shares_type(diff, original.path, copy.path))
+            .then_some(copy.path)
+    };
+
+    let by_module = dropped.iter().into_group_map_by(|file| &file.module);
+    for originals in by_module.into_values() {
+        let copies = originals.iter().map(copy_of).collect_vec();
+        let mut pairs = zip(&originals, &copies);
+        let is_maintained = pairs.any(|(file, copy)| has_own_edit(diff, file.path, *copy));
+        let copies = copies.into_iter().flatten().collect_vec();
+
+        // A new module that vendors some files does not take the place of theirs.
+        if 2 * copies.len() > originals.len() && !is_maintained {
+            let superseded = originals.iter().map(|file| file.path);
+            switched.old.extend(superseded.map(Path::to_owned));
+            let earlier = copies.into_iter().filter(|copy| !diff.files.is_added(copy));
             switched.new.extend(earlier.map(Path::to_owned));
         }
     }
@@ -94,20 +111,24 @@ fn only_built_by_old<'f>(
         if !is_file_of_type(path, ".proto") {
             continue;
         }
-        let configs = workspaces.map(|workspaces| workspaces.around(path));
-        let memberships = configs.as_ref().map(|config| match config {
-            None => Membership::Outside,
-            Some(config) if config.is_workspace() => Membership::Workspace,
-            Some(_) => Membership::LoneModule,
-        });
-        if (memberships.new < memberships.old || !indexes.new.contains(name))
-            && let Some(module) = configs
-                .old
-                .as_ref()
-                .and_then(|config| config.module_of(path))
+        let Some(config) = workspaces.old.around(path) else {
+            continue;
+        };
+        let most = Membership::of(&config);
+        let least = match workspaces.new.around(path) {
+            Some(config) if indexes.new.contains(name) => Membership::of(&config),
+            _ => Membership::Outside,
+        };
+        if least < most
+            && let Some(module) = config.module_of(path)
         {
             let module = module.path.clone();
-            files.push(SwitchedFile { path, module });
+            files.push(SwitchedFile {
+                path,
+                module,
+                most,
+                least,
+            });
         }
     }
     files
