@@ -4,7 +4,7 @@
 //!
 //! - Storage: `file_system` (on top of `disk` and `attributes`), `memory` and `git` hold the files.
 //! - Listings: `file_index` and `linked_files` list the schemas of a tree, and `changed_files` lists the
-//!   paths that differ between two trees.
+//!   paths that differ between two trees. `repository_diff` adds the moves that only buf's files show.
 //! - Git history: `revision` parses `git:REF:PATH`, and `history_search` follows declarations through older commits.
 //! - Protection from an untrusted checkout: `confinement` and `max_size`.
 //!
@@ -34,6 +34,7 @@ mod file_system;
 mod changed_files;
 mod tree;
 pub mod buf;
+mod repository_diff;
 
 pub use cache::{Cache, cached, memoized};
 pub use changed_files::FileChange;

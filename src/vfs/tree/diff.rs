@@ -12,7 +12,6 @@ use super::TreePath;
 use super::checkout::TrackedPath;
 use super::walk::walk_files;
 use crate::model::{OldNew, Result, with_lf};
-use crate::vfs::buf::switched_files;
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
 use crate::vfs::file_names::FileFilter;
 use crate::vfs::git::Snapshot;
@@ -66,18 +65,6 @@ impl TreeDiff {
         };
         let files = Arc::new(ChangedFiles::between(&names, |_| false));
         Ok(Self { roots, files })
-    }
-
-    /// Compares the whole repository, if both paths are in the same repository, and the old path is in a
-    /// commit or the git index.
-    pub fn of_repository(paths: &OldNew<TreePath>) -> Result<Option<Self>> {
-        if let Some(old) = paths.old.tree.snapshot()
-            && let Some(new) = paths.new.tree.track(&paths.new.path)?
-            && Arc::ptr_eq(&old.repository, &new.repository)
-        {
-            return new.diff_since(old).map(Some);
-        }
-        Ok(None)
     }
 
     /// Whether the contents of a file differ, apart from line endings. A file that is missing or unreadable
@@ -175,8 +162,8 @@ impl TreePath {
 }
 
 impl TrackedPath {
-    /// Compares the whole repository with `old`.
-    pub fn diff_since(&self, old: &Snapshot) -> Result<TreeDiff> {
+    /// Compares the files of the whole repository with those of `old`.
+    pub(in crate::vfs) fn files_changed_since(&self, old: &Snapshot) -> Result<TreeDiff> {
         let mut files = self.tree.workspace().changes(old, &self.tree)?;
         let old = self.in_snapshot(old);
         let indexes = OldNew {
@@ -191,11 +178,6 @@ impl TrackedPath {
             old: old.top(),
             new: self.top(),
         };
-        let mut diff = TreeDiff { roots, files };
-        let switched = switched_files(&diff, indexes);
-        if !switched.old.is_empty() {
-            diff.files = Arc::new(diff.files.with_switched(switched));
-        }
-        Ok(diff)
+        Ok(TreeDiff { roots, files })
     }
 }
