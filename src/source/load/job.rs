@@ -231,8 +231,14 @@ impl<'a> JobLoader<'a> {
             })
         };
         let listings = OldNew {
-            old: list(&directories.old, &omitted.old | &old.inner_files)?,
-            new: list(&directories.new, &omitted.new | &new.inner_files)?,
+            old: list(
+                &directories.old,
+                &omitted.old | &old.files_of_other_versions,
+            )?,
+            new: list(
+                &directories.new,
+                &omitted.new | &new.files_of_other_versions,
+            )?,
         };
         let diff = job.directory_diff.as_ref();
         LoadSelection::affected(loader, directories, roots, listings, diff)
@@ -362,7 +368,7 @@ impl<'a> JobLoader<'a> {
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
             || !selection.json_schemas.is_empty()
-            || !planned.inner_files.is_empty()
+            || !planned.files_of_other_versions.is_empty()
             || planned.commit.is_some()
             || planned.exclusions.is_some()
             || matches!(planned.source, VersionSource::Registry(_));
@@ -449,8 +455,8 @@ fn read(
 ) -> History {
     let context = &context.for_version(planned.exclusions.as_ref());
     let mut selection = Cow::Borrowed(selection);
-    if !planned.inner_files.is_empty() {
-        selection.to_mut().omitted = &selection.omitted | &planned.inner_files;
+    if !planned.files_of_other_versions.is_empty() {
+        selection.to_mut().omitted = &selection.omitted | &planned.files_of_other_versions;
     }
 
     let version = &planned.version;

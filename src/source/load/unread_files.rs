@@ -45,7 +45,7 @@ pub(super) fn find(
             || job
                 .versions
                 .iter()
-                .any(|version| version.inner_files.contains(name))
+                .any(|version| version.files_of_other_versions.contains(name))
             || is_symlink(&diff, file)
             || diff.files.is_mirrored(file)
             || context.exclusions().excludes_file(file, &checked)

@@ -28,7 +28,7 @@ struct VersionBelow {
     name: PathBuf,
 }
 
-/// Sets [`PlannedVersion::inner_files`] in each of the `jobs`. Fails as [`files_to_omit`] does.
+/// Sets [`PlannedVersion::files_of_other_versions`] in each of the `jobs`. Fails as [`files_to_omit`] does.
 pub(super) fn omit(context: &LoadContext<'_>, jobs: &mut [Job]) -> Result<()> {
     // A revision without a path only yields an earlier state of the checked path.
     if Source::are_bare_revisions(&context.inputs.against) {
@@ -52,7 +52,7 @@ fn omit_in(context: &LoadContext<'_>, versions: &mut [PlannedVersion]) -> Result
         let locations = directory.locations();
         for below in locations.iter().filter_map(|path| by_directory.get(path)) {
             let files = files_to_omit(context, directory, below)?;
-            outer.inner_files.extend(files);
+            outer.files_of_other_versions.extend(files);
         }
     }
     Ok(())

@@ -158,7 +158,7 @@ pub struct PlannedVersion {
     pub exclusions: Option<Arc<Exclusions>>,
     /// The files that this directory leaves out because of [inner versions](super::inner_versions) or a copy
     /// that buf builds instead, relative to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.
-    pub inner_files: BTreeSet<PathBuf>,
+    pub files_of_other_versions: BTreeSet<PathBuf>,
 }
 
 /// Where a version is read from.
@@ -344,7 +344,7 @@ impl PlannedVersion {
             is_history_directory: false,
             root: None,
             exclusions: None,
-            inner_files: BTreeSet::new(),
+            files_of_other_versions: BTreeSet::new(),
         }
     }
 

@@ -139,7 +139,9 @@ fn omit_superseded(versions: &mut [PlannedVersion], steps: &[(usize, ChangeScope
         for (versions, files) in [(before, &switched.new), (after, &switched.old)] {
             for version in versions {
                 let names = files.iter().flat_map(|file| file.strip_prefix(checked));
-                version.inner_files.extend(names.map(Path::to_owned));
+                version
+                    .files_of_other_versions
+                    .extend(names.map(Path::to_owned));
             }
         }
     }

@@ -1,10 +1,9 @@
-//! Recognizes a module that buf no longer builds, because it builds a copy instead.
+//! Recognizes the files that buf no longer builds, because it builds copies instead.
 //!
 //! A team can move, split or merge modules by copying them, switching buf to the copies, and deleting the originals
 //! later. Git then sees no move, and a break in a copy would pass as a new schema.
 
 use std::collections::BTreeSet;
-use std::iter::zip;
 use std::path::{Path, PathBuf};
 
 use foldhash::HashMap;
@@ -75,29 +74,60 @@ pub fn switched_files(diff: &TreeDiff, indexes: OldNew<&FileIndex>) -> OldNew<BT
     for file in &deleted {
         adopted.remove(file.import_path());
     }
-    let copy_of = |original: &&SwitchedFile<'_>| {
-        let copy = adopted.get(original.import_path())?;
-        // If buf built both alike, the one that it keeps is no copy, and has its own past.
-        (copy.least < original.most && shares_type(diff, original.path, copy.path))
-            .then_some(copy.path)
-    };
 
     let by_module = dropped.iter().into_group_map_by(|file| &file.module);
-    for originals in by_module.into_values() {
-        let copies = originals.iter().map(copy_of).collect_vec();
-        let mut pairs = zip(&originals, &copies);
-        let is_maintained = pairs.any(|(file, copy)| has_own_edit(diff, file.path, *copy));
-        let copies = copies.into_iter().flatten().collect_vec();
-
-        // A new module that vendors some files does not take the place of theirs.
-        if 2 * copies.len() > originals.len() && !is_maintained {
-            let superseded = originals.iter().map(|file| file.path);
-            switched.old.extend(superseded.map(Path::to_owned));
-            let earlier = copies.into_iter().filter(|copy| !diff.files.is_added(copy));
+    for files in by_module.into_values() {
+        let originals = files
+            .into_iter()
+            .map(|file| Original::new(diff, file, &adopted));
+        for Original { path, copy, .. } in superseded(originals.collect()) {
+            switched.old.insert(path.to_owned());
+            let earlier = copy.filter(|copy| !diff.files.is_added(copy));
             switched.new.extend(earlier.map(Path::to_owned));
         }
     }
     switched
+}
+
+/// A file that stays, although buf no longer builds it.
+struct Original<'f> {
+    path: &'f Path,
+    /// The file that buf builds instead.
+    copy: Option<&'f Path>,
+    /// Whether its declarations get an edit that the copy lacks. Someone then still builds it, and that edit must be compared.
+    is_maintained: bool,
+}
+
+impl<'f> Original<'f> {
+    /// `adopted` has the files that buf now builds, by their import paths.
+    fn new(
+        diff: &TreeDiff,
+        file: &SwitchedFile<'f>,
+        adopted: &HashMap<&Path, &SwitchedFile<'f>>,
+    ) -> Self {
+        // If buf built both alike, the one that it keeps is no copy, and has its own past.
+        let copy = adopted
+            .get(file.import_path())
+            .filter(|copy| copy.least < file.most && shares_type(diff, file.path, copy.path))
+            .map(|copy| copy.path);
+        Self {
+            path: file.path,
+            is_maintained: has_own_edit(diff, file.path, copy),
+            copy,
+        }
+    }
+}
+
+/// Selects the `originals` of one module that have ended. If most were copied, the module has moved, and lost the others. If a
+/// new module only took a few, the rest may live on without buf.
+fn superseded(mut originals: Vec<Original<'_>>) -> Vec<Original<'_>> {
+    let copied = originals.iter().filter(|file| file.copy.is_some()).count();
+    let has_moved =
+        2 * copied > originals.len() && !originals.iter().any(|file| file.is_maintained);
+    if !has_moved {
+        originals.retain(|file| file.copy.is_some() && !file.is_maintained);
+    }
+    originals
 }
 
 /// Returns the sources of the old version that the new one lacks, or includes less.
@@ -142,8 +172,6 @@ fn shares_type(diff: &TreeDiff, original: &Path, copy: &Path) -> bool {
     !old.is_disjoint(&new)
 }
 
-/// Whether the declarations of an `original` get an edit that its `copy` lacks. Someone then still builds the module, and
-/// that edit must be compared.
 fn has_own_edit(diff: &TreeDiff, original: &Path, copy: Option<&Path>) -> bool {
     if !diff.files.contains(original) {
         return false;
