@@ -1,16 +1,19 @@
 //! The interface the pipeline uses to compare versions.
 
 use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
 use crate::model::{
-    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy, Version,
+    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy,
+    Version, is_test_or_third_party, with_slashes,
 };
 use crate::vfs::{
-    Archive, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot, TrackedPath,
+    Archive, BranchTip, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot,
+    TrackedPath,
 };
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
@@ -85,11 +88,39 @@ pub struct EngineOptions {
     pub branches: BranchLookup,
 }
 
+/// The files of a repository that are outside the compared versions. Paths are relative to its root.
+pub struct Surroundings {
+    /// The last version.
+    pub checked: TrackedPath,
+    /// The earlier versions that are saved in the same tree.
+    saved: Vec<PathBuf>,
+    exclusions: Arc<Exclusions>,
+}
+
+impl Surroundings {
+    pub fn contains(&self, path: &str) -> bool {
+        let mut versions = self.saved.iter().chain([&self.checked.path]);
+        !versions.any(|version| Path::new(path).starts_with(version))
+    }
+
+    /// Whether a file is outside the versions, and is neither excluded nor only for tests.
+    pub fn has_live_file(&self, path: &str, namespace: &str) -> bool {
+        let checked = &self.checked.path;
+        let checks_tests = is_test_or_third_party(&format!("{}/", with_slashes(checked)), "");
+        self.contains(path)
+            && self.exclusions.may_affect_check(path.as_ref(), checked)
+            && !self.exclusions.excludes_namespace(namespace)
+            && (checks_tests || !is_test_or_third_party(path, namespace))
+    }
+}
+
 /// Finds the branches around the checked one. That depends on the CI system and the clone, of which no engine knows.
 #[derive(Clone, Copy)]
 pub struct BranchLookup {
     pub start: FindStart,
     pub others: FindOthers,
+    /// Returns the last release of each line, which can be on a branch that is never merged.
+    pub releases: fn(&Repository) -> Result<Vec<BranchTip>>,
 }
 
 /// Returns the commit since which the changes in a working tree are the branch's own, if that is known.
@@ -133,6 +164,32 @@ impl EngineOptions {
     /// other, but only to find the one that introduced a break, which needs neither fixes nor a search of git.
     pub fn is_proposed(&self, index: usize) -> bool {
         self.mode == Mode::Check && index + 1 == self.versions.len()
+    }
+
+    /// Locates a version in its repository. `None` outside git.
+    pub fn track(&self, index: usize) -> Option<TrackedPath> {
+        let path = self.versions[index].origin.path();
+        self.trees[index].as_ref()?.track(path.as_ref()).ok()?
+    }
+
+    /// Returns the part of the repository that no version covers, whose schemas can still use the checked ones.
+    ///
+    /// `None` outside git, and for a numbered version such as `v2.proto`: the files around that are other versions.
+    pub fn surroundings(&self) -> Option<Surroundings> {
+        let last = self.versions.len() - 1;
+        let is_on_disk = |index: usize| !self.versions[index].origin.is_in_git();
+        if self.versions[last].number.is_some() && is_on_disk(last) {
+            return None;
+        }
+        let checked = self.track(last)?;
+        let saved = (0..last).filter(|&index| is_on_disk(index));
+        Some(Surroundings {
+            saved: saved
+                .filter_map(|index| Some(self.track(index)?.path))
+                .collect(),
+            exclusions: Arc::clone(&self.exclusions),
+            checked,
+        })
     }
 
     /// Opens the git history of the old version, if it is a commit or a saved baseline. A version in a history

@@ -57,7 +57,7 @@ impl ImportHints {
     }
 }
 
-/// The directory in which a Protobuf version has its own copies of the files that it imports.
+/// The directory in which a version has its own copies of the files that it imports.
 ///
 /// In `check api/a.proto --against ../old/api/a.proto`, the roots are `.` and `../old`.
 #[derive(Clone, Debug)]
@@ -66,8 +66,17 @@ pub struct VersionRoot {
     pub path: PathBuf,
     /// One for each of the [`FileOptions::import_paths`].
     pub import_path_owners: Vec<ImportPathOwner>,
-    /// The [locations](FileTree::location) of the roots of all compared versions. They only affect help.
+    /// The [locations](FileTree::location) of the roots of all compared versions.
     pub compared: Arc<[PathBuf]>,
+}
+
+impl VersionRoot {
+    /// Whether a `path` in this root is also in the root of another version, as in `check api --against old/api`.
+    pub(super) fn leaves_to_other_version(&self, tree: &FileTree, path: &Path) -> bool {
+        let (own, location) = (tree.location(&self.path), tree.location(path));
+        let mut roots = self.compared.iter();
+        roots.any(|other| location.starts_with(other) && !own.starts_with(other))
+    }
 }
 
 /// Whose files an `-I` directory holds, as one version sees it.
@@ -79,6 +88,16 @@ pub enum ImportPathOwner {
     OtherVersion(PathBuf),
     /// The directory is outside all roots, like a library, or like the sources beside a history.
     Nobody,
+}
+
+impl ImportPathOwner {
+    /// Returns the path of the `-I` directory at `on_disk` in the root of the other version that owns it.
+    pub(super) fn path_in_other_version(&self, on_disk: &Path) -> Option<PathBuf> {
+        match self {
+            Self::OtherVersion(root) => path_below(root, on_disk),
+            Self::ThisVersion | Self::Nobody => None,
+        }
+    }
 }
 
 /// A single file that has been read.
@@ -226,7 +245,7 @@ impl Loader {
 /// Returns the outermost directory that an input in `directory` can import from.
 ///
 /// This is the first of the following that contains `directory`: the repository root, the outermost
-/// `-I` directory, the directory of the settings file, or `directory` itself. Protobuf imports can also
+/// `-I` directory, the directory of the settings file, or `directory` itself. Imports can also
 /// reach a [`VersionRoot`] above it.
 pub fn highest_importable_directory(
     tree: &FileTree,

@@ -36,6 +36,17 @@ use crate::vfs::{
     fetch_branch_command, short_id,
 };
 
+/// The usual names of a branch that pull requests are merged into, if that is not `main`.
+const INTEGRATION_BRANCHES: [&str; 7] = [
+    "dev",
+    "devel",
+    "develop",
+    "development",
+    "next",
+    "staging",
+    "trunk",
+];
+
 /// A base, and the reason for choosing it.
 #[derive(Clone, Debug)]
 pub struct BaseCommit {
@@ -564,14 +575,17 @@ impl CheckedBranch<'_> {
     }
 
     /// Whether CI builds a pull request, or a branch that may become one. If the clone has a second branch, the job has
-    /// fetched what it merges into, and if CI builds a tag, a release branch or the default one, no merge follows.
+    /// fetched what it merges into, and if CI builds a tag, a release branch, the default one or `develop`, no merge
+    /// follows that could bring in a number.
     fn is_merge_expected(&self) -> Result<bool> {
         if self.build.target_branch.is_some() {
             return Ok(true);
         }
         let pushed = self.build.pushed_branch.as_deref();
+        let is_lasting =
+            |name: &str| is_release_branch(name) || INTEGRATION_BRANCHES.contains(&name);
         let is_final =
-            self.branches.is_merged_build(&self.build)? || pushed.is_some_and(is_release_branch);
+            self.branches.is_merged_build(&self.build)? || pushed.is_some_and(is_lasting);
         let refs = self.repository.refs()?;
         let is_alone = refs
             .below("refs/remotes/")

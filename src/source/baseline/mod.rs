@@ -11,12 +11,14 @@
 //! | `revision` | resolves revisions to commits |
 //! | `tags` | resolves tag patterns to releases |
 //! | `release` | finds the version in a tag |
+//! | `release_lines` | finds the last release of each line |
 //! | `branches` | finds the default branch |
 //! | `start` | finds the default baseline of a path, and where its branch starts |
 //! | `ci` | reads CI build metadata |
 //! | `reused_clone` | detects a target branch or tags that date from an earlier build |
 
 mod release;
+mod release_lines;
 mod ci;
 mod branches;
 mod reused_clone;

@@ -91,6 +91,12 @@ impl<'t> Release<'t> {
         self.version.numbers() == [other.major().saturating_add(1)]
     }
 
+    /// Returns what the releases of one line share: the product, and the major and minor version.
+    pub(super) fn line(&self) -> (&'t str, u64, u64) {
+        let minor = self.version.numbers().get(1).copied();
+        (self.prefix, self.major(), minor.unwrap_or(0))
+    }
+
     fn is_date(&self) -> bool {
         self.major() >= SMALLEST_DATE
     }

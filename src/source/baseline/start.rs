@@ -12,6 +12,7 @@ use crate::vfs::{
 pub const BRANCH_LOOKUP: BranchLookup = BranchLookup {
     start: TrackedPath::branch_start_if_known,
     others: OtherBranches::find,
+    releases: super::release_lines::last_releases,
 };
 
 /// Keyed by the repository's git directory, joined with the name of the checked revision.

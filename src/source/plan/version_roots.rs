@@ -1,4 +1,4 @@
-//! Gives the Protobuf versions at different paths each a [`VersionRoot`].
+//! Gives the versions at different paths each a [`VersionRoot`].
 //!
 //! A commit has its own copy of a tracked `-I` directory, but a directory on disk does not. Without roots,
 //! `check new/a.proto --against old/a.proto -I new` would read the imports of both versions from `new`,
@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::job::{Job, PlannedVersion, VersionSource};
 use crate::history::FormerState;
-use crate::lang::{ImportPathOwner, Language, VersionRoot, is_schema};
+use crate::lang::{ImportPathOwner, VersionRoot, is_schema};
 use crate::model::Exclusions;
 use crate::source::arguments::Inputs;
 use crate::vfs::{TreePath, path_below};
@@ -105,9 +105,7 @@ fn owner_of(
 fn source_directory(version: &PlannedVersion) -> Option<TreePath> {
     let (tree, directory) = match &version.source {
         VersionSource::Directory(TreePath { tree, path }) => (tree, &**path),
-        VersionSource::File(TreePath { tree, path }) if Language::Protobuf.owns(path) => {
-            (tree, path.parent()?)
-        }
+        VersionSource::File(TreePath { tree, path }) if is_schema(path) => (tree, path.parent()?),
         _ => return None,
     };
     let has_root = version.is_history_directory || tree.is_disk_or_index();

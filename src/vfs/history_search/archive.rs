@@ -3,12 +3,15 @@
 //! A shallow or partial clone may be missing data, and a history may be too long to read. Neither
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
+    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, file_name,
+    shared_parts, with_slashes,
 };
 use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
@@ -22,6 +25,9 @@ const MAX_LOGS: usize = 5_000;
 
 /// The maximum number of branches of one stack that are searched, newest first.
 const MAX_RELATED_BRANCHES: usize = 20;
+
+/// The maximum number of files with one name among which the original of a copy is looked for.
+const MAX_NAMESAKES: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
 /// number of diffs.
@@ -56,6 +62,8 @@ pub struct Archive {
     is_saved: bool,
     missing_from_clone: Option<Incomplete>,
     has_reached_limit: bool,
+    /// The IDs of the file versions that have been read.
+    read_ids: HashSet<Arc<str>>,
     log_count: usize,
     version_bytes: usize,
     move_bytes: usize,
@@ -74,6 +82,7 @@ impl Archive {
             is_saved: false,
             missing_from_clone: None,
             has_reached_limit: false,
+            read_ids: HashSet::default(),
             log_count: 0,
             version_bytes: 0,
             move_bytes: 0,
@@ -140,6 +149,54 @@ impl Archive {
             Some(Some(id)) => self.read(path, &id, ReadPurpose::Version),
             _ => Ok(None),
         }
+    }
+
+    /// Reads the file at `path` in a `release`, unless it is like the baseline's or like one that was read before. After a
+    /// walk, that leaves the versions that only a release branch had.
+    ///
+    /// Few releases matter, so the search is not incomplete if a partial clone lacks one.
+    pub fn read_if_unseen(&mut self, release: &str, path: &str) -> Result<Option<ArchivedText>> {
+        let id_in = |commit| self.repository.file_id(commit, path).ok().flatten();
+        let Some(id) = id_in(release).filter(|id| !self.read_ids.contains(id)) else {
+            return Ok(None);
+        };
+        if id_in(&self.base).as_ref() == Some(&id) {
+            self.read_ids.insert(id);
+            return Ok(None);
+        }
+        let missing = self.missing_from_clone.clone();
+        let text = self.read(path, &id, ReadPurpose::Version);
+        self.missing_from_clone = missing;
+        text
+    }
+
+    /// Whether a `release` is neither one of the checked commits nor a later one. Those have the new members themselves,
+    /// perhaps under other names.
+    pub fn is_beside_checked(&self, release: &str) -> Result<bool> {
+        let contains = |later: &str, earlier: &str| self.repository.is_ancestor(earlier, later);
+        let checked = self.checked_commit()?;
+        let is_own = contains(&checked, release)? && !contains(&self.base, release)?;
+        Ok(!is_own && !contains(release, &checked)?)
+    }
+
+    /// Reads the other files of a `commit` that have the name of the one at `path`, nearest first. It may be their copy.
+    pub fn read_namesakes(&mut self, commit: &str, path: &str) -> Result<Vec<ArchivedText>> {
+        let listing = self
+            .repository
+            .snapshot_named(commit, commit)
+            .and_then(|snapshot| snapshot.all_files());
+        let Some(listing) = self.if_available(listing)? else {
+            return Ok(Vec::new());
+        };
+        let namesakes = listing
+            .paths()
+            .filter(|other| *other != path && file_name(other) == file_name(path))
+            .sorted_by_key(|other| Reverse(shared_parts(other.as_ref(), path.as_ref())));
+        let mut texts = Vec::new();
+        for other in namesakes.take(MAX_NAMESAKES) {
+            texts.extend(self.read_at(commit, other)?);
+        }
+        Ok(texts)
     }
 
     pub fn first_parent(&mut self, commit: &str) -> Result<Option<String>> {
@@ -256,6 +313,7 @@ impl Archive {
             return Ok(None);
         };
 
+        self.read_ids.insert(id.into());
         match purpose {
             ReadPurpose::Version => self.version_bytes += bytes.len(),
             ReadPurpose::Move => self.move_bytes += bytes.len(),

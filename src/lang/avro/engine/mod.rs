@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `plan` | pairs the types of two versions, and parses those that differ |
 //! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
+//! | `surroundings` | finds such schemas outside the checked path |
 //! | `compare` | compares one pair of schemas |
 //! | `compared` | shares that result among the pairs of versions in a history |
 //! | `history_search` | finds new fields that reuse the name of a removed field |
@@ -47,6 +48,7 @@ pub mod compare;
 mod compared;
 mod node;
 mod broken_defaults;
+mod surroundings;
 mod plan;
 
 mod history_search;

@@ -13,6 +13,7 @@ use itertools::Itertools;
 
 use super::broken_defaults;
 use super::node::{SchemaPair, TopLevelSchema};
+use super::surroundings::{OutsideUsers, Record};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
     AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
@@ -20,7 +21,7 @@ use crate::lang::avro::compare::changed_types::{
     list_types, pair_collections, paired_files, statements_changed,
 };
 use crate::lang::avro::compare::matching::AvroMatching;
-use crate::lang::avro::compiler::{AvroSchema, AvroType};
+use crate::lang::avro::compiler::{AvroSchema, AvroType, namespace_of};
 use crate::lang::avro::explain::advice::{alias_if_renamed, also_restore};
 use crate::lang::avro::explain::users::TypeUsers;
 use crate::lang::avro::load::document::AvroDocument;
@@ -103,7 +104,7 @@ impl AvroPlan {
             (Some(FoundTypes::Followed(followed)), Some(baseline)) => {
                 planner.run_for_found(followed, baseline)
             }
-            _ => planner.run(),
+            _ => planner.run().and_then(|()| planner.add_outside_users()),
         };
         if let Err(error) = result {
             planner.plan.errors.push(error);
@@ -476,6 +477,47 @@ impl AvroPlanner<'_> {
         {
             self.add_pair(Some(old), new);
         }
+    }
+
+    /// Like [`Self::add_if_default_broke`], for the records outside the checked path.
+    fn add_outside_users(&mut self) -> Result<()> {
+        let indices = self.versions.map(|version| version.index);
+        let changed = self.plan.pairs.iter().filter_map(|pair| pair.old.as_ref());
+        let mut changed = changed
+            .flat_map(|old| &old.schema.types)
+            .filter_map(AvroType::full_name)
+            .peekable();
+        // Whether a default is valid only depends on one version, so each step is looked at once.
+        if indices.old + 1 != indices.new || changed.peek().is_none() {
+            return Ok(());
+        }
+        let Some(users) = OutsideUsers::find(self.options, indices, changed)? else {
+            return Ok(());
+        };
+
+        for Record { file, name } in users.records {
+            let source = SourceFile::new(file.clone(), namespace_of(&name));
+            let parse = |files: &AvroFiles| files.parse(file.as_ref(), Some(&name));
+            match users.files.as_ref().map(parse) {
+                OldNew { old: Err(_), .. } => {}
+                OldNew {
+                    new: Err(error), ..
+                } => self.add_invalid(indices.new, file, &source, error),
+                OldNew {
+                    old: Ok(old),
+                    new: Ok(new),
+                } => {
+                    let schemas = OldNew { old, new }
+                        .map(|document| TopLevelSchema::new(&document, Some(source.clone())));
+                    if let Some(OldNew { old, new }) =
+                        schemas.both().and_then(broken_defaults::if_newly_invalid)
+                    {
+                        self.add_pair(Some(old), new);
+                    }
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Plans the comparison of a used type with a copy that its user may now resolve to.

@@ -46,7 +46,7 @@ impl AvroImporter {
         let mut import_paths = Vec::new();
         for directory in &loader.options.import_paths {
             if let Some(found) = loader.workspace.disk().import_directory(directory)? {
-                import_paths.push(index_children(loader, &found.tree, &found.path)?);
+                import_paths.push(index_children(loader, &found.tree, &found.path, None)?);
             }
         }
         // If the search fails, the type stays unresolved, which is reported where it matters.

@@ -41,6 +41,9 @@ pub struct AvroIndex {
     pub unfetched: Option<Incomplete>,
     /// The repository, if its `.json` files were not searched for schemas.
     pub(super) unsearched: Option<TrackedPath>,
+    /// The files that were added because a plain schema names their types. Other files from [outside](is_outside) only
+    /// serve the IDL that imports them.
+    pub(super) added_for_names: HashSet<PathBuf>,
     /// For each file with imports, the file that each import resolves to.
     pub(super) imports: HashMap<PathBuf, Vec<ImportTarget>>,
     /// For each IDL file, how its imports were resolved.
@@ -335,7 +338,8 @@ impl AvroIndex {
         names: impl Fn(&'a AvroOutline) -> I,
     ) -> FilesByType {
         let mut by_name = FilesByType::default();
-        for (file, entry) in self.files.iter().filter(|(file, _)| !is_outside(file)) {
+        let provides = |file: &Path| !is_outside(file) || self.added_for_names.contains(file);
+        for (file, entry) in self.files.iter().filter(|(file, _)| provides(file)) {
             for name in names(entry.text.outline()) {
                 by_name.entry(name.clone()).or_default().push(file.clone());
             }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::document::ParsedSchemas;
@@ -14,8 +14,8 @@ use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
 use super::json::{JsonSchemas, is_json_avro, may_hold_avro};
-use crate::lang::avro::compiler::AvroForm;
-use crate::lang::loader::Loader;
+use crate::lang::avro::compiler::{AvroForm, AvroOutline};
+use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::resolution::{Choice, Import, Resolution};
 use crate::lang::{Language, is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Origin, Result, with_slashes};
@@ -34,8 +34,8 @@ pub struct AvroCache {
     repositories: Cache<RepositoryKey, Arc<AvroIndex>>,
     /// See [`index_json`].
     json: Cache<(TreePath, Origin), Arc<AvroIndex>>,
-    /// Non-recursive directory indexes.
-    directories: Cache<TreePath, Arc<AvroIndex>>,
+    /// Non-recursive directory indexes, by directory and root.
+    directories: Cache<(TreePath, Option<PathBuf>), Arc<AvroIndex>>,
     texts: Arc<Cache<ContentKey, Arc<ScannedText>>>,
     pub(super) schemas: Arc<ParsedSchemas>,
 }
@@ -105,14 +105,15 @@ pub(super) fn index_json(loader: &Loader, tracked: &TrackedPath) -> Result<Arc<A
     )
 }
 
-/// Indexes the Avro files directly inside a directory. Skips symlinks, since they can point
-/// anywhere.
+/// Indexes the Avro files directly inside a directory, and those in the `root` that they need. Skips symlinks,
+/// since they can point anywhere.
 pub(super) fn index_children(
     loader: &Loader,
     tree: &FileTree,
     directory: &Path,
+    root: Option<&VersionRoot>,
 ) -> Result<Arc<AvroIndex>> {
-    let key = tree.at(directory);
+    let key = (tree.at(directory), root.map(|root| root.path.clone()));
     cached(&loader.caches.avro.directories, &key, || {
         let mut names = Vec::new();
         for child in tree.list(directory)? {
@@ -124,7 +125,7 @@ pub(super) fn index_children(
                 names.push(child.name);
             }
         }
-        index_files(loader, tree, directory, &names)
+        index_files(loader, tree, directory, root, &names)
     })
 }
 
@@ -133,12 +134,17 @@ pub(super) fn index_files(
     loader: &Loader,
     tree: &FileTree,
     directory: &Path,
+    root: Option<&VersionRoot>,
     files: &[impl AsRef<Path>],
 ) -> Result<Arc<AvroIndex>> {
-    let mut indexer = Indexer::new(loader, tree, directory);
+    let mut indexer = Indexer {
+        root,
+        ..Indexer::new(loader, tree, directory)
+    };
     for file in files.iter().map(AsRef::as_ref) {
         indexer.add(file, None)?;
     }
+    indexer.add_definitions_in_root()?;
     indexer.finish()
 }
 
@@ -147,15 +153,18 @@ pub(super) fn index_directory(
     loader: &Loader,
     tree: &FileTree,
     directory: &Path,
+    root: Option<&VersionRoot>,
     files: &[&Path],
 ) -> Result<Arc<AvroIndex>> {
     let mut indexer = Indexer {
+        root,
         is_whole_directory: true,
         ..Indexer::new(loader, tree, directory)
     };
     for file in files {
         indexer.add(file, None)?;
     }
+    indexer.add_definitions_in_root()?;
     indexer.finish()
 }
 
@@ -164,7 +173,8 @@ struct Indexer<'a> {
     tree: &'a FileTree,
     /// The indexed directory. On disk, the path is absolute.
     top: PathBuf,
-
+    /// Takes the place of the repository in the search for types and imports, if git does not know the files.
+    root: Option<&'a VersionRoot>,
     /// Whether all files below `top` are indexed.
     is_whole_directory: bool,
     /// The locations of imported files outside `top`.
@@ -191,6 +201,7 @@ impl<'a> Indexer<'a> {
             loader,
             tree,
             top: tree.absolute(top),
+            root: None,
             is_whole_directory: false,
             outside: HashMap::default(),
             size: 0,
@@ -257,6 +268,70 @@ impl<'a> Indexer<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Adds the files of the root that define a type which the indexed schemas use, directly or not.
+    ///
+    /// In `check new/orders --against old/orders`, `Money` may be in `common/` of each. If neither version read
+    /// it, it would count as a library's type, and a break in it would pass.
+    fn add_definitions_in_root(&mut self) -> Result<()> {
+        let Some(root) = self.root else {
+            return Ok(());
+        };
+        let outlines = self.index.files.values().map(|entry| entry.text.outline());
+        let mut known: HashSet<_> = outlines
+            .clone()
+            .flat_map(|outline| outline.types.keys().cloned())
+            .collect();
+        let mut missing = outlines
+            .flat_map(|outline| types_to_find(outline))
+            .collect_vec();
+        missing.retain(|name| !known.contains(name));
+        if missing.is_empty() {
+            return Ok(());
+        }
+
+        let definitions = self.definitions_in(root)?;
+        while let Some(name) = missing.pop() {
+            let paths = definitions.get(&name).into_iter().flatten();
+            if !known.insert(name) {
+                continue;
+            }
+            for path in paths {
+                let file = self.index_path(self.tree.at(path))?;
+                if !self.index.files.contains_key(&file) {
+                    self.add(&file, None)?;
+                    missing.extend(types_to_find(self.index.outline(&file)));
+                    self.index.added_for_names.insert(file);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the files of a `root` that define each type, except those that were left out of the indexed directory.
+    fn definitions_in(&self, root: &VersionRoot) -> Result<HashMap<String, Vec<PathBuf>>> {
+        let mut definitions = HashMap::<_, Vec<_>>::default();
+        let mut size = 0;
+        for file in self.tree.files_below(&root.path)? {
+            let path = root.path.join(&file.name);
+            if !is_avro(&path)
+                || (self.is_whole_directory && path.starts_with(&self.top))
+                || root.leaves_to_other_version(self.tree, &path)
+                || self.tree.is_symlink(&path)?
+            {
+                continue;
+            }
+            let text = self.shared_text(self.tree, &self.tree.relative(&path))?;
+            size += text.size();
+            let max_size = self.loader.options.max_size;
+            max_size.check(size, &self.tree.origin(&root.path))?;
+            for name in text.outline().types.keys() {
+                let paths = definitions.entry(name.clone()).or_default();
+                paths.push(path.clone());
+            }
+        }
+        Ok(definitions)
     }
 
     fn shared_text(&self, tree: &FileTree, path: &Path) -> Result<Arc<ScannedText>> {
@@ -343,7 +418,8 @@ impl<'a> Indexer<'a> {
             return Ok(Arc::new(self.index));
         }
 
-        let search_path = IdlSearchPath::new(self.tree, &self.top, &self.loader.options)?;
+        let search_path =
+            IdlSearchPath::new(self.tree, &self.top, self.root, &self.loader.options)?;
         while let Some(importer) = pending.pop() {
             let symlink_target = self.index.files[&importer].symlink_target.clone();
             let real_importer = symlink_target.as_ref().unwrap_or(&importer);
@@ -395,12 +471,12 @@ impl<'a> Indexer<'a> {
         }
 
         match search_path.find(import, &self.locate(importer))? {
-            Some(found) => Ok((self.target_for(found)?, Choice::Certain)),
+            Some(found) => Ok((ImportTarget::File(self.index_path(found)?), Choice::Certain)),
             None => self.find_in_repository(import, importer),
         }
     }
 
-    /// Searches the whole repository, or outside git the whole directory, for an imported file. The
+    /// Searches the whole repository, or outside git the root or the whole directory, for an imported file. The
     /// build may have put it on the class path.
     fn find_in_repository(
         &mut self,
@@ -409,20 +485,29 @@ impl<'a> Indexer<'a> {
     ) -> Result<(ImportTarget, Choice)> {
         let TreePath { tree, path } = self.locate(importer);
         let located = tree.track(&path)?;
-        let from_top = located.as_ref().map_or(importer, |located| &located.path);
+        let root = self.root.filter(|_| located.is_none());
+        let from_root = root.and_then(|root| tree.path_below(&root.path, &path));
+        let from_top = match &located {
+            Some(located) => &located.path,
+            None => from_root.as_deref().unwrap_or(importer),
+        };
         let Some(beside) = confined_path(import, from_top) else {
             return Ok((ImportTarget::Forbidden, Choice::Certain));
         };
-        let TreeIndex { top, files, .. } = match &located {
-            Some(located) => located.index()?,
-            None if self.is_whole_directory => self.tree.index(&self.top)?,
-            None => return Ok((ImportTarget::Missing(None), Choice::Certain)),
+        let TreeIndex { top, files, .. } = match (&located, root) {
+            (Some(located), _) => located.index()?,
+            (None, Some(root)) => self.tree.index(&root.path)?,
+            (None, None) if self.is_whole_directory => self.tree.index(&self.top)?,
+            (None, None) => return Ok((ImportTarget::Missing(None), Choice::Certain)),
         };
         if files.symlink_to_file(&with_slashes(&beside)).is_some() {
             return Ok((ImportTarget::Forbidden, Choice::Certain));
         }
+        let is_of_other_version = |file: &str| {
+            root.is_some_and(|root| root.leaves_to_other_version(&tree, &root.path.join(file)))
+        };
         let nearest = match files.find(import, &with_slashes(from_top)) {
-            Some(found) if !import.contains("../") => found,
+            Some(found) if !import.contains("../") && !is_of_other_version(found) => found,
             _ => {
                 let other_case = files.find_in_other_case(&with_slashes(&beside));
                 let other_case = other_case.or_else(|| files.find_in_other_case(import));
@@ -436,7 +521,7 @@ impl<'a> Indexer<'a> {
         let location = |path: &&str| top.tree.location(&top.path.join(path));
         let others = files
             .matches(import)
-            .filter(|path| Path::new(path) != from_top)
+            .filter(|path| Path::new(path) != from_top && !is_of_other_version(path))
             .collect_vec();
         let preferred = self
             .loader
@@ -448,10 +533,10 @@ impl<'a> Indexer<'a> {
             None if others.len() > 1 => self.best_match(importer, from_top, &top, &others),
             None => Some(nearest),
         };
-        let target = match (path, &located) {
-            (None, _) => ImportTarget::Ambiguous,
-            (Some(path), Some(_)) => self.target_for(top.tree.at(top.path.join(path)))?,
-            (Some(path), None) => ImportTarget::File(path.into()),
+        let target = match path {
+            None => ImportTarget::Ambiguous,
+            Some(path) if located.is_none() && root.is_none() => ImportTarget::File(path.into()),
+            Some(path) => ImportTarget::File(self.index_path(top.join(path))?),
         };
         Ok((
             target,
@@ -502,16 +587,16 @@ impl<'a> Indexer<'a> {
 
     /// Returns the index path for an imported file. A file outside the indexed directory is
     /// registered under a synthetic path.
-    fn target_for(&mut self, found: TreePath) -> Result<ImportTarget> {
+    fn index_path(&mut self, found: TreePath) -> Result<PathBuf> {
         if found.tree == *self.tree
             && let Some(top) = self.tree.real_path(&self.top)?
             && let Ok(inside) = found.path.strip_prefix(top)
         {
-            return Ok(ImportTarget::File(inside.to_owned()));
+            return Ok(inside.to_owned());
         }
         let name = Path::new("..").join(&found.path);
         self.outside.insert(name.clone(), found);
-        Ok(ImportTarget::File(name))
+        Ok(name)
     }
 
     /// Maps an index path to a tree and a path within it.
@@ -521,6 +606,16 @@ impl<'a> Indexer<'a> {
             None => self.tree.at(&self.top).join(file),
         }
     }
+}
+
+/// Returns the types that a plain schema takes from other files. IDL names those files itself.
+fn types_to_find(outline: &AvroOutline) -> Vec<String> {
+    if outline.form.is_collection() {
+        return Vec::new();
+    }
+    let names = &outline.names;
+    let spellings = names.missing.iter().chain(names.unqualified.values());
+    spellings.cloned().collect()
 }
 
 /// Resolves an import relative to its importer. Returns `None` if it enters `.git` or escapes the

@@ -28,9 +28,11 @@ pub use set::{AvroFiles, AvroSet};
 use super::compiler::{AvroForm, AvroNames, AvroOutline};
 use super::load::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::is_schema;
-use crate::lang::loader::{DirectoryInput, FileInput, Loader};
+use crate::lang::loader::{
+    DirectoryInput, FileInput, FileOptions, ImportHints, Loader, SearchScope, VersionRoot,
+};
 use crate::model::{Result, Version};
-use crate::vfs::{FileTree, is_file_of_type};
+use crate::vfs::{FileTree, MaxSize, TrackedPath, is_file_of_type};
 
 /// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
@@ -68,6 +70,7 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
         version,
         tree,
         path,
+        root,
         bytes,
         ..
     } = file;
@@ -75,13 +78,13 @@ pub fn load_file(loader: &Loader, file: FileInput<'_>) -> Result<AvroSet> {
 
     let document = match path {
         Some(path) if !form.is_collection() => {
-            let imports = imports_of_schema(loader, tree, path, &bytes)?;
+            let imports = imports_of_schema(loader, tree, path, root, &bytes)?;
             let mut main = AvroFile::new(tree.editable_target(path)?, bytes);
             main.is_confidential = tree.is_confidential(path, is_schema)?;
             AvroDocument::partial(main, imports)
         }
         Some(path) if !tree.is_pipe(path) => {
-            return load_collection(loader, tree, path, version);
+            return load_collection(loader, tree, path, root, version);
         }
         // A pipe has no directory to import from.
         _ => AvroDocument::new(
@@ -100,6 +103,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         version,
         tree,
         path,
+        root,
         ref files,
         scope,
         ..
@@ -119,7 +123,10 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
             let place = tree.at(path);
             let mut names: Vec<_> = files.iter().map(|file| Path::new(&file.name)).collect();
             names.extend(json.existing_below(&place));
-            (index_directory(loader, tree, path, &names)?, PathBuf::new())
+            (
+                index_directory(loader, tree, path, root, &names)?,
+                PathBuf::new(),
+            )
         }
     };
     let mut set = AvroFiles::new(loader, index, version, checked, Some(scope))?;
@@ -131,10 +138,40 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     Ok(AvroSet::Directory(set))
 }
 
+/// Loads a whole repository for a version that only checks a part of it. If a type has several definitions, the
+/// one at `preferred` is used.
+pub fn load_repository(
+    tracked: &TrackedPath,
+    version: &Arc<Version>,
+    preferred: PathBuf,
+    max_size: MaxSize,
+) -> Result<AvroFiles> {
+    let options = FileOptions {
+        import_paths: Vec::new(),
+        project_directory: PathBuf::new(),
+        exclusions: Arc::default(),
+        max_size,
+        hints: ImportHints {
+            preferred: vec![preferred],
+            ..ImportHints::default()
+        },
+    };
+    let loader = Loader::new(options, tracked.tree.workspace().clone());
+    let index = index_repository(&loader, tracked, &JsonSchemas::default())?;
+    AvroFiles::new(
+        &loader,
+        index,
+        version,
+        PathBuf::new(),
+        Some(SearchScope::Repository),
+    )
+}
+
 fn load_collection(
     loader: &Loader,
     tree: &FileTree,
     path: &Path,
+    root: Option<&VersionRoot>,
     version: &Arc<Version>,
 ) -> Result<AvroSet> {
     let name = Path::new(path.file_name().unwrap_or_default());
@@ -142,6 +179,7 @@ fn load_collection(
         loader,
         tree,
         path.parent().unwrap_or(Path::new("")),
+        root,
         &[name],
     )?;
     let files = AvroFiles::new(loader, index, version, name.to_owned(), None)?;
@@ -149,11 +187,12 @@ fn load_collection(
 }
 
 /// Returns the files that define a plain schema's missing types. Searches the whole repository if
-/// the schema is known to git, and only its directory otherwise.
+/// the schema is known to git, and otherwise its directory and its `root`.
 fn imports_of_schema(
     loader: &Loader,
     tree: &FileTree,
     path: &Path,
+    root: Option<&VersionRoot>,
     text: &[u8],
 ) -> Result<AvroImports> {
     let names = AvroNames::parse(text).unwrap_or_default();
@@ -177,6 +216,6 @@ fn imports_of_schema(
 
     let directory = path.parent().unwrap_or(path);
     let name = Path::new(path.file_name().unwrap_or_default());
-    AvroImporter::new(loader, index_children(loader, tree, directory)?)?
+    AvroImporter::new(loader, index_children(loader, tree, directory, root)?)?
         .imports_of_version(name, &names, &origin)
 }

@@ -125,13 +125,19 @@ impl ProtobufEngine {
                     find_reuse_in_git(request, &earlier_in_git, diff.pools.old, types.old, member)
                 })
             },
-            surroundings: &|| self.surroundings(request.indices),
+            surroundings: &|| {
+                let sets = self.surroundings(request.indices)?;
+                Some(sets.map(|set| Arc::clone(set.pool())))
+            },
             routed_types: &self.routed_types[request.indices.old],
         };
         let mut compared = checker(&diff, options);
         compared.violations.extend(hidden_pasts);
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
+        result
+            .violations
+            .extend(self.routes_broken_elsewhere(request, &diff));
         result.skips_changes |= is_partial;
         result.work = compared.work;
         result.rollout = compared.rollout;

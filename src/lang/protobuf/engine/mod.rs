@@ -115,7 +115,7 @@ pub struct ProtobufEngine {
     /// The files outside the checked path that [`Self::surroundings()`] reads, if any of them has a service.
     outside: Cache<(), Option<Arc<surroundings::Outside>>>,
     /// Caches [`Self::surroundings()`] for each version.
-    surroundings: Cache<usize, Option<Arc<Pool>>>,
+    surroundings: Cache<usize, Option<Arc<FileSet>>>,
     suggestions: Mutex<Suggestions>,
     fixer: Mutex<Fixer>,
 }

@@ -2,7 +2,7 @@
 //!
 //! See `HTTP_ROUTE_CHANGED.md` for the user documentation.
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::prelude::*;
@@ -38,6 +38,52 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
             }
         }
     }
+}
+
+/// Reports the methods that only the `surroundings` of the diff have, and whose routes name a lost field of the
+/// `changed` messages. Other edits of those routes are outside the checked path.
+pub fn check_surroundings(
+    diff: &Diff<'_>,
+    changed: &HashSet<Target>,
+    surroundings: OldNew<&Pool>,
+) -> Vec<ProtobufViolation> {
+    let checked = diff.pools.old;
+    let name = |pool: &Pool, target: Target| Some(pool.full_name(ElementId::from_target(target)?));
+    let changed: HashSet<_> = changed
+        .iter()
+        .filter_map(|&target| name(checked, target))
+        .collect();
+    let is_changed =
+        |target| name(surroundings.old, target).is_some_and(|name| changed.contains(&name));
+    let compared: HashSet<_> = diff
+        .matching
+        .methods
+        .iter()
+        .map(|ids| checked.full_name(ids.old))
+        .collect();
+
+    let new_methods = surroundings.new.method_ids();
+    let new_methods: HashMap<_, _> = new_methods
+        .map(|id| (surroundings.new.full_name(id), id))
+        .collect();
+    let mut violations = Vec::new();
+    for old in surroundings.old.method_ids() {
+        let method = surroundings.old.full_name(old);
+        if !compared.contains(&method)
+            && can_name_field_of(surroundings.old, old, is_changed)
+            && let Some(&new) = new_methods.get(&method)
+            && let methods = (OldNew { old, new })
+            && let Some(broken) = http::broken_routes(surroundings, methods)
+            && !broken.missing_fields.is_empty()
+        {
+            violations.push(routes_violation(
+                surroundings,
+                NodePair::of(methods),
+                broken,
+            ));
+        }
+    }
+    violations
 }
 
 fn routes_violation(
@@ -93,27 +139,24 @@ fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
         return Vec::new();
     }
 
-    // A route can refer to a top-level field or to a nested field, such as `{order.id}`.
-    let old = diff.pools.old;
-    let is_affected = |id: MessageId| {
-        let mut fields = old[id].fields.iter();
-        losing_names.contains(&id.target())
-            || fields.any(|field| losing_names.contains(&field.target))
-    };
-
-    let mut methods = Vec::new();
-    for &ids in &diff.matching.methods {
-        if let Some(method) = old.method(ids.old)
-            && (is_affected(method.request) || is_affected(method.response))
-        {
-            methods.push(ids);
-        }
-    }
+    let loses_name = |target| losing_names.contains(&target);
+    let mut methods = diff.matching.methods.clone();
+    methods.retain(|ids| can_name_field_of(diff.pools.old, ids.old, loses_name));
     methods
 }
 
+/// Whether a route of `method` can name a field of a message that `counts`.
+fn can_name_field_of(pool: &Pool, method: ElementId, counts: impl Fn(Target) -> bool) -> bool {
+    let method = pool.method(method).filter(|method| http::has_route(method));
+    method.is_some_and(|method| {
+        http::types_named_by_routes(pool, method)
+            .into_iter()
+            .any(counts)
+    })
+}
+
 /// Returns the old messages in which a field is removed or renamed.
-fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
+pub fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
     let loses_name = |edit: &Edit| edit.removed().is_some() || edit.has(&Property::Name);
     diff.types
         .iter()

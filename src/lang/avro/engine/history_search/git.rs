@@ -1,10 +1,12 @@
-//! Traces records back through the commits before the baseline, following moves and renames.
+//! Traces records back through the commits before the baseline, following moves, renames and copies.
 //!
 //! Old files are parsed without their imports and skipped if invalid.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
+
+use itertools::Itertools;
 
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
 use crate::lang::avro::compare::changed_types::keeps_most_fields;
@@ -12,30 +14,47 @@ use crate::lang::avro::compiler::{
     AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
 };
 use crate::lang::avro::load::{is_avro, may_hold_avro};
-use crate::model::{Incomplete, OldNew, Result, shared_parts};
+use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{
-    Archive, ArchivedText, ChangedFile, CommitRange, Followed, Presence, ReadPurpose, Trace,
+    Archive, ArchivedText, BranchTip, ChangedFile, CommitRange, Followed, Presence, ReadPurpose,
+    Trace,
 };
 use crate::wording::simple_name;
 
-/// Searches the commits before the baseline. If the search was incomplete, returns the reason.
+/// Searches the commits before the baseline, and then the `releases`. If the search was incomplete, returns the reason.
 pub(super) fn search(
     mut archive: Archive,
+    releases: &[BranchTip],
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
-    let followed = records.into_iter().filter_map(|record| {
-        let path = archive.path_of(&record.origin()?)?;
-        Some(Followed::new(record, &path))
-    });
-    let followed: Vec<_> = followed.collect();
+    let mut past = Past {
+        reused,
+        unmatched: BTreeMap::new(),
+    };
+    let mut followed = Vec::new();
+    for record in records {
+        if let Some(path) = record.origin().and_then(|file| archive.path_of(&file)) {
+            past.remember(&record, &path);
+            followed.push(Followed::new(record, &path));
+        }
+    }
     let base = Arc::clone(&archive.base);
-    archive.walk(CommitRange::up_to(&base), &mut Past { reused }, followed)?;
+    archive.walk(CommitRange::up_to(&base), &mut past, followed)?;
+    past.search_releases(&mut archive, releases)?;
     Ok(archive.into_incomplete())
 }
 
 struct Past<'a> {
     reused: &'a mut ReusedNames,
+    /// The records with the new fields that no commit has had so far, by their file and name in the baseline.
+    unmatched: BTreeMap<(Origin, &'a str), Unmatched<'a>>,
+}
+
+struct Unmatched<'a> {
+    record: TrackedRecord<'a>,
+    /// The files that have defined the record.
+    paths: BTreeSet<String>,
 }
 
 impl<'a> Trace for Past<'a> {
@@ -62,16 +81,18 @@ impl<'a> Trace for Past<'a> {
         let removed = removed_types(archive, commits)?;
         let mut by_file: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for followed in added {
-            if let Some(source) = find_predecessor(&followed.declaration, &followed.path, &removed)
-            {
-                followed.declaration.name.clone_from(&source.name);
-                followed.path = source.path.as_str().into();
-                followed.presence = Presence::Present;
-                by_file
-                    .entry((&source.path, &source.blob))
-                    .or_default()
-                    .push(followed);
-            }
+            let Some(source) = find_predecessor(&followed.declaration, &followed.path, &removed)
+            else {
+                self.follow_original(archive, commits, followed)?;
+                continue;
+            };
+            followed.declaration.name.clone_from(&source.name);
+            followed.path = source.path.as_str().into();
+            followed.presence = Presence::Present;
+            by_file
+                .entry((&source.path, &source.blob))
+                .or_default()
+                .push(followed);
         }
 
         for ((path, blob), moved) in by_file {
@@ -84,6 +105,82 @@ impl<'a> Trace for Past<'a> {
 }
 
 impl<'a> Past<'a> {
+    /// Continues with the record that `commits` copied with its file, if there is one. Unrelated examples share names too, so
+    /// the copy must have all fields of the original.
+    fn follow_original(
+        &mut self,
+        archive: &mut Archive,
+        commits: OldNew<&str>,
+        copy: &mut Followed<TrackedRecord<'a>>,
+    ) -> Result<()> {
+        let record = &copy.declaration;
+        let has_original = |text: &ArchivedText| {
+            let outline = AvroOutline::new(
+                AvroForm::detect(Path::new(&*text.path), &text.bytes),
+                &text.bytes,
+            );
+            let original = outline.types.get(&record.name);
+            original.is_some_and(|shape| {
+                shape
+                    .fields
+                    .iter()
+                    .all(|field| record.fields.contains(field))
+            })
+        };
+        let namesakes = archive.read_namesakes(commits.old, &copy.path)?;
+        if let Some(text) = namesakes.into_iter().find(has_original) {
+            copy.path = Arc::clone(&text.path);
+            self.check_version(&text, [copy], commits.new);
+        }
+        Ok(())
+    }
+
+    /// Notes the state of a `record` that is in the file at `path`, for [`Self::search_releases`].
+    fn remember(&mut self, record: &TrackedRecord<'a>, path: &str) {
+        let Some(origin) = record.origin() else {
+            return;
+        };
+        let name = record.types.old.label();
+        let mut paths = self
+            .unmatched
+            .remove(&(origin.clone(), name))
+            .map(|known| known.paths)
+            .unwrap_or_default();
+        paths.insert(path.to_owned());
+        if record.is_pending() {
+            let mut record = record.clone();
+            name.clone_into(&mut record.name);
+            self.unmatched
+                .insert((origin, name), Unmatched { record, paths });
+        }
+    }
+
+    /// Looks for the remaining fields in the releases of other branches, such as hotfixes. A record only counts under its own
+    /// name: `shop.v2.Order` never reads what a later 1.x release added to `shop.v1.Order`.
+    fn search_releases(self, archive: &mut Archive, releases: &[BranchTip]) -> Result<()> {
+        let mut by_path: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for Unmatched { record, paths } in self.unmatched.values() {
+            for path in paths {
+                by_path.entry(path).or_default().push(record);
+            }
+        }
+        for ((path, records), release) in by_path.iter().cartesian_product(releases) {
+            let text = archive.read_if_unseen(&release.id, path)?;
+            let Some(schema) = text.as_ref().and_then(parse) else {
+                continue;
+            };
+            let earlier = EarlierSchema::new(&schema, format!("in {}", release.name));
+            for &record in records {
+                if record.has_pending_field_in(&earlier)
+                    && archive.is_beside_checked(&release.id)?
+                {
+                    self.reused.check(&mut record.clone(), &earlier);
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Checks records against their file as it was before `commit`, and updates their presence for the
     /// walk. Does nothing if that file is invalid.
     fn check_version<'f>(
@@ -94,10 +191,7 @@ impl<'a> Past<'a> {
     ) where
         'a: 'f,
     {
-        let bytes = &text.bytes;
-        let form = AvroForm::detect(Path::new(&*text.path), bytes);
-        let Ok(schema) = AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial)
-        else {
+        let Some(schema) = parse(text) else {
             return;
         };
 
@@ -105,6 +199,7 @@ impl<'a> Past<'a> {
         for followed in records {
             let record = &mut followed.declaration;
             self.reused.check(record, &earlier);
+            self.remember(record, &text.path);
             followed.presence = match earlier.find(&record.name) {
                 None => Presence::Absent,
                 Some(_) if record.is_pending() => Presence::Present,
@@ -112,6 +207,12 @@ impl<'a> Past<'a> {
             };
         }
     }
+}
+
+fn parse(text: &ArchivedText) -> Option<AvroSchema> {
+    let bytes = &text.bytes;
+    let form = AvroForm::detect(Path::new(&*text.path), bytes);
+    AvroSchema::parse_texts(&[AvroText { form, bytes }], Linking::Partial).ok()
 }
 
 /// A type that a commit removed from a file.

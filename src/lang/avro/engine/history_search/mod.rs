@@ -57,7 +57,10 @@ pub(super) fn find_reused_names(
         let search = options
             .archive(request.indices)
             .and_then(|archive| match archive {
-                Some(archive) => git::search(archive, records.clone(), &mut reused),
+                Some(archive) => {
+                    let releases = (options.branches.releases)(archive.repository())?;
+                    git::search(archive, &releases, records.clone(), &mut reused)
+                }
                 None => Ok(None),
             });
         match search {

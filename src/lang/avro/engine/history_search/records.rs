@@ -73,6 +73,14 @@ impl<'a> TrackedRecord<'a> {
         !self.pending.is_empty()
     }
 
+    pub fn has_pending_field_in(&self, earlier: &EarlierSchema<'_>) -> bool {
+        let mut fields = earlier
+            .find(&self.name)
+            .into_iter()
+            .flat_map(|record| record.kind.fields());
+        fields.any(|field| self.pending.contains_key(&*field.name))
+    }
+
     /// Returns the file that defines the record in the baseline.
     pub fn origin(&self) -> Option<Origin> {
         Some(self.pair.old.as_ref()?.locate(self.types.old.offset)?.file)

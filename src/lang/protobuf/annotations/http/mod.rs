@@ -19,7 +19,7 @@ mod tests;
 
 pub use broken::{BrokenRoutes, adds_route, broken_routes, changes_malformed_route, gains_body};
 pub use gateways::{Gateway, default_host};
-pub use route::{OPTION, has_route};
+pub use route::{OPTION, has_route, types_named_by_routes};
 pub use routed_types::RoutedTypes;
 pub use shadowed::{
     Reordering, Shadowing, methods_with_taken_routes, reordered_routes, shadowed_routes,

@@ -7,7 +7,7 @@ use std::fmt;
 
 use super::template::{PathTemplate, SamplePath};
 use crate::compiler::descriptor::options::{HTTP, OptionValue};
-use crate::compiler::schema::{MessageId, Method, Pool, Target};
+use crate::compiler::schema::{Field, MessageId, Method, Pool, Target};
 use crate::wording;
 
 /// The name of the option that declares a method's routes.
@@ -172,21 +172,44 @@ impl Route {
     }
 }
 
-/// Whether `message` has the field at a `path` such as `order.id`, or a missing import could
-/// declare it. JSON names count, because a gateway may accept them.
-fn may_have_field(pool: &Pool, message: MessageId, path: &str) -> bool {
-    let mut owner = Target::Message(message);
-    for name in path.split('.') {
-        let Some(message) = owner.message() else {
-            return false;
-        };
-        let mut fields = pool[message].fields.iter();
-        match fields.find(|field| field.name == name || field.json_name() == name) {
-            Some(field) => owner = field.target,
-            None => return pool.is_incomplete(message),
+/// Returns the types whose fields the routes of a method name: its request and response, and for a path such as
+/// `{order.customer.id}`, each message on the way.
+pub fn types_named_by_routes(pool: &Pool, method: &Method) -> Vec<Target> {
+    let mut types = vec![method.request.target(), method.response.target()];
+    for route in routes(pool, method) {
+        for path in route.path.fields().chain(route.body.field()) {
+            types.extend(fields_on_path(pool, method.request, path).map(|field| field.target));
+        }
+        if let Some(path) = route.response_body.field() {
+            types.extend(fields_on_path(pool, method.response, path).map(|field| field.target));
         }
     }
-    true
+    types
+}
+
+/// Returns the fields of `message` that a `path` such as `order.id` leads through, as far as they exist. JSON names
+/// count, because a gateway may accept them.
+fn fields_on_path<'p>(
+    pool: &'p Pool,
+    message: MessageId,
+    path: &str,
+) -> impl Iterator<Item = &'p Field> {
+    path.split('.').scan(message.target(), |owner, name| {
+        let mut fields = pool[owner.message()?].fields.iter();
+        let field = fields.find(|field| field.name == name || field.json_name() == name)?;
+        *owner = field.target;
+        Some(field)
+    })
+}
+
+/// Whether `message` has the field at a `path` such as `order.id`, or a missing import could
+/// declare it.
+fn may_have_field(pool: &Pool, message: MessageId, path: &str) -> bool {
+    let found: Vec<_> = fields_on_path(pool, message, path).collect();
+    let owner = found
+        .last()
+        .map_or(Some(message), |field| field.target.message());
+    found.len() == path.split('.').count() || owner.is_some_and(|owner| pool.is_incomplete(owner))
 }
 
 /// Formats a route on one line: `POST /v1/orders/{id}, body: order`.

@@ -36,6 +36,8 @@ pub enum Occasion {
     Past(Arc<str>),
     /// In the sources, up to the commit that saved the old version as a copy of them.
     BeforeSave,
+    /// In the named release, which is outside the first-parent history of both versions.
+    Release(Arc<str>),
     /// At the tip of the named branch, which does not contain the new version yet.
     Branch(Arc<str>),
     /// After the old version, on the way to the tip of the named branch.
@@ -309,6 +311,16 @@ impl MemberHistory {
                 self.has_reached_save |= held_by.is_none() && precedent.with_name.is_none();
                 if self.has_reached_save {
                     let when = "before the baseline was saved".into();
+                    self.before_baseline.add(added, new_pool, precedent, &when);
+                }
+            }
+            // A field that was backported and then renamed is no rival, and neither is a number that a line keeps free.
+            Occasion::Release(tag) => {
+                let is_own = held_by.is_some_and(|name| recent.this_branch.contains(&name));
+                let is_known =
+                    self.before_baseline.of_number.is_some() || !recent.other_branches.is_empty();
+                if rival.is_some() && !is_own && !is_known {
+                    let when = format!("in {tag}").into();
                     self.before_baseline.add(added, new_pool, precedent, &when);
                 }
             }

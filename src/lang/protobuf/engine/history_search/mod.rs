@@ -12,6 +12,7 @@
 //! | `deleted` | finds the files that once declared an added type |
 //! | `sets` | traces types back through a committed descriptor set |
 //! | `tips` | finds types on the branches that the change will be merged with |
+//! | `releases` | finds types in the releases of other branches |
 //! | `fork` | distinguishes the branch's removals from another branch's additions |
 
 mod texts;
@@ -20,10 +21,12 @@ mod past;
 mod deleted;
 mod sets;
 mod tips;
+mod releases;
 mod fork;
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::slice;
 use std::sync::Arc;
 
 use deleted::SearchedPackage;
@@ -115,14 +118,19 @@ impl Search<'_, '_> {
                 let on_branch = search_branch(&mut archive, tip, &tracked)?;
                 result.earlier.extend(on_branch);
             }
-            if has_taken_number(&result.earlier, self.diff) {
+            let before = past::before_baseline(&mut archive, &tracked)?;
+            let releases = (self.options.branches.releases)(archive.repository())?;
+            let has_number =
+                |version: &Earlier| has_taken_number(slice::from_ref(version), self.diff);
+            let released =
+                releases::search(&mut archive, &releases, &tracked, &before, has_number)?;
+            if !released.is_empty() || has_taken_number(&result.earlier, self.diff) {
                 result.earlier.extend(self.own_names(&mut archive)?);
             }
-            let before = past::before_baseline(&mut archive, &tracked)?;
             result.earlier.extend(before);
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
-            result.earlier.extend(saved);
+            result.earlier.extend(saved.into_iter().chain(released));
             if branches.is_merge_expected {
                 result.missing_past.clone_from(&branches.incomplete);
             }

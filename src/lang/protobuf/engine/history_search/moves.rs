@@ -1,6 +1,6 @@
 //! Finds types that were moved or renamed between two commits.
 //!
-//! Only the files that differ between the commits are read. They go through the normal matcher, so
+//! The files that differ between the commits go through the normal matcher, so
 //! the history search uses the same definition of a move as any other comparison.
 
 use std::cmp::Reverse;
@@ -14,7 +14,7 @@ use memchr::memmem;
 use super::texts::{TrackedType, link_texts, may_declare};
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
-use crate::lang::protobuf::compare::matching::Members;
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
 use crate::model::{OldNew, Result, file_name, shared_parts};
@@ -79,6 +79,51 @@ pub(super) fn find(
     }
     files.extend(namesakes);
     match_types(archive, &files, searched)
+}
+
+/// Searches the older of two `commits` for the type that the newer one copied, with its file, to make `copy`.
+///
+/// A directory is often moved in two steps, and the original is deleted once nothing builds it. Unrelated examples share
+/// names too, so the copy must have all members of the original.
+pub(super) fn find_original(
+    archive: &mut Archive,
+    commits: OldNew<&str>,
+    copy: &TrackedType,
+) -> Result<MovedTypes> {
+    let TypeAddress { file, name } = &copy.place;
+    let mut namesakes = archive.read_namesakes(commits.old, file)?;
+    namesakes.retain(|text| may_declare(&text.bytes, simple_name(name)));
+    if namesakes.is_empty() {
+        return Ok(MovedTypes::default());
+    }
+    let copied = link_texts(Vec::from_iter(archive.read_at(commits.new, file)?));
+    let declared = copied.pool().types_by_address();
+    let Some(copied) = declared
+        .get(&copy.place)
+        .and_then(|&target| Members::of(copied.pool(), target))
+    else {
+        return Ok(MovedTypes::default());
+    };
+
+    let is_copied = |member: Member<'_>| {
+        copied
+            .named(member.name)
+            .is_some_and(|kept| kept.number == member.number)
+    };
+    for text in namesakes {
+        let address = TypeAddress {
+            file: Arc::clone(&text.path),
+            name: name.clone(),
+        };
+        let pool = Arc::clone(link_texts(vec![text]).pool());
+        if let Some(&original) = pool.types_by_address().get(&address)
+            && Members::of(&pool, original).is_some_and(|members| members.iter().all(is_copied))
+        {
+            let counterparts = HashMap::from_iter([(copy.place.clone(), original)]);
+            return Ok(MovedTypes { pool, counterparts });
+        }
+    }
+    Ok(MovedTypes::default())
 }
 
 /// Matches the types in both versions of the changed `files`.

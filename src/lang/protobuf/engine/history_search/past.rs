@@ -4,6 +4,7 @@
 //! them. Most commits only touch other types in the file, so a version is parsed only if its
 //! [`TypeDigests`] differ from those of the last parsed version.
 
+use std::slice;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -160,6 +161,16 @@ impl Trace for Past {
         }
         let moved = moves::find(archive, commits, SearchedCommit::Old, &types)?;
         self.record(&moved.pool, &moved.counterparts, added, commits.new);
+        for followed in added.iter_mut().filter(|followed| !followed.is_present()) {
+            let original = moves::find_original(archive, commits, &followed.declaration)?;
+            let followed = slice::from_mut(followed);
+            self.record(
+                &original.pool,
+                &original.counterparts,
+                followed,
+                commits.new,
+            );
+        }
         self.record_absent(added);
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! Reads the services outside the checked path that bear on its verdict.
 //!
 //! If `api/service.proto` imports `types/messages.proto`, a check of `types` does not load the service. It would not
-//! know that a new required field is in a request, or that HTTP clients see a renamed one. Likewise, a check of `shop/v2`
+//! know that a new required field is in a request, or that a route names a removed one. Likewise, a check of `shop/v2`
 //! would not know that its new route is already one of `shop/v1`.
 //!
 //! The user did not ask to check these files, so one that cannot be read or parsed is left out.
@@ -13,14 +13,18 @@ use std::path::Path;
 use std::sync::Arc;
 
 use graph::{RepositoryGraph, ScannedSource};
+use itertools::Itertools;
 
-use super::ProtobufEngine;
 use super::history_search::link_texts;
-use crate::compiler::schema::Pool;
-use crate::lang::protobuf::load::files::SourceText;
+use super::{ProtobufEngine, ProtobufVersion};
+use crate::lang::node::AnyViolation;
+use crate::lang::protobuf::compare::diff::Diff;
+use crate::lang::protobuf::load::files::{FileSet, SourceText};
 use crate::lang::protobuf::load::is_proto;
-use crate::model::{OldNew, file_name, is_test_or_third_party, with_slashes};
-use crate::vfs::{ArchivedText, MaxSize, Repository, TrackedPath, TreeIndex, TreePath, memoized};
+use crate::lang::protobuf::rules::http_route_changed;
+use crate::lang::request::ComparisonRequest;
+use crate::model::{OldNew, file_name, with_slashes};
+use crate::vfs::{ArchivedText, MaxSize, Repository, TreeIndex, TreePath, memoized};
 
 /// The number of bytes after which no further file of a version is read.
 const MAX_BYTES: usize = 64 << 20;
@@ -28,63 +32,67 @@ const MAX_BYTES: usize = 64 << 20;
 impl ProtobufEngine {
     /// Returns both versions of the checked files together with the services elsewhere that use them, or that share a
     /// gateway with them. `None` if there are no such services.
-    pub(super) fn surroundings(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<Pool>>> {
+    pub(super) fn surroundings(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<FileSet>>> {
         let outside = memoized(&self.outside, (), || self.find_outside().map(Arc::new))?;
         let link = |index| self.link_with(&outside, index);
-        let pools = indices.map(|index| memoized(&self.surroundings, index, || link(index)));
-        pools.both()
+        let sets = indices.map(|index| memoized(&self.surroundings, index, || link(index)));
+        sets.both()
+    }
+
+    /// Reports the routes of the services elsewhere that name a field which `diff` removes or renames.
+    pub(super) fn routes_broken_elsewhere(
+        &self,
+        request: &ComparisonRequest<'_>,
+        diff: &Diff<'_>,
+    ) -> Vec<AnyViolation> {
+        if !request.is_wanted(&http_route_changed::RULE) {
+            return Vec::new();
+        }
+        let changed = http_route_changed::messages_that_lose_names(diff);
+        if changed.is_empty() {
+            return Vec::new();
+        }
+        let Some(sets) = self.surroundings(request.indices) else {
+            return Vec::new();
+        };
+        let pools = sets.as_ref().map(|set| &**set.pool());
+        let violations = http_route_changed::check_surroundings(diff, &changed, pools);
+        if violations.is_empty() {
+            return Vec::new();
+        }
+
+        // With an engine that has the service, the finding is that of a whole check, and one accepted break covers both.
+        let mut versions = self
+            .versions
+            .iter()
+            .map(|_| ProtobufVersion::FailedToLoad)
+            .collect_vec();
+        versions[request.indices.old] = ProtobufVersion::Files(sets.old);
+        versions[request.indices.new] = ProtobufVersion::Files(sets.new);
+        let engine = Self::new(&self.options, versions);
+        let attach = |violation| engine.attach(request.indices, violation);
+        violations.into_iter().map(attach).collect()
     }
 
     /// Selects the files once, in the last version: scanning the repository in each commit of a history would be slow.
     fn find_outside(&self) -> Option<Outside> {
-        let versions = &self.options.versions;
-        let last = versions.len() - 1;
-        // The files around a numbered version, such as `v2.proto`, are other versions, and say nothing about its services.
-        if versions[last].number.is_some() && !versions[last].origin.is_in_git() {
-            return None;
-        }
-        let tracked = self.track(last)?;
-        let index = tracked.index().ok()?;
-        let on_disk = (0..last).filter(|&index| !versions[index].origin.is_in_git());
-        let mut compared: Vec<_> = on_disk
-            .filter_map(|index| Some(self.track(index)?.path))
-            .collect();
-        compared.push(tracked.path.clone());
-        let is_outside = |path: &str| {
-            !compared
-                .iter()
-                .any(|version| Path::new(path).starts_with(version))
-        };
+        let around = self.options.surroundings()?;
+        let index = around.checked.index().ok()?;
         let mut paths = index.files.files().iter();
-        paths.find(|path| is_proto(path) && is_outside(path))?;
+        paths.find(|path| is_proto(path) && around.contains(path))?;
 
-        let graph = index
-            .top
-            .fact(|| RepositoryGraph::scan(&index, self.options.max_size));
-        let exclusions = &self.options.exclusions;
-        let is_for_tests = is_test_or_third_party(&format!("{}/", with_slashes(&tracked.path)), "");
-        let is_live = |path: &str, file: &ScannedSource| {
-            is_outside(path)
-                && exclusions.may_affect_check(path.as_ref(), &tracked.path)
-                && !exclusions.excludes_namespace(&file.package)
-                && (is_for_tests || !is_test_or_third_party(path, &file.package))
-        };
-        let loaded = self.live_texts(last, &tracked.repository)?;
+        let scan = || RepositoryGraph::scan(&index, self.options.max_size);
+        let graph = index.top.fact(scan);
+        let repository = Arc::clone(&around.checked.repository);
+        let loaded = self.live_texts(self.versions.len() - 1, &repository)?;
+        let is_live = |path: &str, file: &ScannedSource| around.has_live_file(path, &file.package);
         let paths = graph.around(&loaded.into_keys().collect(), is_live);
         let has_service = paths.iter().any(|path| graph.has_service(path));
         has_service.then_some(Outside {
-            repository: tracked.repository,
+            repository,
             index,
             paths,
         })
-    }
-
-    fn track(&self, index: usize) -> Option<TrackedPath> {
-        let path = self.options.versions[index].origin.path();
-        self.options.trees[index]
-            .as_ref()?
-            .track(path.as_ref())
-            .ok()?
     }
 
     /// Returns the sources that a version has loaded, by their paths. Those are relative to the `repository` if it has them.
@@ -110,11 +118,11 @@ impl ProtobufEngine {
         Some(texts)
     }
 
-    fn link_with(&self, outside: &Outside, index: usize) -> Option<Arc<Pool>> {
+    fn link_with(&self, outside: &Outside, index: usize) -> Option<Arc<FileSet>> {
         let loaded = self.live_texts(index, &outside.repository)?;
-        let mut bytes: BTreeMap<_, _> = loaded
+        let mut texts: BTreeMap<_, _> = loaded
             .into_iter()
-            .filter_map(|(path, text)| Some((path, text.read().ok()?.into_owned())))
+            .map(|(path, text)| (path, text.clone()))
             .collect();
 
         // Nothing shows which services a saved baseline had, so today's stand in.
@@ -127,17 +135,26 @@ impl ProtobufEngine {
         let mut total = 0;
         for path in &outside.paths {
             if total < MAX_BYTES
-                && let Some((path, text)) = outside.read(&top, path, self.options.max_size)
+                && let Some((path, bytes)) = outside.read(&top, path, self.options.max_size)
             {
-                total += text.len();
-                bytes.entry(path).or_insert(text);
+                total += bytes.len();
+                let origin = top.tree.editable(&top.tree.relative(&top.join(&path).path));
+                texts.entry(path).or_insert(SourceText::new(origin, bytes));
             }
         }
-        let texts = bytes.into_iter().map(|(path, bytes)| ArchivedText {
-            path: path.into(),
-            bytes,
+
+        let archived = texts.iter().filter_map(|(path, text)| {
+            Some(ArchivedText {
+                path: path.as_str().into(),
+                bytes: text.read().ok()?.into_owned(),
+            })
         });
-        Some(Arc::clone(link_texts(texts.collect()).pool()))
+        let mut linked = link_texts(archived.collect());
+        linked.texts = texts
+            .into_iter()
+            .map(|(path, text)| (path.into(), text))
+            .collect();
+        Some(Arc::new(linked))
     }
 }
 

@@ -11,6 +11,7 @@ use crate::compiler::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
 
 /// A handle to the text of a source file.
+#[derive(Clone)]
 pub struct SourceText {
     pub origin: Origin,
     /// Whether locations must omit the source line, because the file may be a secret.

@@ -33,7 +33,7 @@ use crate::parallel::lock;
 use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
-    is_in_git_directory, path_below,
+    is_in_git_directory,
 };
 
 /// Resolves imports for a single input.
@@ -433,10 +433,7 @@ impl<'a> ImportResolver<'a> {
     /// Finds the counterpart of another version's `-I` directory in this version's root. The user did not
     /// name it, so it never becomes a separate tree, and a symlink cannot lead its imports elsewhere.
     fn own_copy_of(&self, on_disk: &Path, owner: &ImportPathOwner) -> Result<Option<TreePlace>> {
-        let (Some(root), ImportPathOwner::OtherVersion(other_root)) = (&self.root, owner) else {
-            return Ok(None);
-        };
-        let Some(inside) = path_below(other_root, on_disk) else {
+        let (Some(root), Some(inside)) = (&self.root, owner.path_in_other_version(on_disk)) else {
             return Ok(None);
         };
         let ImportTree { files, top, .. } = self.input_tree();

@@ -1,0 +1,138 @@
+//! Finds the schemas outside the checked path whose defaults depend on its types.
+//!
+//! If `orders/parcel.avsc` has the default `{"weight": 0}` for a field of type `Size`, a check of `common` does not load
+//! it. A rename of `weight` could then pass, although `Parcel` no longer parses.
+//!
+//! The user did not ask to check these files, so one that cannot be read is left out.
+
+use std::path::Path;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::lang::avro::compiler::{AvroForm, AvroOutline, namespace_of};
+use crate::lang::avro::load::{AvroFiles, is_avro, load_repository};
+use crate::lang::engine::EngineOptions;
+use crate::model::{OldNew, Result};
+use crate::vfs::{MaxSize, TreeIndex};
+
+/// The records elsewhere with a default that depends on a changed type.
+pub(super) struct OutsideUsers {
+    /// Both versions of the repository.
+    pub(super) files: OldNew<AvroFiles>,
+    pub(super) records: Vec<Record>,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Record {
+    /// The path from the root of the repository.
+    pub(super) file: String,
+    pub(super) name: String,
+}
+
+impl OutsideUsers {
+    /// Returns `None` if no record outside the versions has a default that depends on the `changed` types.
+    pub(super) fn find<'n>(
+        options: &EngineOptions,
+        indices: OldNew<usize>,
+        changed: impl Iterator<Item = &'n str>,
+    ) -> Result<Option<Self>> {
+        let Some(around) = options.surroundings() else {
+            return Ok(None);
+        };
+        let index = around.checked.index()?;
+        let mut paths = index.files.files().iter();
+        if !paths.any(|path| is_avro(path) && around.contains(path)) {
+            return Ok(None);
+        }
+
+        let graph = index.top.fact(|| UserGraph::scan(&index, options.max_size));
+        let mut records = graph.with_defaults_that_use(changed);
+        records.retain(|record| around.has_live_file(&record.file, namespace_of(&record.name)));
+        if records.is_empty() {
+            return Ok(None);
+        }
+        let Some(tracked) = indices.map(|index| options.track(index)).both() else {
+            return Ok(None);
+        };
+
+        // A saved baseline is in today's tree, whose records stand in for those of its time.
+        let OldNew { old, new } = indices.zip(tracked).map(|(index, tracked)| {
+            let own_types = tracked.top().join(&tracked.path).location();
+            load_repository(
+                &tracked,
+                &options.versions[index],
+                own_types,
+                options.max_size,
+            )
+        });
+        let files = OldNew {
+            old: old?,
+            new: new?,
+        };
+        records.retain(|record| {
+            let has_file =
+                |files: &AvroFiles| files.index().files.contains_key(Path::new(&record.file));
+            has_file(&files.old) && has_file(&files.new)
+        });
+        Ok(Some(Self { files, records }))
+    }
+}
+
+/// What uses each type of a repository, by its full name.
+#[derive(Default)]
+struct UserGraph {
+    types: HashMap<String, Vec<String>>,
+    defaults: HashMap<String, Vec<Record>>,
+}
+
+impl UserGraph {
+    fn scan(index: &TreeIndex, max_size: MaxSize) -> Self {
+        let mut paths = index.files.files().to_vec();
+        paths.retain(|path| is_avro(path));
+        let top = index.top.for_reading(paths.len());
+        let top = top.as_ref().unwrap_or(&index.top);
+
+        let mut graph = Self::default();
+        for file in paths {
+            let text = top.join(&file).read(max_size).unwrap_or_default();
+            let outline = AvroOutline::new(AvroForm::detect(file.as_ref(), &text), &text);
+            // A name without a namespace of its own can also mean a type that has none.
+            let spellings = |name: &'_ String| {
+                [
+                    Some(name.clone()),
+                    outline.names.unqualified.get(name).cloned(),
+                ]
+                .into_iter()
+                .flatten()
+            };
+            for (name, shape) in &outline.types {
+                for used in shape.uses.iter().flat_map(spellings) {
+                    graph.types.entry(used).or_default().push(name.clone());
+                }
+                for used in shape.used_by_defaults.iter().flat_map(spellings) {
+                    graph.defaults.entry(used).or_default().push(Record {
+                        file: file.clone(),
+                        name: name.clone(),
+                    });
+                }
+            }
+        }
+        graph
+    }
+
+    /// Returns the records with a default that holds one of the `types`, at any depth. Sorted.
+    fn with_defaults_that_use<'n>(&self, types: impl Iterator<Item = &'n str>) -> Vec<Record> {
+        let mut records = Vec::new();
+        let mut seen = HashSet::default();
+        let mut pending: Vec<String> = types.map(str::to_owned).collect();
+        while let Some(name) = pending.pop() {
+            if seen.insert(name.clone()) {
+                records.extend(self.defaults.get(&name).into_iter().flatten().cloned());
+                pending.extend(self.types.get(&name).into_iter().flatten().cloned());
+            }
+        }
+        records.sort_unstable();
+        records.dedup();
+        records
+    }
+}
