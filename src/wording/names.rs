@@ -29,9 +29,16 @@ fn name_distance(wanted: &str, name: &str) -> f64 {
         return DISTANCE_OF_OTHER_PACKAGE;
     }
 
-    let similarity =
-        strsim::normalized_damerau_levenshtein(&lowercase_start(wanted), &lowercase_start(name));
-    1.0 - similarity
+    // The package would make `shop.Order` look too different from `Ordr`.
+    if has_package && !wanted.contains('.') {
+        let without_package = edit_distance(wanted, simple_name(name)) + DISTANCE_OF_OTHER_PACKAGE;
+        return without_package.min(edit_distance(wanted, name));
+    }
+    edit_distance(wanted, name)
+}
+
+fn edit_distance(one: &str, other: &str) -> f64 {
+    1.0 - strsim::normalized_damerau_levenshtein(&lowercase_start(one), &lowercase_start(other))
 }
 
 /// Returns the last part of a full name: `Order` for `shop.Order`.
