@@ -116,7 +116,7 @@ impl Repository {
             // `v1.2` is only likely to be missing from a shallow clone.
             let is_usual_branch = ["main", "master", "develop", "trunk"].contains(&name)
                 || Path::new(name).starts_with(&remote);
-            let is_usual_tag = name.starts_with('v') && name.contains('.') && self.is_shallow()?;
+            let is_usual_tag = is_named_like_release(name) && self.is_shallow()?;
             return Ok(is_usual_branch
                 || is_usual_tag
                 || self.object_id(&format!("{remote}/{name}"))?.is_some());
@@ -167,12 +167,16 @@ impl Repository {
     /// Builds the error for an unknown revision, including fetch instructions.
     fn unknown_revision_error(&self, revision: &str, depth: FetchDepth) -> Result<InputError> {
         let message = format!("unknown revision `{}`", wording::cut(revision));
+        let name = starting_name(revision);
+        let question = self.similar_branch(name)?.map(did_you_mean);
         let Some(remote) = self.main_remote()? else {
-            return Ok(self.revision_error(message));
+            return Ok(InputError {
+                help: question,
+                ..self.revision_error(message)
+            });
         };
         // Don't suggest a command in which git would parse the name as an option. For `origin/-x`, the
         // command would name the branch `-x`.
-        let name = starting_name(revision);
         if name.starts_with('-') || name.starts_with(&format!("{remote}/-")) {
             return Ok(self.revision_error(message));
         }
@@ -193,20 +197,46 @@ impl Repository {
         } else {
             depth
         };
-        let help = self.missing_name_help(name, &remote, depth)?;
+        let remote_branch = format!("{remote}/{name}");
+        if self.object_id(&remote_branch)?.is_some() {
+            return Ok(self
+                .revision_error(message)
+                .help(did_you_mean(remote_branch)));
+        }
+
+        // A similar name proves no typo: a clone with `release-1` may just lack `release-2`.
+        let mut help = self.missing_name_help(name, &remote, depth)?;
+        if let Some(question) = question {
+            help = format!("{question} If not, {help}");
+        }
         Ok(self.revision_error(message).help(help))
+    }
+
+    /// Returns the branch that the unknown `name` may be a mistake for: `origin/main` for `origin/mian` or
+    /// `origin/master`. Only the last part may differ, or a long prefix would make all branches look similar.
+    fn similar_branch(&self, name: &str) -> Result<Option<String>> {
+        const DEFAULT_NAMES: [&str; 2] = ["main", "master"];
+
+        if self.object_id(name)?.is_some() {
+            return Ok(None);
+        }
+        let (prefix, wanted) = name.split_at(name.rfind('/').map_or(0, |slash| slash + 1));
+        let refs = self.refs()?;
+        let branches = refs.below("refs/heads/").chain(refs.below("refs/remotes/"));
+        let mut siblings = branches
+            .filter_map(|branch| branch.name.strip_prefix(prefix))
+            .filter(|sibling| !sibling.contains('/') && ![wanted, "HEAD"].contains(sibling));
+
+        let similar = if DEFAULT_NAMES.contains(&wanted) {
+            siblings.find(|sibling| DEFAULT_NAMES.contains(sibling))
+        } else {
+            wording::nearest(wanted, siblings)
+        };
+        Ok(similar.map(|similar| format!("{prefix}{similar}")))
     }
 
     /// Returns help text for fetching a missing branch, tag or commit from `remote`.
     fn missing_name_help(&self, name: &str, remote: &str, depth: FetchDepth) -> Result<String> {
-        let remote_branch = format!("{remote}/{name}");
-        if self.object_id(&remote_branch)?.is_some() {
-            return Ok(format!(
-                "did you mean `{}`?",
-                CommandLine::argument(&remote_branch)
-            ));
-        }
-
         if is_commit_id(name) {
             let command = self.fetch_command(&[name], depth)?;
             return Ok(format!("fetch it with `{command}`"));
@@ -222,6 +252,12 @@ impl Repository {
 
         let fetch_branch = self.fetch_command(&[format!("{name}:{name}")], depth)?;
         let fetch_tag = self.fetch_command(&["tag", name], depth)?;
+        // Given a tag, the command for a branch fails, or creates a branch of that name.
+        if is_named_like_release(name) {
+            return Ok(format!(
+                "fetch the tag with `{fetch_tag}`, or the branch with `{fetch_branch}`"
+            ));
+        }
         Ok(format!(
             "fetch the branch with `{fetch_branch}`, or the tag with `{fetch_tag}`"
         ))
@@ -280,6 +316,14 @@ pub fn fetch_branch_command(remote: &str, branch: &str) -> CommandLine {
 /// Returns the refspec that updates the remote-tracking branch, even in a single-branch clone.
 fn branch_refspec(remote: &str, branch: &str) -> String {
     format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}")
+}
+
+fn is_named_like_release(name: &str) -> bool {
+    name.starts_with('v') && name.contains('.')
+}
+
+fn did_you_mean(branch: String) -> String {
+    format!("did you mean `{}`?", CommandLine::argument(branch))
 }
 
 /// Returns the name that a revision starts from: `origin/main` for `refs/remotes/origin/main~2`.
