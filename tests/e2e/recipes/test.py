@@ -150,6 +150,41 @@ class Recipes(unittest.TestCase):
         self.shell("clone", re.search("`(protoward accept .*?)`", rejection)[1])
         self.shell("clone", "git add .protoward && git commit -qm accept && git push origin bad")
 
+    def test_push_hook_lets_the_first_push_through(self):
+        self.shell(".", "git init -q --bare empty")
+        self.shell("clone", "git remote remove origin && git remote add origin ../empty")
+        self.install_hook("pre-push", "Before each push")
+        self.shell("clone", "git push origin main")
+
+        self.shell("clone", f"sed -i s/int32/string/ {SCHEMA} && git commit -qam retype")
+        self.assertIn("TYPE_CHANGED", self.shell("clone", "git push origin main", 1))
+
+    def test_push_hook_stops_if_the_remote_does_not_answer(self):
+        self.shell("clone", "git remote rename origin other")
+        self.install_hook("pre-push", "Before each push")
+        self.assertIn("unknown revision", self.shell("clone", "git push other main:new", 1))
+
+    def test_push_hook_skips_an_unrelated_branch(self):
+        self.install_hook("pre-push", "Before each push")
+        self.shell("clone", "git switch -q --orphan gh-pages && git commit -qm site --allow-empty && git branch bad origin/retyped")
+        self.assertIn("TYPE_CHANGED", self.shell("clone", "git push origin gh-pages bad", 1))
+        self.shell("clone", "git push origin gh-pages")
+
+    def test_push_hook_stops_at_a_misspelled_branch(self):
+        self.shell("origin", "git branch -m main master")
+        self.shell("clone", "git fetch -q --prune && git remote set-head origin --auto")
+        self.install_hook("pre-push", "Before each push")
+        self.assertIn("did you mean `origin/master`", self.shell("clone", "git push origin main:new", 1))
+
+    def test_push_hook_stops_in_a_shallow_clone(self):
+        # The first clone lacks `origin/main`, and the second one its common ancestor with the branch.
+        for option in ["--single-branch", "--no-single-branch"]:
+            self.shell(".", f'rm -rf clone && git clone -q --depth 1 {option} -b retyped "file://$PWD/origin" clone')
+            self.install_hook("pre-push", "Before each push")
+            rejection = self.shell("clone", "git push origin HEAD:new", 1)
+            self.shell("clone", re.search("`(git fetch .*?)`", rejection)[1])
+            self.assertIn("TYPE_CHANGED", self.shell("clone", "git push origin HEAD:new", 1))
+
     def test_saving_a_release(self):
         def save(version, status):
             return self.shell("clone", recipe("histories", "Save releases beside the sources").replace("v1.1", version), status)
