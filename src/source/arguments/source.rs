@@ -199,6 +199,15 @@ impl Source {
         }
     }
 
+    /// Replaces the `PATH` of `git:REF:PATH`. Unlike [`Self::with_path`], this keeps the prefix `tree:`.
+    pub(crate) fn with_git_path(&self, from_top: PathBuf) -> Self {
+        let mut source = self.clone();
+        if let Self::Git { path, .. } = &mut source {
+            *path = Some(GitPath::FromTop(from_top));
+        }
+        source
+    }
+
     /// Resolves a relative on-disk path against `directory`.
     #[must_use]
     pub(crate) fn under(&self, directory: &Path) -> Self {

@@ -205,6 +205,17 @@ fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
             .suggest(&["check", &proposed, "--against", &baseline]);
         return format!("run `{command}`");
     }
+    // In `shop/`, `git:main:order.proto` may be meant as `git:main:shop/order.proto`.
+    if let Source::Git {
+        path: Some(GitPath::FromTop(path)),
+        ..
+    } = baseline
+        && let Ok(tracked) = context.workspace().track(&GitPath::OnDisk(path.clone()))
+        && tracked.place().exists() == Ok(true)
+        && tracked.path != *path
+    {
+        return help_for_proposed(context, &baseline.with_git_path(tracked.path));
+    }
     let example = CommandLine::protoward(["check", "PATH", "--against"]).with([baseline]);
     format!("name the file or directory to compare with this baseline, as in `{example}`")
 }

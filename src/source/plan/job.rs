@@ -16,10 +16,13 @@ use crate::model::{
     SavedCopy, Version,
 };
 use crate::registry::Locator;
+use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
-use crate::vfs::{DirectoryFile, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type};
+use crate::vfs::{
+    DirectoryFile, GitPath, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type,
+};
 use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
@@ -381,6 +384,9 @@ impl PlannedVersion {
             let error = InputError::new(ErrorKind::Usage, &place.origin(), "no such directory");
             return Self::unavailable(place.origin(), error);
         }
+        if place.tree.contains(&place.path) == Ok(false) {
+            return Self::unavailable(place.origin(), missing_path_error(source, place));
+        }
         Self::at(place)
     }
 
@@ -428,6 +434,26 @@ impl PlannedVersion {
         };
         matches!(error.kind, ErrorKind::NotFound | ErrorKind::NoSchema).then_some(error)
     }
+}
+
+/// Builds the error for a `place` that does not exist. In `shop/`, a user who writes `git:main:order.proto`
+/// may mean `git:main:shop/order.proto`, so the help offers that if the commit has it.
+pub fn missing_path_error(source: &Source, place: &TreePath) -> InputError {
+    let error = place.tree.missing(&place.path);
+    if let Source::Git {
+        path: Some(GitPath::FromTop(path)),
+        ..
+    } = source
+        && let Ok(Some(tracked)) = place.tree.track(path)
+        && let Some(from_top) = tracked.repository.path_from_top(path)
+        && place.tree.contains(&from_top) == Ok(true)
+    {
+        let argument = CommandLine::argument(source.with_git_path(from_top).to_string());
+        return error.help(format!(
+            "the path starts at the top of the repository: write `{argument}`"
+        ));
+    }
+    error
 }
 
 impl VersionSource {

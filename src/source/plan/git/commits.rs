@@ -15,7 +15,9 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
-use crate::source::plan::job::{ChangeScope, Job, PlannedVersion, VersionRole, VersionSource};
+use crate::source::plan::job::{
+    ChangeScope, Job, PlannedVersion, VersionRole, VersionSource, missing_path_error,
+};
 use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, is_file_of_type};
 use crate::wording;
 
@@ -284,7 +286,11 @@ impl CommitPlanner<'_> {
     /// Notes that no commit has the path. Fails instead if the user gave the path, as in `git:REF:PATH`.
     fn report_new_path(&mut self, latest: &Snapshot) -> Result<()> {
         if !self.follows_renames() {
-            return Err(latest.missing(&self.tracked.path));
+            let commit = self.context.workspace().snapshot(latest);
+            return Err(missing_path_error(
+                self.source,
+                &commit.at(&self.tracked.path),
+            ));
         }
         self.job.provenance.why_new = Some(NewSchema::NotInGit);
         // A mistyped path is not new. Loading reports it.
