@@ -261,6 +261,7 @@ fn check_latest(
         compared_with: context.history.provenance.compared_with.clone(),
         // An inherited reuse of a number is an old break that the engine itself leaves out.
         omits_old_breaks: all.omits_old_breaks || rollout.inherited_reuse.is_some(),
+        has_separate_changes: context.history.provenance.has_separate_changes,
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         is_topic: context.versions().topic().is_some(),

@@ -129,6 +129,8 @@ pub struct Provenance {
     pub why_new: Option<NewSchema>,
     /// Set if there may be earlier versions that the history lacks.
     pub gap: Option<HistoryGap>,
+    /// Whether the checked path has changed files that other histories compare, such as a new `v3.proto`.
+    pub has_separate_changes: bool,
 }
 
 /// Who chose the versions of a history, and whether they can stand for those in a registry.

@@ -104,6 +104,8 @@ pub struct CheckResult {
     pub(crate) compared_with: Option<GitBaseline>,
     /// Whether breaks that predate the branch are left out, if there are any.
     pub(crate) omits_old_breaks: bool,
+    /// Whether the checked path has changed files that other results cover.
+    pub(crate) has_separate_changes: bool,
     /// Whether a live broker rejects the schema only if it has PIP-246, which it does not reveal.
     pub(crate) assumes_pip_246: bool,
     /// Whether the schema is known to have no earlier version.

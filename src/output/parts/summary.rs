@@ -283,9 +283,13 @@ fn describe_unchanged(result: ResultView<'_>) -> VerdictSentence {
         (ComparedScope::Several(_), Some(latest)) => format!(" since {}", latest.existing.name()),
         (compared, _) => compared.after_changes(),
     };
+    let start = match result.as_check() {
+        Some(check) if check.has_separate_changes => "no other schema changes".to_owned(),
+        _ => describe_summary(Summary::Unchanged),
+    };
     VerdictSentence {
         verdict: Verdict::Compatible,
-        start: describe_summary(Summary::Unchanged),
+        start,
         // Name the root message, because other messages in the same files may have changed.
         rest: match &result.subject().root {
             Some(root) => format!(" in {root}{since}"),

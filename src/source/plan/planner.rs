@@ -331,6 +331,8 @@ impl Planner<'_> {
         // If only some files moved here, their former path needs a job of its own.
         let paths = whole.former_paths.clone().into_iter().chain(parts.paths);
         if needs_whole {
+            whole.provenance.has_separate_changes =
+                !parts.omitted.new.is_empty() || !parts.covered.is_empty();
             whole.omitted = parts.omitted;
             whole.shared_types = parts.shared_types;
             whole.notes.violations.extend(parts.violations);
