@@ -8,7 +8,7 @@ use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, Origin, opera
 use crate::registry::CheckRequest;
 use crate::shell::CommandLine;
 use crate::source::{Source, is_named_like_version};
-use crate::vfs::repository_top;
+use crate::vfs::{Revision, repository_top};
 
 /// Maximum number of file errors reported per audited version.
 const MAX_AUDIT_ERRORS: usize = 100;
@@ -154,6 +154,7 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
             }
             // A saved version has no releases of its own.
             Origin::Path(path) if is_named_like_version(path.as_ref()) => String::new(),
+            _ if is_audit_of_tags(context) => String::new(),
             origin => format!(
                 "; for its releases, run `{}`",
                 CommandLine::protoward(["audit", &origin.at_releases()])
@@ -164,6 +165,11 @@ pub fn of_audit(context: &CheckContext<'_>) -> Diagnostics {
         ));
     }
     diagnostics
+}
+
+fn is_audit_of_tags(context: &CheckContext<'_>) -> bool {
+    let mut sources = context.subject.inputs.against.iter();
+    sources.any(|source| matches!(source.revision(), Some(Revision::Tags { pattern, .. }) if pattern == "v*"))
 }
 
 /// Creates an error about the proposed schema.
