@@ -282,7 +282,13 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
         return Ok(commit);
     }
     let message = format!("`{one}` and `{other}` have no common ancestor");
-    Err(repository.missing_history_error(message)?)
+    let error = repository.missing_history_error(message)?;
+    if error.help.is_some() {
+        return Err(error);
+    }
+    let help =
+        format!("their histories are unrelated: replace `{one}` with an ancestor of `{other}`");
+    Err(error.help(help))
 }
 
 /// Returns the commit where the range `from..to` starts, followed by the commits in the range that
