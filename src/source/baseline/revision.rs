@@ -315,7 +315,7 @@ fn snapshots_in_range(
     };
     // List parents before children, regardless of commit dates.
     let options = [traversal, "--topo-order", "--reverse"];
-    let range = format!("{from_id}..{to_id}");
+    let ends = [&*from_id, &*to_id].into();
     let path = with_slashes(checked.path);
     let paths: Vec<&str> = checked
         .imports
@@ -323,7 +323,7 @@ fn snapshots_in_range(
         .chain([&path])
         .map(String::as_str)
         .collect();
-    let log = repository.log(&options, &range, &paths)?;
+    let log = repository.shared_log_between(&options, ends, &paths)?;
     let affects_schemas = checked.file_filter(&start, &log)?;
 
     let mut snapshots = vec![start];

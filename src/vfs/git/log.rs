@@ -11,7 +11,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::changes::ChangedPath;
-use super::logged::{ChangedFile, LoggedCommit};
+use super::logged::{ChangedFile, LoggedCommit, SharedLog};
 use super::objects::{Directory, EntryKind, TreeEntry, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
@@ -47,14 +47,52 @@ impl Repository {
     /// be a directory.
     pub fn shared_log_of_files(&self, range: &str, files: &[&str]) -> Result<Vec<LoggedCommit>> {
         let is_schema = |file: &&str| self.file_types.is_schema(file.as_ref());
-        let log_all = || self.log_of_suffixes(range, self.file_types.schema_suffixes);
         if !files.is_empty()
             && files.iter().all(is_schema)
-            && let Some(commits) = self.shared_logs.of_files(range, files, log_all)
+            && let Some(log) = self.shared_log_of_schemas(range)
         {
-            return Ok(commits);
+            return Ok(log.select(files, |file, wanted| file == wanted));
         }
         self.log_of_files(range, files)
+    }
+
+    fn shared_log_of_schemas(&self, range: &str) -> Option<Arc<SharedLog>> {
+        let log_all = || {
+            self.log_of_suffixes(range, self.file_types.schema_suffixes)
+                .ok()
+        };
+        self.shared_logs.get(range, log_all)
+    }
+
+    /// Like [`Self::log`] for the range between two commit IDs, but filters a shared log once that range is asked for
+    /// often. `options` must turn off git's simplification of the history, which depends on the paths.
+    pub fn shared_log_between(
+        &self,
+        options: &[&str],
+        commits: OldNew<&str>,
+        paths: &[&str],
+    ) -> Result<Vec<LoggedCommit>> {
+        let range = format!("{}..{}", commits.old, commits.new);
+        let log_all = || match self.merges_earlier_commit(&range, commits.old) {
+            Ok(false) => self.log(options, &range, &[]).ok(),
+            Ok(true) | Err(_) => None,
+        };
+        let key = format!("{} {range}", options.join(" "));
+        match self.shared_logs.get(&key, log_all) {
+            Some(log) => Ok(log.select(paths, |file, path| file.starts_with(path))),
+            None => self.log(options, &range, paths),
+        }
+    }
+
+    /// Whether a merge in `range` has a parent from before its `start`. A log of some paths omits such a merge if only
+    /// that parent differs in them. A shared log cannot, because it does not tell which parent a change belongs to.
+    fn merges_earlier_commit(&self, range: &str, start: &str) -> Result<bool> {
+        // Each line has a commit, followed by its parents.
+        let output = self.output(&["rev-list", "--parents", range, "--"])?;
+        let lines = output.lines().map(|line| line.split(' ').collect_vec());
+        let known: HashSet<_> = lines.clone().map(|ids| ids[0]).chain([start]).collect();
+        let mut merges = lines.filter(|ids| ids.len() > 2);
+        Ok(merges.any(|ids| ids.iter().any(|id| !known.contains(id))))
     }
 
     /// Lists the first-parent commits that changed `paths`, from `start` backwards.
@@ -100,13 +138,22 @@ impl Repository {
         self.log_of_patterns(start, &patterns.collect_vec())
     }
 
-    /// Like [`Self::log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
+    /// Like [`Self::shared_log_of_files`], for the files with a `suffix` that are directly in one of `directories`.
     pub fn log_of_directories(
         &self,
         start: &str,
         directories: &[String],
         suffix: &str,
     ) -> Result<Vec<LoggedCommit>> {
+        if !directories.is_empty()
+            && self.file_types.schema_suffixes.contains(&suffix)
+            && let Some(log) = self.shared_log_of_schemas(start)
+        {
+            return Ok(log.select(directories, |file, directory| {
+                file.parent() == Some(directory) && file.to_string_lossy().ends_with(suffix)
+            }));
+        }
+
         let patterns = directories.iter().map(|directory| {
             let files = Path::new(&globset::escape(directory)).join(format!("*{suffix}"));
             format!(":(glob){}", with_slashes(&files))

@@ -1,14 +1,13 @@
 //! The results of `git log`, as plain data.
 //!
 //! Each log visits every commit, however few paths it has. A check of 200 subjects searches the past of each, and
-//! both the subjects and the commits grow with the repository. So they share one log of all schemas.
+//! both the subjects and the commits grow with the repository. So they share one log, and filter it.
 
+use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::HashMap;
-use itertools::Itertools;
-
-use crate::model::{OldNew, Result, file_name};
+use crate::model::{OldNew, file_name};
 use crate::parallel::lock;
 use crate::vfs::cache::{Cache, memoized};
 
@@ -52,44 +51,44 @@ impl ChangedFile {
     }
 }
 
-/// The logs of all schemas, by range of commits.
+/// The logs that subjects share, by a key that names their range of commits and how it is traversed.
 #[derive(Debug, Default)]
 pub(super) struct SharedLogs {
     requests: Cache<String, usize>,
-    logs: Cache<String, Option<Arc<SchemaLog>>>,
+    logs: Cache<String, Option<Arc<SharedLog>>>,
 }
 
 impl SharedLogs {
-    /// Returns the commits of `range` that changed `files`, or `None` if those need their own log.
-    pub(super) fn of_files(
+    /// Returns the shared log for `key`, or `None` if the caller must run its own.
+    ///
+    /// `log_all` can fail where a log of a few paths does not: it can be too large, or need a directory that a
+    /// partial clone lacks.
+    pub(super) fn get(
         &self,
-        range: &str,
-        files: &[&str],
-        log_all: impl FnOnce() -> Result<Vec<LoggedCommit>>,
-    ) -> Option<Vec<LoggedCommit>> {
-        if self.count_request(range) <= MAX_SEPARATE_LOGS {
+        key: &str,
+        log_all: impl FnOnce() -> Option<Vec<LoggedCommit>>,
+    ) -> Option<Arc<SharedLog>> {
+        if self.count_request(key) <= MAX_SEPARATE_LOGS {
             return None;
         }
-        // The log of all schemas can be too large, or need a directory that a partial clone lacks.
-        let log = memoized(&self.logs, range.to_owned(), || {
-            Some(Arc::new(SchemaLog::new(log_all().ok()?)))
-        });
-        Some(log?.of_files(files))
+        memoized(&self.logs, key.to_owned(), || {
+            Some(Arc::new(SharedLog::new(log_all()?)))
+        })
     }
 
-    fn count_request(&self, range: &str) -> usize {
+    fn count_request(&self, key: &str) -> usize {
         let mut requests = lock(&self.requests);
-        let count = requests.entry(range.to_owned()).or_default();
+        let count = requests.entry(key.to_owned()).or_default();
         *count += 1;
         *count
     }
 }
 
-/// The first-parent commits of a range that changed any schema, newest first.
+/// A log of many files, from which each subject selects the changes to its own.
 #[derive(Debug)]
-struct SchemaLog {
+pub(super) struct SharedLog {
     commits: Vec<LoggedCommit>,
-    changes_by_path: HashMap<String, Vec<ChangeIndex>>,
+    changes_by_path: BTreeMap<String, Vec<ChangeIndex>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -98,9 +97,9 @@ struct ChangeIndex {
     file: usize,
 }
 
-impl SchemaLog {
+impl SharedLog {
     fn new(commits: Vec<LoggedCommit>) -> Self {
-        let mut changes_by_path: HashMap<_, Vec<_>> = HashMap::default();
+        let mut changes_by_path: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (commit, logged) in commits.iter().enumerate() {
             for (file, changed) in logged.files.iter().enumerate() {
                 let changes = changes_by_path.entry(changed.path.clone()).or_default();
@@ -113,11 +112,24 @@ impl SchemaLog {
         }
     }
 
-    fn of_files(&self, paths: &[&str]) -> Vec<LoggedCommit> {
-        let by_path = paths
-            .iter()
-            .filter_map(|&path| self.changes_by_path.get(path));
-        let changes = by_path.flatten().sorted().dedup().collect_vec();
+    /// Returns the commits that changed a wanted file. `is_wanted` gets each file whose path starts with one of
+    /// `prefixes`, and that prefix.
+    pub(super) fn select(
+        &self,
+        prefixes: &[impl AsRef<str>],
+        is_wanted: impl Fn(&Path, &Path) -> bool,
+    ) -> Vec<LoggedCommit> {
+        let mut changes: Vec<&ChangeIndex> = Vec::new();
+        for prefix in prefixes.iter().map(AsRef::as_ref) {
+            let following = self.changes_by_path.range(prefix.to_owned()..);
+            for (file, indices) in following.take_while(|(file, _)| file.starts_with(prefix)) {
+                if is_wanted(file.as_ref(), prefix.as_ref()) {
+                    changes.extend(indices);
+                }
+            }
+        }
+        changes.sort();
+        changes.dedup();
 
         let mut commits = Vec::new();
         for in_commit in changes.chunk_by(|one, other| one.commit == other.commit) {
