@@ -4,6 +4,8 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use foldhash::HashSet;
+
 use super::found::FoundTypes;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
@@ -11,6 +13,7 @@ use crate::model::{
     Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy,
     Version, is_test_or_third_party, with_slashes,
 };
+use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
     Archive, BranchTip, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot,
     TrackedPath,
@@ -80,6 +83,8 @@ pub struct EngineOptions {
     /// rules still apply to them, but do not predict whether it accepts the schema.
     pub has_verdict: bool,
     pub exclusions: Arc<Exclusions>,
+    /// The absolute paths whose schemas this run checks, for any subject.
+    pub checked_in_run: Arc<HashSet<PathBuf>>,
     /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,
     /// The tree that each version was read from, if any.
@@ -172,6 +177,14 @@ impl EngineOptions {
         self.trees[index].as_ref()?.track(path.as_ref()).ok()?
     }
 
+    /// Whether this run checks a `path` of the `repository`, perhaps for another subject. That reports its breaks, with its own settings.
+    pub fn is_checked_in_run(&self, repository: &Repository, path: &str) -> bool {
+        let location = repository.directory().join(path);
+        location
+            .ancestors()
+            .any(|outer| self.checked_in_run.contains(outer))
+    }
+
     /// Returns the part of the repository that no version covers, whose schemas can still use the checked ones.
     ///
     /// `None` outside git, and for a numbered version such as `v2.proto`: the files around that are other versions.
@@ -202,7 +215,16 @@ impl EngineOptions {
             Some(tree) if is_alone && tree.is_disk_or_index() => {
                 tree.archive_of_saved(old.origin.path().as_ref())
             }
-            _ => Ok(FileTree::archive(trees)),
+            Some(tree) => {
+                let workspaces = BufWorkspaces::below(tree.at(""));
+                let is_built = move |path: &str| workspaces.around(path.as_ref()).is_some();
+                let mut archive = FileTree::archive(trees);
+                if let Some(archive) = &mut archive {
+                    archive.is_built_by_buf = Some(Box::new(is_built));
+                }
+                Ok(archive)
+            }
+            None => Ok(None),
         }
     }
 

@@ -118,6 +118,16 @@ impl Selection {
             }
             subjects.extend(self.split_off_saved_histories(subject));
         }
+
+        // A subject with a root leaves most of its files unchecked.
+        let whole = subjects.iter().filter(|subject| subject.roots.is_empty());
+        let paths = whole
+            .flat_map(|subject| &subject.inputs.proposed)
+            .filter_map(place_of);
+        let checked = Arc::new(paths.filter_map(|path| absolute_path(&path)).collect());
+        for subject in &mut subjects {
+            subject.inputs.checked_in_run = Arc::clone(&checked);
+        }
         Ok(subjects)
     }
 

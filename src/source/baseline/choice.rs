@@ -36,17 +36,6 @@ use crate::vfs::{
     fetch_branch_command, short_id,
 };
 
-/// The usual names of a branch that pull requests are merged into, if that is not `main`.
-const INTEGRATION_BRANCHES: [&str; 7] = [
-    "dev",
-    "devel",
-    "develop",
-    "development",
-    "next",
-    "staging",
-    "trunk",
-];
-
 /// A base, and the reason for choosing it.
 #[derive(Clone, Debug)]
 pub struct BaseCommit {
@@ -311,7 +300,10 @@ impl CheckedBranch<'_> {
         }
         let Some(id) = fork_point else {
             let message = format!("cannot find where this branch forked from `{}`", tip.name);
-            return Err(self.repository.missing_history_error(message)?);
+            let mut error = self.repository.missing_history_error(message)?;
+            let help = "name a commit of this branch, as in `--against git:HEAD~1`";
+            error.help.get_or_insert_with(|| help.to_owned());
+            return Err(error);
         };
 
         // Other candidates do not matter if none can be newer than the fork point, if CI or pre-commit
@@ -575,17 +567,14 @@ impl CheckedBranch<'_> {
     }
 
     /// Whether CI builds a pull request, or a branch that may become one. If the clone has a second branch, the job has
-    /// fetched what it merges into, and if CI builds a tag, a release branch, the default one or `develop`, no merge
-    /// follows that could bring in a number.
+    /// fetched what it merges into, and if CI builds a tag, a release branch or the default one, no merge follows.
     fn is_merge_expected(&self) -> Result<bool> {
         if self.build.target_branch.is_some() {
             return Ok(true);
         }
         let pushed = self.build.pushed_branch.as_deref();
-        let is_lasting =
-            |name: &str| is_release_branch(name) || INTEGRATION_BRANCHES.contains(&name);
         let is_final =
-            self.branches.is_merged_build(&self.build)? || pushed.is_some_and(is_lasting);
+            self.branches.is_merged_build(&self.build)? || pushed.is_some_and(is_release_branch);
         let refs = self.repository.refs()?;
         let is_alone = refs
             .below("refs/remotes/")

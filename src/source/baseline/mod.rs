@@ -18,12 +18,12 @@
 //! | `reused_clone` | detects a target branch or tags that date from an earlier build |
 
 mod release;
-mod release_lines;
 mod ci;
 mod branches;
 mod reused_clone;
 mod ancestry;
 mod tags;
+mod release_lines;
 mod revision;
 mod choice;
 mod start;

@@ -8,6 +8,8 @@ use crate::vfs::{Revision, VersionOrder};
 /// Major versions this large are treated as dates, as in `v20250211`.
 const SMALLEST_DATE: u64 = 10_000_000;
 
+const SMALLEST_YEAR: u64 = 1990;
+
 /// A tag that contains a version number.
 ///
 /// Field order matters for the derived ordering: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
@@ -89,6 +91,18 @@ impl<'t> Release<'t> {
     /// Whether this starts the next major version after `other`, such as `v2.0` after `v1.9`.
     pub(super) fn is_next_major_after(&self, other: &Self) -> bool {
         self.version.numbers() == [other.major().saturating_add(1)]
+    }
+
+    /// Whether the version has several numbers and starts with no year, unlike `dev123` and `nightly-2026.01.05`.
+    pub(super) fn is_numbered(&self) -> bool {
+        self.version.has_several_numbers() && self.major() < SMALLEST_YEAR
+    }
+
+    /// Whether the suffix says that this follows the release with its numbers, as in `v1.4.0-hotfix1`.
+    pub(super) fn is_named_like_hotfix(&self) -> bool {
+        let name = self.tag[self.prefix.len()..].to_ascii_lowercase();
+        let mut words = name.split(|c: char| !c.is_ascii_alphabetic());
+        self.is_prerelease() && words.any(|word| matches!(word, "hotfix" | "hf" | "patch"))
     }
 
     /// Returns what the releases of one line share: the product, and the major and minor version.

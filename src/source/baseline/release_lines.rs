@@ -1,14 +1,19 @@
 //! Finds the last release of each line, such as `v1.4.2` for `v1.4`.
 //!
-//! A hotfix can add a field that never reaches `main`, so the search for reused numbers reads these too. Asking git which
-//! tags are unmerged would walk the whole history, and double the time of a check. The last release of a line has the
-//! fields of its earlier hotfixes, and there are few lines.
+//! A hotfix can add a field that never reaches `main`, so the search for reused numbers reads these too. The last release
+//! of a line has the fields of its earlier hotfixes.
 
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::release::Release;
+use super::tags::NAME_FORMAT;
 use crate::model::Result;
 use crate::vfs::{BranchTip, Repository};
+
+/// The number of lines above which it is faster to ask git which tags are unmerged. That walks the whole history, and
+/// would double the time of an ordinary check.
+const MANY_LINES: usize = 200;
 
 /// Returns the last release of each line, highest first for each product.
 pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
@@ -16,26 +21,31 @@ pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
     let tags = refs.below("refs/tags/");
     let mut releases = tags
         .filter_map(|tag| Some((Release::parse(tag.name)?, tag.id)))
-        .filter(|(release, _)| release.is_conventional())
+        .filter(|(release, _)| release.is_numbered())
         .collect_vec();
     releases.sort_unstable_by(|one, other| other.cmp(one));
 
-    // A pre-release sorts just below its release. Most were only tried out, but `v1.4.0-hotfix1` comes after `v1.4.0`.
-    let mut lines = Vec::new();
-    let mut last_final = None;
-    for (release, id) in &releases {
-        let is_patch = last_final.is_some_and(|last| release.may_patch(last));
-        if !release.is_prerelease() {
-            last_final = Some(release);
-        } else if !is_patch {
-            continue;
+    let mut last = Vec::new();
+    for line in releases.chunk_by(|(one, _), (other, _)| one.line() == other.line()) {
+        let finals = line.iter().filter(|(release, _)| !release.is_prerelease());
+        // A lone `preview-v1.1.0` or `archive/checkout-v2.0` can be on any branch, and need not have been released.
+        if finals.clone().count() > 1 || matches!(line[0].0.prefix, "" | "v") {
+            last.extend(finals.take(1));
         }
-        lines.push(((release.line(), is_patch), release.tag, *id));
+        last.extend(
+            line.iter()
+                .find(|(release, _)| release.is_named_like_hotfix()),
+        );
     }
-    let last = lines.into_iter().unique_by(|(line, ..)| *line);
-    let tips = last.map(|(_, tag, id)| BranchTip {
-        name: tag.to_owned(),
-        id: id.to_owned(),
+    if last.len() > MANY_LINES {
+        let unmerged = repository.output(&["tag", NAME_FORMAT, "--no-merged", "HEAD"])?;
+        let unmerged: HashSet<_> = unmerged.lines().collect();
+        last.retain(|(release, _)| unmerged.contains(release.tag));
+    }
+
+    let tips = last.into_iter().map(|(release, id)| BranchTip {
+        name: release.tag.to_owned(),
+        id: (*id).to_owned(),
     });
     Ok(tips.collect())
 }

@@ -20,7 +20,7 @@ use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, OldNew, Result, is_for_tests, operand, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::context::LoadContext;
-use crate::source::plan::{Job, is_named_like_copy};
+use crate::source::plan::{Job, PlannedVersion, is_named_like_copy};
 use crate::vfs::{FileChange, TrackedPath, TreeDiff, TreePath, origin_of, relative_to_here};
 
 /// The number of directories whose rivals are compared. Each costs as much as the check itself.
@@ -111,34 +111,26 @@ pub(super) fn find(
     if resolutions.is_empty() {
         return Ok(Doubts::default());
     }
-    let Some(project) = place.tree.track(&place.path)? else {
-        return Ok(Doubts::default());
-    };
-
-    let diff = match (known_diff, baseline.source.place()) {
+    let project = place.tree.track(&place.path)?;
+    let diff = match (known_diff, &project) {
         (Some(diff), _) => Some(diff.clone()),
-        (None, Some(old))
-            if baseline.version.origin.is_in_git() && !old.tree.is_disk_or_index() =>
-        {
-            TreeDiff::of_repository(&OldNew { old, new: place }.map(Clone::clone))?
+        (None, Some(project)) => changes_in_git(baseline, place, project)?,
+        (None, None) if resolutions.iter().any(has_several_matches) => {
+            changes_between_roots(context, OldNew::from([baseline, proposed]))?
         }
-        (None, _) => None,
+        (None, None) => None,
     };
-    let diff = match diff {
-        Some(diff) => diff,
-        // Without the start of the branch, at least the uncommitted changes are known.
-        None => match project
-            .branch_start_if_known()?
-            .or(project.repository.snapshot("HEAD").ok())
-        {
-            Some(start) => project.diff_since(&start)?,
-            None => return Ok(Doubts::default()),
-        },
+    let Some(diff) = diff else {
+        return Ok(Doubts::default());
     };
     let search = RivalSearch {
         context,
         save_commits,
         job,
+        top: match &project {
+            Some(project) => project.repository.directory().to_owned(),
+            None => diff.roots.new.location(),
+        },
         project,
         diff,
         since_saved: OnceCell::new(),
@@ -146,13 +138,55 @@ pub(super) fn find(
     search.run(&resolutions)
 }
 
-/// All paths are relative to the repository.
+fn has_several_matches(resolution: &Resolution) -> bool {
+    matches!(&resolution.choice, Choice::Guessed(matches) if matches.len() > 1)
+}
+
+/// Returns the changes since the `baseline` if that is a commit, and otherwise those of the branch.
+fn changes_in_git(
+    baseline: &PlannedVersion,
+    new: &TreePath,
+    project: &TrackedPath,
+) -> Result<Option<TreeDiff>> {
+    if let Some(old) = baseline.source.place()
+        && baseline.version.origin.is_in_git()
+        && !old.tree.is_disk_or_index()
+        && let Some(diff) = TreeDiff::of_repository(&OldNew { old, new }.map(Clone::clone))?
+    {
+        return Ok(Some(diff));
+    }
+    // Without the start of the branch, at least the uncommitted changes are known.
+    let start = project.branch_start_if_known()?;
+    let start = start.or(project.repository.snapshot("HEAD").ok());
+    start.map(|start| project.diff_since(&start)).transpose()
+}
+
+fn changes_between_roots(
+    context: &LoadContext<'_>,
+    versions: OldNew<&PlannedVersion>,
+) -> Result<Option<TreeDiff>> {
+    let root = |version: &PlannedVersion| {
+        Some(
+            version
+                .source
+                .place()?
+                .tree
+                .at(&version.root.as_ref()?.path),
+        )
+    };
+    let compare = |roots| TreeDiff::of_directories(roots, context.inputs.max_size);
+    versions.map(root).both().map(compare).transpose()
+}
+
+/// All paths are relative to the repository, or outside git, to the root of each version.
 struct RivalSearch<'a> {
     context: &'a LoadContext<'a>,
     save_commits: &'a SaveCommits<'a>,
     job: &'a Job,
-    project: TrackedPath,
-    /// The changes since the baseline if that is a commit, and otherwise those of the branch.
+    /// `None` outside git.
+    project: Option<TrackedPath>,
+    /// The location that the paths of the proposed version are relative to.
+    top: PathBuf,
     diff: TreeDiff,
     /// The changes since the baseline was saved, if it is a saved version.
     since_saved: OnceCell<Option<TreeDiff>>,
@@ -268,9 +302,11 @@ impl RivalSearch<'_> {
                 .as_ref()
                 .is_some_and(|taken| self.diff.files.contains(taken) && self.diff.differs(taken));
             for file in [rival.as_path()].into_iter().chain(deleted) {
-                let location = self.location(file);
-                if !rivals.files.contains(&location) {
-                    rivals.files.push(location);
+                let in_baseline = self.diff.roots.old.join(file).location();
+                for location in [self.location(file), in_baseline] {
+                    if !rivals.files.contains(&location) {
+                        rivals.files.push(location);
+                    }
                 }
             }
         }
@@ -283,11 +319,7 @@ impl RivalSearch<'_> {
         resolution: &'r Resolution,
         known: &mut HashMap<*const [PathBuf], Rc<Matches>>,
     ) -> Option<Guess<'r>> {
-        let from_top = |file: &PathBuf| {
-            file.strip_prefix(self.project.repository.directory())
-                .ok()
-                .map(Path::to_owned)
-        };
+        let from_top = |file: &PathBuf| file.strip_prefix(&self.top).ok().map(Path::to_owned);
         let matches = match &resolution.choice {
             Choice::Guessed(matches) => {
                 let matches = known.entry(Arc::as_ptr(matches)).or_insert_with(|| {
@@ -386,17 +418,19 @@ impl RivalSearch<'_> {
         if let Some(diff) = self.since_saved.get() {
             return Ok(diff.as_ref());
         }
+        let Some(project) = &self.project else {
+            return Ok(None);
+        };
         let baseline = self.job.saved_versions().pop();
-        let path =
-            baseline.and_then(|saved| self.project.repository.path_from_top(&saved.location));
+        let path = baseline.and_then(|saved| project.repository.path_from_top(&saved.location));
         let saved = path.map(|path| {
             self.save_commits.find(&TrackedPath {
                 path,
-                ..self.project.clone()
+                ..project.clone()
             })
         });
         let diff = match saved.transpose()? {
-            Some(Saved::In(commit)) => Some(self.project.diff_since(&commit)?),
+            Some(Saved::In(commit)) => Some(project.diff_since(&commit)?),
             _ => None,
         };
         Ok(self.since_saved.get_or_init(|| diff).as_ref())
@@ -494,7 +528,7 @@ impl RivalSearch<'_> {
     }
 
     fn location(&self, file: &Path) -> PathBuf {
-        self.project.repository.directory().join(file)
+        self.top.join(file)
     }
 }
 

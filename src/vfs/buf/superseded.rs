@@ -94,7 +94,7 @@ struct Original<'f> {
     path: &'f Path,
     /// The file that buf builds instead.
     copy: Option<&'f Path>,
-    /// Whether its declarations get an edit that the copy lacks. Someone then still builds it, and that edit must be compared.
+    /// Whether it is edited, and the copy is not. Someone then still builds it, and that edit must be compared.
     is_maintained: bool,
 }
 
@@ -172,6 +172,8 @@ fn shares_type(diff: &TreeDiff, original: &Path, copy: &Path) -> bool {
     !old.is_disjoint(&new)
 }
 
+/// Whether the declarations of an `original` change, while those of its `copy` are still the old ones. If both change,
+/// the one that buf builds counts.
 fn has_own_edit(diff: &TreeDiff, original: &Path, copy: Option<&Path>) -> bool {
     if !diff.files.contains(original) {
         return false;
@@ -179,9 +181,9 @@ fn has_own_edit(diff: &TreeDiff, original: &Path, copy: Option<&Path>) -> bool {
     let OldNew { old, new } = &diff.roots;
     let scan = new.tree.repositories().file_types.fingerprint;
     let declarations = |file: TreePath| scan(&file.path, &read(&file));
-    let edited = declarations(new.join(original));
-    edited != declarations(old.join(original))
-        && copy.is_none_or(|copy| edited != declarations(new.join(copy)))
+    let before = declarations(old.join(original));
+    declarations(new.join(original)) != before
+        && copy.is_none_or(|copy| declarations(new.join(copy)) == before)
 }
 
 /// An unreadable file is no evidence. The job that checks it reports the error.

@@ -14,7 +14,7 @@ use crate::model::{
     shared_parts, with_slashes,
 };
 use crate::vfs::git::CheckedRevision;
-use crate::vfs::git::{ChangedFile, LoggedCommit, Repository, Snapshot};
+use crate::vfs::git::{ChangedFile, Listing, LoggedCommit, Repository, Snapshot};
 
 /// The number of bytes that may be read for each [`ReadPurpose`]. Reaching it leaves a check undecided, so it must be
 /// enough for any real history. The first 75 versions of Google's `compute.proto` have 213 MiB.
@@ -51,6 +51,8 @@ pub struct ArchivedText {
     pub bytes: Vec<u8>,
 }
 
+type IsBuilt = Box<dyn Fn(&str) -> bool>;
+
 /// Reads a repository's commits for one history search, and records why the search is incomplete, if it is.
 pub struct Archive {
     repository: Arc<Repository>,
@@ -60,6 +62,8 @@ pub struct Archive {
     checked: Option<Arc<str>>,
     /// Whether the baseline is a saved copy in `base`, from which no branch starts.
     is_saved: bool,
+    /// Tells whether a buf module of the baseline has the file at a path.
+    pub is_built_by_buf: Option<IsBuilt>,
     missing_from_clone: Option<Incomplete>,
     has_reached_limit: bool,
     /// The IDs of the file versions that have been read.
@@ -80,6 +84,7 @@ impl Archive {
             base,
             checked,
             is_saved: false,
+            is_built_by_buf: None,
             missing_from_clone: None,
             has_reached_limit: false,
             read_ids: HashSet::default(),
@@ -153,49 +158,60 @@ impl Archive {
 
     /// Reads the file at `path` in a `release`, unless it is like the baseline's or like one that was read before. After a
     /// walk, that leaves the versions that only a release branch had.
-    ///
-    /// Few releases matter, so the search is not incomplete if a partial clone lacks one.
     pub fn read_if_unseen(&mut self, release: &str, path: &str) -> Result<Option<ArchivedText>> {
-        let id_in = |commit| self.repository.file_id(commit, path).ok().flatten();
-        let Some(id) = id_in(release).filter(|id| !self.read_ids.contains(id)) else {
+        let id = self.if_available(self.repository.file_id(release, path))?;
+        let Some(id) = id.flatten().filter(|id| !self.read_ids.contains(id)) else {
             return Ok(None);
         };
-        if id_in(&self.base).as_ref() == Some(&id) {
+        let in_baseline = self.if_available(self.repository.file_id(&self.base, path))?;
+        if in_baseline.flatten().as_ref() == Some(&id) {
             self.read_ids.insert(id);
             return Ok(None);
         }
-        let missing = self.missing_from_clone.clone();
-        let text = self.read(path, &id, ReadPurpose::Version);
-        self.missing_from_clone = missing;
-        text
+        self.read(path, &id, ReadPurpose::Version)
     }
 
-    /// Whether a `release` is neither one of the checked commits nor a later one. Those have the new members themselves,
-    /// perhaps under other names.
+    /// Whether a `release` is neither one of the commits since the baseline nor a later one. Those have the new members
+    /// themselves, perhaps under other names.
     pub fn is_beside_checked(&self, release: &str) -> Result<bool> {
         let contains = |later: &str, earlier: &str| self.repository.is_ancestor(earlier, later);
         let checked = self.checked_commit()?;
+        // No release has a change that is not committed yet.
+        if checked == self.base {
+            return Ok(true);
+        }
         let is_own = contains(&checked, release)? && !contains(&self.base, release)?;
         Ok(!is_own && !contains(release, &checked)?)
     }
 
-    /// Reads the other files of a `commit` that have the name of the one at `path`, nearest first. It may be their copy.
-    pub fn read_namesakes(&mut self, commit: &str, path: &str) -> Result<Vec<ArchivedText>> {
-        let listing = self
-            .repository
-            .snapshot_named(commit, commit)
-            .and_then(|snapshot| snapshot.all_files());
-        let Some(listing) = self.if_available(listing)? else {
-            return Ok(Vec::new());
-        };
+    /// Reads the files of a `commit` that the one at `path` may have been copied from to replace them, nearest first.
+    ///
+    /// They have its name, and the baseline no longer builds them. An original that lives on is a separate schema, like the
+    /// previous step of a tutorial. Few are originals, so the search is not incomplete if a partial clone lacks one.
+    pub fn read_possible_originals(
+        &mut self,
+        commit: &str,
+        path: &str,
+    ) -> Result<Vec<ArchivedText>> {
+        let missing = self.missing_from_clone.clone();
+        let listing = self.repository.snapshot_named(commit, commit);
+        let listing = self.if_available(listing.and_then(|snapshot| snapshot.all_files()))?;
         let namesakes = listing
-            .paths()
+            .iter()
+            .flat_map(Listing::paths)
             .filter(|other| *other != path && file_name(other) == file_name(path))
             .sorted_by_key(|other| Reverse(shared_parts(other.as_ref(), path.as_ref())));
+
         let mut texts = Vec::new();
         for other in namesakes.take(MAX_NAMESAKES) {
-            texts.extend(self.read_at(commit, other)?);
+            let in_baseline = self.if_available(self.repository.file_id(&self.base, other))?;
+            let is_superseded = |is_built: &IsBuilt| is_built(path) && !is_built(other);
+            if in_baseline == Some(None) || self.is_built_by_buf.as_ref().is_some_and(is_superseded)
+            {
+                texts.extend(self.read_at(commit, other)?);
+            }
         }
+        self.missing_from_clone = missing;
         Ok(texts)
     }
 

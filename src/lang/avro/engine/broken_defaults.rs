@@ -42,6 +42,29 @@ pub(super) fn if_newly_invalid(versions: OldNew<TopLevelSchema>) -> Option<OldNe
     Some(versions.map(|side| without_defaults(side, &inherited)))
 }
 
+/// Removes the defaults that a record adds or edits itself, for which the types that it uses are not to blame.
+pub(super) fn with_only_kept_defaults(versions: OldNew<TopLevelSchema>) -> OldNew<TopLevelSchema> {
+    let OldNew { old, new } = versions;
+    let mut edited = HashSet::default();
+    if let Some(record) = new
+        .schema
+        .name()
+        .and_then(|name| new.schema.find_type(name))
+    {
+        let before = old.schema.find_type(record.label());
+        for field in record.kind.fields() {
+            let mut old_fields = before.iter().flat_map(|old| old.kind.fields());
+            if !old_fields.any(|old| old.name == field.name && old.default == field.default) {
+                edited.insert(format!("{}.{}", record.label(), field.name));
+            }
+        }
+    }
+    OldNew {
+        old,
+        new: without_defaults(new, &edited),
+    }
+}
+
 /// Whether an alias invalidates a default, other than those of the `ignored` fields.
 ///
 /// If `weight` becomes `grams` with an alias and a default, both versions parse. But Java renames the field

@@ -13,7 +13,7 @@ use itertools::Itertools;
 
 use super::broken_defaults;
 use super::node::{SchemaPair, TopLevelSchema};
-use super::surroundings::{OutsideUsers, Record};
+use super::surroundings::OutsideUsers;
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
     AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
@@ -495,26 +495,23 @@ impl AvroPlanner<'_> {
             return Ok(());
         };
 
-        for Record { file, name } in users.records {
-            let source = SourceFile::new(file.clone(), namespace_of(&name));
-            let parse = |files: &AvroFiles| files.parse(file.as_ref(), Some(&name));
-            match users.files.as_ref().map(parse) {
-                OldNew { old: Err(_), .. } => {}
-                OldNew {
-                    new: Err(error), ..
-                } => self.add_invalid(indices.new, file, &source, error),
-                OldNew {
-                    old: Ok(old),
-                    new: Ok(new),
-                } => {
-                    let schemas = OldNew { old, new }
-                        .map(|document| TopLevelSchema::new(&document, Some(source.clone())));
+        for record in &users.records {
+            let file = SourceFile::new(record.file.clone(), namespace_of(&record.name));
+            match users.parse(record) {
+                Some((old, Ok(new))) => {
+                    let schema = |document| TopLevelSchema::new(&document, Some(file.clone()));
+                    let schemas = OldNew { old, new }.map(schema).both();
+                    let schemas = schemas.map(broken_defaults::with_only_kept_defaults);
                     if let Some(OldNew { old, new }) =
-                        schemas.both().and_then(broken_defaults::if_newly_invalid)
+                        schemas.and_then(broken_defaults::if_newly_invalid)
                     {
                         self.add_pair(Some(old), new);
                     }
                 }
+                Some((_, Err(error))) => {
+                    self.add_invalid(indices.new, record.file.clone(), &file, error)
+                }
+                None => {}
             }
         }
         Ok(())

@@ -6,10 +6,12 @@
 //! The user did not ask to check these files, so one that cannot be read is left out.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
 use crate::lang::avro::compiler::{AvroForm, AvroOutline, namespace_of};
+use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, is_avro, load_repository};
 use crate::lang::engine::EngineOptions;
 use crate::model::{OldNew, Result};
@@ -18,7 +20,7 @@ use crate::vfs::{MaxSize, TreeIndex};
 /// The records elsewhere with a default that depends on a changed type.
 pub(super) struct OutsideUsers {
     /// Both versions of the repository.
-    pub(super) files: OldNew<AvroFiles>,
+    files: OldNew<AvroFiles>,
     pub(super) records: Vec<Record>,
 }
 
@@ -47,7 +49,10 @@ impl OutsideUsers {
 
         let graph = index.top.fact(|| UserGraph::scan(&index, options.max_size));
         let mut records = graph.with_defaults_that_use(changed);
-        records.retain(|record| around.has_live_file(&record.file, namespace_of(&record.name)));
+        records.retain(|record| {
+            around.has_live_file(&record.file, namespace_of(&record.name))
+                && !options.is_checked_in_run(&around.checked.repository, &record.file)
+        });
         if records.is_empty() {
             return Ok(None);
         }
@@ -69,12 +74,23 @@ impl OutsideUsers {
             old: old?,
             new: new?,
         };
-        records.retain(|record| {
-            let has_file =
-                |files: &AvroFiles| files.index().files.contains_key(Path::new(&record.file));
-            has_file(&files.old) && has_file(&files.new)
-        });
         Ok(Some(Self { files, records }))
+    }
+
+    /// Parses both versions of a `record`, which may have moved. `None` if it is new, or was already invalid.
+    pub(super) fn parse(
+        &self,
+        record: &Record,
+    ) -> Option<(Arc<AvroDocument>, Result<Arc<AvroDocument>>)> {
+        let OldNew { old, new } = &self.files;
+        let (file, name) = (Path::new(&record.file), Some(&*record.name));
+        let old = old
+            .parse(old.index().nearest(&record.name, file)?, name)
+            .ok()?;
+        new.index()
+            .files
+            .contains_key(file)
+            .then(|| (old, new.parse(file, name)))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Builds an [`AvroIndex`] by reading files from disk or git.
 
 use std::cmp::Reverse;
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
@@ -291,9 +292,20 @@ impl<'a> Indexer<'a> {
             return Ok(());
         }
 
+        for (path, owner) in zip(&self.loader.options.import_paths, &root.import_path_owners) {
+            let own_copy = owner
+                .path_in_other_version(path)
+                .map(|inside| root.path.join(inside));
+            self.index.hints.preferred.extend(own_copy);
+        }
         let definitions = self.definitions_in(root)?;
         while let Some(name) = missing.pop() {
-            let paths = definitions.get(&name).into_iter().flatten();
+            // The definition may be in a file with a syntax error, which is then the error to report.
+            let paths = definitions
+                .get(&name)
+                .or(definitions.get(""))
+                .into_iter()
+                .flatten();
             if !known.insert(name) {
                 continue;
             }
@@ -310,6 +322,7 @@ impl<'a> Indexer<'a> {
     }
 
     /// Returns the files of a `root` that define each type, except those that were left out of the indexed directory.
+    /// The files that define none have the empty name.
     fn definitions_in(&self, root: &VersionRoot) -> Result<HashMap<String, Vec<PathBuf>>> {
         let mut definitions = HashMap::<_, Vec<_>>::default();
         let mut size = 0;
@@ -326,8 +339,9 @@ impl<'a> Indexer<'a> {
             size += text.size();
             let max_size = self.loader.options.max_size;
             max_size.check(size, &self.tree.origin(&root.path))?;
-            for name in text.outline().types.keys() {
-                let paths = definitions.entry(name.clone()).or_default();
+            let names = text.outline().types.keys().map(String::as_str);
+            for name in names.pad_using(1, |_| "") {
+                let paths = definitions.entry(name.to_owned()).or_default();
                 paths.push(path.clone());
             }
         }

@@ -41,11 +41,12 @@ pub(super) fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
 }
 
 /// Reports the methods that only the `surroundings` of the diff have, and whose routes name a lost field of the
-/// `changed` messages. Other edits of those routes are outside the checked path.
+/// `changed` messages. Other edits of those routes are outside the checked path. `is_wanted` gets the new method.
 pub fn check_surroundings(
     diff: &Diff<'_>,
     changed: &HashSet<Target>,
     surroundings: OldNew<&Pool>,
+    is_wanted: impl Fn(ElementId) -> bool,
 ) -> Vec<ProtobufViolation> {
     let checked = diff.pools.old;
     let name = |pool: &Pool, target: Target| Some(pool.full_name(ElementId::from_target(target)?));
@@ -72,6 +73,7 @@ pub fn check_surroundings(
         if !compared.contains(&method)
             && can_name_field_of(surroundings.old, old, is_changed)
             && let Some(&new) = new_methods.get(&method)
+            && is_wanted(new)
             && let methods = (OldNew { old, new })
             && let Some(broken) = http::broken_routes(surroundings, methods)
             && !broken.missing_fields.is_empty()

@@ -259,6 +259,7 @@ impl CommitPlanner<'_> {
             let is_harmless = file.starts_with(old_path)
                 || own_jobs.any(|path| diff.roots.new.join(file).path.starts_with(path))
                 || self.context.is_exempt(file, Path::new(""))
+                || diff.files.switched.old.contains(file)
                 || moved.contains(file);
             if change == FileChange::Deleted && is_schema(file) && !is_harmless {
                 deleted.push(with_slashes(file));

@@ -127,7 +127,7 @@ impl<'a> Past<'a> {
                     .all(|field| record.fields.contains(field))
             })
         };
-        let namesakes = archive.read_namesakes(commits.old, &copy.path)?;
+        let namesakes = archive.read_possible_originals(commits.old, &copy.path)?;
         if let Some(text) = namesakes.into_iter().find(has_original) {
             copy.path = Arc::clone(&text.path);
             self.check_version(&text, [copy], commits.new);

@@ -16,7 +16,7 @@ use crate::compiler::schema::{ElementId, Kind, Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::model::{OldNew, Property};
-use crate::wording::simple_name;
+use crate::wording::{differs_by_affix, simple_name};
 
 /// A version, possibly partial, that may have used a number or name before the new version did.
 #[derive(Clone, Debug)]
@@ -314,14 +314,24 @@ impl MemberHistory {
                     self.before_baseline.add(added, new_pool, precedent, &when);
                 }
             }
-            // A field that was backported and then renamed is no rival, and neither is a number that a line keeps free.
+            // A field that was ported and then renamed is no rival, and neither is a number that a line keeps free.
             Occasion::Release(tag) => {
                 let is_own = held_by.is_some_and(|name| recent.this_branch.contains(&name));
                 let is_known =
                     self.before_baseline.of_number.is_some() || !recent.other_branches.is_empty();
-                if rival.is_some() && !is_own && !is_known {
-                    let when = format!("in {tag}").into();
-                    self.before_baseline.add(added, new_pool, precedent, &when);
+                if let Some(member) = precedent
+                    .with_number
+                    .filter(|_| rival.is_some() && !is_own && !is_known)
+                {
+                    // A squashed commit hides that `card` became `card_id` on its way from the hotfix.
+                    let is_restored = member.simple_type == added.simple_type(new_pool)
+                        && differs_by_affix(&member.name, added.name);
+                    self.before_baseline.of_number = Some(PastMember {
+                        member,
+                        when: format!("in {tag}").into(),
+                        is_restored,
+                        has_reached_start: true,
+                    });
                 }
             }
             Occasion::Branch(branch) => {

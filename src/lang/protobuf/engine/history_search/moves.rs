@@ -91,7 +91,7 @@ pub(super) fn find_original(
     copy: &TrackedType,
 ) -> Result<MovedTypes> {
     let TypeAddress { file, name } = &copy.place;
-    let mut namesakes = archive.read_namesakes(commits.old, file)?;
+    let mut namesakes = archive.read_possible_originals(commits.old, file)?;
     namesakes.retain(|text| may_declare(&text.bytes, simple_name(name)));
     if namesakes.is_empty() {
         return Ok(MovedTypes::default());
@@ -117,7 +117,8 @@ pub(super) fn find_original(
         };
         let pool = Arc::clone(link_texts(vec![text]).pool());
         if let Some(&original) = pool.types_by_address().get(&address)
-            && Members::of(&pool, original).is_some_and(|members| members.iter().all(is_copied))
+            && Members::of(&pool, original)
+                .is_some_and(|members| members.len() > 0 && members.iter().all(is_copied))
         {
             let counterparts = HashMap::from_iter([(copy.place.clone(), original)]);
             return Ok(MovedTypes { pool, counterparts });

@@ -17,23 +17,27 @@ use itertools::Itertools;
 
 use super::history_search::link_texts;
 use super::{ProtobufEngine, ProtobufVersion};
+use crate::compiler::scan_type_names;
 use crate::lang::node::AnyViolation;
 use crate::lang::protobuf::compare::diff::Diff;
 use crate::lang::protobuf::load::files::{FileSet, SourceText};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::rules::http_route_changed;
 use crate::lang::request::ComparisonRequest;
-use crate::model::{OldNew, file_name, with_slashes};
+use crate::model::{OldNew, file_name, shared_parts, with_slashes};
 use crate::vfs::{ArchivedText, MaxSize, Repository, TreeIndex, TreePath, memoized};
 
 /// The number of bytes after which no further file of a version is read.
 const MAX_BYTES: usize = 64 << 20;
 
+/// The number of deleted files among which the former place of a service is looked for.
+const MAX_FORMER_FILES: usize = 20;
+
 impl ProtobufEngine {
     /// Returns both versions of the checked files together with the services elsewhere that use them, or that share a
     /// gateway with them. `None` if there are no such services.
     pub(super) fn surroundings(&self, indices: OldNew<usize>) -> Option<OldNew<Arc<FileSet>>> {
-        let outside = memoized(&self.outside, (), || self.find_outside().map(Arc::new))?;
+        let outside = self.outside()?;
         let link = |index| self.link_with(&outside, index);
         let sets = indices.map(|index| memoized(&self.surroundings, index, || link(index)));
         sets.both()
@@ -52,11 +56,16 @@ impl ProtobufEngine {
         if changed.is_empty() {
             return Vec::new();
         }
-        let Some(sets) = self.surroundings(request.indices) else {
+        let Some((outside, sets)) = self.outside().zip(self.surroundings(request.indices)) else {
             return Vec::new();
         };
         let pools = sets.as_ref().map(|set| &**set.pool());
-        let violations = http_route_changed::check_surroundings(diff, &changed, pools);
+        let is_unchecked = |method| {
+            let path = &pools.new[pools.new.file(method)].name;
+            !self.options.is_checked_in_run(&outside.repository, path)
+        };
+        let violations =
+            http_route_changed::check_surroundings(diff, &changed, pools, is_unchecked);
         if violations.is_empty() {
             return Vec::new();
         }
@@ -72,6 +81,10 @@ impl ProtobufEngine {
         let engine = Self::new(&self.options, versions);
         let attach = |violation| engine.attach(request.indices, violation);
         violations.into_iter().map(attach).collect()
+    }
+
+    fn outside(&self) -> Option<Arc<Outside>> {
+        memoized(&self.outside, (), || self.find_outside().map(Arc::new))
     }
 
     /// Selects the files once, in the last version: scanning the repository in each commit of a history would be slow.
@@ -167,15 +180,29 @@ pub(super) struct Outside {
 }
 
 impl Outside {
-    /// Reads one of the files in the version at `top`, and returns its path there. If its directory has moved since, it is the
-    /// file of that name that is gone now.
+    /// Reads one of the files in the version at `top`, and returns its path there. If it has moved since, it is a file that
+    /// is gone now, and has its name or one of its types.
     fn read(&self, top: &TreePath, path: &str, max_size: MaxSize) -> Option<(String, Vec<u8>)> {
-        if let Ok(text) = top.join(path).read(max_size) {
-            return Some((path.to_owned(), text));
+        let read = |path: &str| Some((path.to_owned(), top.join(path).read(max_size).ok()?));
+        if let Some(file) = read(path) {
+            return Some(file);
         }
         let earlier = top.tree.index(&top.path).ok()?.files;
-        let mut namesakes = earlier.matches(file_name(path));
-        let former = namesakes.find(|other| !self.index.files.contains(other))?;
-        Some((former.to_owned(), top.join(former).read(max_size).ok()?))
+        let is_gone = |other: &&str| is_proto(other) && !self.index.files.contains(other);
+        if let Some(namesake) = earlier.matches(file_name(path)).find(is_gone) {
+            return read(namesake);
+        }
+
+        let names = scan_type_names(&self.index.top.join(path).read(max_size).ok()?);
+        let gone = earlier.files().iter().map(String::as_str).filter(is_gone);
+        let nearest = gone.k_largest_by_key(MAX_FORMER_FILES, |other| {
+            shared_parts(other.as_ref(), path.as_ref())
+        });
+        let mut files = nearest.filter_map(read);
+        files.find(|(_, text)| {
+            scan_type_names(text)
+                .iter()
+                .any(|name| names.contains(name))
+        })
     }
 }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::ImportResolver;
 use super::Matches;
-use crate::lang::protobuf::load::tree::{INPUT_TREE, TreePlace};
+use crate::lang::protobuf::load::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::lang::resolution::Choice;
 use crate::model::{Result, with_slashes};
 use crate::vfs::{TreeIndex, cached, directories};
@@ -105,14 +105,41 @@ impl ImportResolver<'_> {
         Ok(index.is_some_and(|index| index.files.contains(&file.path)))
     }
 
-    /// Searches the index for paths that end with `import`, and takes a preferred one, or else the nearest.
+    /// Searches the repository for paths that end with `import`. Outside git, searches the input, and then its root.
     fn guess(&self, import: &str, importer: &TreePlace) -> Result<Found> {
         let index = self.file_index()?;
-        let top = index.and_then(|index| self.input_tree().path_from_top(&index.top.path));
-        let (Some(TreeIndex { files, .. }), Some(top)) = (index, top) else {
+        if let Some(index) = index
+            && let Some(found) = self.guess_in(index, import, importer)?
+        {
+            return Ok(found);
+        }
+        if let Some(root) = &self.root
+            && index.is_none_or(|index| index.path_in_git.is_none())
+            && let ImportTree { files, top, .. } = self.input_tree()
+            && let index = files.index(&top.join(&*root.path))?
+            && index.path_in_git.is_none()
+            && let Some(found) = self.guess_in(&index, import, importer)?
+        {
+            return Ok(found);
+        }
+        if index.is_none() {
             return Ok(Found::certain(None));
+        }
+        Ok(Found::certain(self.find_in_submodules(import)?))
+    }
+
+    /// Takes a preferred match in `index`, or else the nearest.
+    fn guess_in(
+        &self,
+        index: &TreeIndex,
+        import: &str,
+        importer: &TreePlace,
+    ) -> Result<Option<Found>> {
+        let Some(top) = self.input_tree().path_from_top(&index.top.path) else {
+            return Ok(None);
         };
-        let top = TreePlace::in_input_tree(top);
+        let (top, files) = (TreePlace::in_input_tree(top), &index.files);
+        let location = |path: &str| self.location(&top.join(path));
 
         let nearest = match importer.path_from(&top) {
             Some(importer) if files.contains(importer) => files.find(import, importer),
@@ -120,27 +147,30 @@ impl ImportResolver<'_> {
             Some(_) => None,
             None => files.find(import, ""),
         };
-        let Some(nearest) = nearest else {
-            return Ok(Found::certain(self.find_in_submodules(import)?));
+        // In `check api --against old/api`, the root of the proposed version contains the other one.
+        let is_foreign = |path: &&str| {
+            let own = index.top.location();
+            let mut roots = self.compared_roots.iter();
+            index.path_in_git.is_none()
+                && roots.any(|other| !own.starts_with(other) && location(path).starts_with(other))
+        };
+        let Some(nearest) = nearest.filter(|path| !is_foreign(path)) else {
+            return Ok(None);
         };
 
         let Matches { all, preferred } = cached(&self.matches, import, || {
-            let location = |path: &str| self.location(&top.join(path));
-            let preferred = self
-                .loader
-                .options
-                .hints
-                .pick(files.matches(import), |path| location(path));
+            let hints = &self.loader.options.hints;
+            let preferred = hints.pick(files.matches(import), |path| location(path));
             Ok(Matches {
                 all: files.matches(import).unique().map(location).collect(),
                 preferred: preferred.map(|path| top.join(path)),
             })
         })?;
         let file = preferred.filter(|file| file != importer);
-        Ok(Found {
+        Ok(Some(Found {
             file: file.or_else(|| Some(top.join(nearest))),
             choice: Choice::Guessed(all),
-        })
+        }))
     }
 
     /// Searches the submodules that are checked out, whose files the repository's index lacks.
