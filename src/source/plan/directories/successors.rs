@@ -39,53 +39,70 @@ pub(super) fn find(
     scope: &ChangeScope,
     continued: &HashSet<PathBuf>,
 ) -> Result<Vec<Rival>> {
-    let ChangeScope { diff, checked } = scope;
     let mut rivals = unnumbered_successors(context, scope)?;
-    let GrownPaths { added, extended } = grown_paths(context, scope)?;
-    let paths = added.iter().chain(&extended);
+    let grown = grown_paths(context, scope)?;
+    let paths = grown.added.iter().chain(&grown.extended);
     let parents: BTreeSet<_> = paths.filter_map(|path| path.parent()).collect();
     for parent in parents {
-        let around = old_directory_around(scope, parent)?;
-        let directory = diff.roots.new.join(parent);
-        if !directory.is_dir()? || !diff.roots.old.join(around).is_dir()? {
-            continue;
-        }
+        rivals.extend(numbered_successors(
+            context, scope, parent, &grown, continued,
+        )?);
+    }
+    Ok(rivals)
+}
 
-        let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &added);
-        let has_grown =
-            |entry: &VersionEntry| is_new(entry) || extended.contains(&parent.join(&entry.label));
-        let may_succeed = |entry: &VersionEntry| {
-            has_grown(entry) && !is_lesson(entry, parent) && !entry.is_package_dir(context)
-        };
-        let families = families(context, &directory, may_succeed)?;
-        if families.is_empty() {
-            continue;
-        }
-        let namesakes = Namesakes::below(context, scope, around)?;
-        for family in &families {
-            for new in family.iter().filter(|entry| has_grown(entry)) {
-                if is_exempt(context, new, &diff.roots.new.join(checked)) {
-                    continue;
+/// Compares each numbered entry of `parent` that has `grown` with the entries before it, and its new files with their
+/// namesakes.
+fn numbered_successors(
+    context: &LoadContext<'_>,
+    scope: &ChangeScope,
+    parent: &Path,
+    grown: &GrownPaths,
+    continued: &HashSet<PathBuf>,
+) -> Result<Vec<Rival>> {
+    let ChangeScope { diff, checked } = scope;
+    let around = old_directory_around(scope, parent)?;
+    let directory = diff.roots.new.join(parent);
+    if !directory.is_dir()? || !diff.roots.old.join(around).is_dir()? {
+        return Ok(Vec::new());
+    }
+
+    let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &grown.added);
+    let has_grown =
+        |entry: &VersionEntry| is_new(entry) || grown.extended.contains(&parent.join(&entry.label));
+    let may_succeed = |entry: &VersionEntry| {
+        has_grown(entry) && !is_lesson(entry, parent) && !entry.is_package_dir(context)
+    };
+    let families = families(context, &directory, may_succeed)?;
+    if families.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    let namesakes = Namesakes::below(context, scope, around)?;
+    let mut rivals = Vec::new();
+    for family in &families {
+        for new in family.iter().filter(|entry| has_grown(entry)) {
+            if is_exempt(context, new, &diff.roots.new.join(checked)) {
+                continue;
+            }
+            let path = parent.join(&new.label);
+            let existing = family
+                .iter()
+                .filter(|old| !is_new(old) && old.label != new.label);
+            // Outside a history, nothing compares an existing entry as a whole.
+            let is_continued = is_within(&path, continued);
+            let predecessors = if is_new(new) || is_continued {
+                predecessors(new, &existing.collect_vec())
+            } else {
+                Vec::new()
+            };
+            for (file, change) in diff.files.below(&path) {
+                if change == FileChange::Added && (is_schema(file) || file == path) {
+                    rivals.extend(namesakes.rivals(file, Some(new), &predecessors)?);
                 }
-                let path = parent.join(&new.label);
-                let existing = family
-                    .iter()
-                    .filter(|old| !is_new(old) && old.label != new.label);
-                // Outside a history, nothing compares an existing entry as a whole.
-                let is_continued = is_within(&path, continued);
-                let predecessors = if is_new(new) || is_continued {
-                    predecessors(new, &existing.collect_vec())
-                } else {
-                    Vec::new()
-                };
-                for (file, change) in diff.files.below(&path) {
-                    if change == FileChange::Added && (is_schema(file) || file == path) {
-                        rivals.extend(namesakes.rivals(file, Some(new), &predecessors)?);
-                    }
-                }
-                if !is_continued {
-                    rivals.extend(predecessors.iter().map(|old| as_successor(old, new)));
-                }
+            }
+            if !is_continued {
+                rivals.extend(predecessors.iter().map(|old| as_successor(old, new)));
             }
         }
     }
