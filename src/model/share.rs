@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use foldhash::{HashMap, HashSet};
 
 use super::layout::is_test_or_third_party;
-use super::origin::{Origin, with_slashes};
+use super::origin::with_slashes;
 
 /// Says what the files of an input are to one subject. Files are named as in their version: by the import path
 /// in a descriptor set, and otherwise relative to the version's directory.
@@ -16,8 +16,6 @@ pub struct Share {
     /// The directories whose files are all foreign, such as a buf workspace with settings of its own. They are
     /// relative to the repository.
     pub foreign_directories: Vec<PathBuf>,
-    /// The histories of an audited directory whose files are all foreign, each by its last version.
-    pub foreign_histories: HashSet<Origin>,
     /// The sources that each other file may have been built from, if they are known.
     pub sources: HashMap<String, Vec<SourcePath>>,
 }

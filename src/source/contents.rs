@@ -11,7 +11,6 @@ use super::context::LoadContext;
 use super::plan::{PlannedVersion, SubjectPlan, VersionRole, VersionSource};
 use crate::lang::avro::is_json_avro;
 use crate::lang::{Language, is_schema};
-use crate::model::Origin;
 use crate::vfs::{Child, TreePath};
 use crate::{parallel, wording};
 
@@ -28,10 +27,6 @@ pub struct Contents {
     pub location: Option<PathBuf>,
     /// Whether this is the last version of its history.
     pub is_last: bool,
-    /// The last version of its history, if that is one of those in an audited directory.
-    pub history: Option<Origin>,
-    /// The absolute path of the version, if it is an audited source file or directory without a `location`.
-    pub entry: Option<PathBuf>,
 }
 
 impl SubjectPlan {
@@ -39,19 +34,16 @@ impl SubjectPlan {
     pub fn contents(&self, roots: &[String]) -> Vec<Contents> {
         let context = LoadContext::with_exclusions(&self.inputs, Arc::default());
         let count = if roots.is_empty() { usize::MAX } else { 1 };
-        let versions = self.jobs.iter().flat_map(|job| {
-            let versions = job.versions.iter().rev().enumerate().take(count);
-            versions.map(move |(age, planned)| (job, age, planned))
-        });
-        parallel::map(versions.collect(), 2, |(job, age, planned)| {
+        let versions = self
+            .jobs
+            .iter()
+            .flat_map(|job| job.versions.iter().rev().enumerate().take(count));
+        parallel::map(versions.collect(), 2, |(age, planned)| {
             let contents = of_sources(&context, planned, roots, age)
-                .or_else(|| of_set(&context, planned, roots))
-                .unwrap_or_default();
+                .or_else(|| of_set(&context, planned, roots));
             Contents {
                 is_last: age == 0,
-                history: job.history().cloned(),
-                entry: contents.entry.filter(|_| job.proposed().is_none()),
-                ..contents
+                ..contents.unwrap_or_default()
             }
         })
     }
@@ -64,14 +56,14 @@ fn of_sources(
     roots: &[String],
     age: usize,
 ) -> Option<Contents> {
-    let (place, directory, mut names) = match &planned.source {
+    let (directory, mut names) = match &planned.source {
         VersionSource::Directory(place) | VersionSource::Emptied(place) => {
             let files = place.tree.files_below(&place.path).unwrap_or_default();
             let names = files.into_iter().map(|file| file.name);
-            (place, place.clone(), names.collect())
+            (place.clone(), names.collect())
         }
-        VersionSource::File(place @ TreePath { tree, path }) if is_schema(path) => {
-            (place, tree.at(path.parent()?), vec![Child::name_of(path)])
+        VersionSource::File(TreePath { tree, path }) if is_schema(path) => {
+            (tree.at(path.parent()?), vec![Child::name_of(path)])
         }
         _ => return None,
     };
@@ -94,7 +86,6 @@ fn of_sources(
     Some(Contents {
         names,
         location: is_live.then(|| directory.location()),
-        entry: (!is_live).then(|| place.location()),
         ..Contents::default()
     })
 }

@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashSet;
 use itertools::Itertools;
 use sources::{SourceFinder, Sources, import_root};
 
@@ -20,7 +19,7 @@ use super::layer::Settings;
 use super::selection::Selection;
 use crate::check::{self, Subject};
 use crate::lang::{Mode, is_schema};
-use crate::model::{ErrorKind, InputError, Origin, Result, Share, SourcePath, Strategy};
+use crate::model::{ErrorKind, InputError, Result, Share, SourcePath, Strategy};
 use crate::source::{BranchChanges, Contents, Source, SubjectPlan, place_of};
 use crate::vfs::{absolute_path, repository_top};
 
@@ -225,9 +224,7 @@ impl Divider<'_> {
         let share = self.remaining_share(input, &others)?;
         // A checked directory can also have changed links, which are no files of any subject. A root does not ask about them.
         let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
-        let mut histories = input.versions.iter().flat_map(|version| &version.history);
-        let has_history = histories.any(|history| !share.foreign_histories.contains(history));
-        if others.is_empty() || is_needed || has_history || !share.sources.is_empty() {
+        if others.is_empty() || is_needed || !share.sources.is_empty() {
             let mut rest = whole.clone();
             rest.inputs.share = Arc::new(share);
             subjects.push(rest);
@@ -418,10 +415,7 @@ impl Divider<'_> {
         input: &Input<'_>,
         is_included: impl Fn(&str, &[PathBuf]) -> Result<bool>,
     ) -> Result<Share> {
-        let mut share = Share {
-            foreign_histories: self.foreign_histories(input, &is_included)?,
-            ..Share::default()
-        };
+        let mut share = Share::default();
         for (name, paths) in &input.sources {
             if !is_included(name, paths)? {
                 share.foreign.insert(name.clone());
@@ -445,34 +439,6 @@ impl Divider<'_> {
             }
         }
         Ok(share)
-    }
-
-    /// Returns the histories in `input` that have no file that `is_included` selects.
-    fn foreign_histories(
-        &self,
-        input: &Input<'_>,
-        is_included: impl Fn(&str, &[PathBuf]) -> Result<bool>,
-    ) -> Result<HashSet<Origin>> {
-        let mut foreign = HashSet::default();
-        for versions in input.versions.chunk_by(|_, next| !next.is_last) {
-            let Some(history) = &versions[0].history else {
-                continue;
-            };
-            // Saved registry responses have no files, so they are like a file without a source.
-            let is_empty = versions.iter().all(|version| version.names.is_empty());
-            let mut is_own = is_empty && is_included("", &[])?;
-            for version in versions {
-                for name in &version.names {
-                    let original = self.finder.original(version, name).map(|path| vec![path]);
-                    let paths = original.as_ref().unwrap_or(&input.sources[name]);
-                    is_own = is_own || is_included(name, paths)?;
-                }
-            }
-            if !is_own {
-                foreign.insert(history.clone());
-            }
-        }
-        Ok(foreign)
     }
 
     fn source_path(&self, owner: Option<&Owner<'_>>, path: &Path, name: &str) -> SourcePath {

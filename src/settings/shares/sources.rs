@@ -57,10 +57,6 @@ impl<'a> SourceFinder<'a> {
         for version in versions {
             let names: HashSet<&Path> = version.names.iter().map(Path::new).collect();
             for name in &version.names {
-                if let Some(path) = self.original(version, name) {
-                    sources.entry(name.clone()).or_default().push(path);
-                    continue;
-                }
                 let located = self.location(version).map(|place| place.join(name));
                 // Two arguments can have different files of one name, but two versions cannot.
                 if version.is_last || !sources.contains_key(name) {
@@ -73,18 +69,6 @@ impl<'a> SourceFinder<'a> {
             }
         }
         Ok(sources)
-    }
-
-    /// Returns the path of a file in a saved version, unless it may be a copy of a source, as `releases/v1/order.proto`
-    /// is. Many histories have a `v1.proto`, so the name would not tell.
-    pub fn original(&self, version: &Contents, name: &str) -> Option<PathBuf> {
-        let entry = version.entry.as_ref()?;
-        let mut directories = self.owned.iter().filter(|owned| **owned != self.top);
-        let is_owned = directories.any(|owned| entry.starts_with(owned));
-        if is_schema(entry) {
-            return (is_owned || version.history.is_some()).then(|| entry.clone());
-        }
-        (is_owned && version.history.is_some()).then(|| entry.join(name))
     }
 
     /// Returns the directory of a version, if that is in the project.

@@ -97,31 +97,24 @@ fn of_directory(
     }
 
     let split = notes_on_split(&series)?;
-    let (foreign, own): (Vec<_>, _) = series.into_iter().partition(|series| {
-        let foreign = &context.inputs.share.foreign_histories;
-        foreign.contains(&series.latest().place.origin())
-    });
-    let mut histories = covered_histories(within, directory, own, roots)?;
+    let histories = covered_histories(within, directory, series, roots)?;
+    if !histories.is_empty() {
+        let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
+        notes.extend(split.into_iter().map(Diagnostic::suggestion));
+        notes.extend(note_on_other_files(directory, &histories)?);
+        diagnostics.extend(notes);
+    }
     let plan = |history: &Series| {
         let mut job = Job::of(history.entries.iter().map(plan_entry).collect());
         named_versions::include(context, &mut job.versions);
         job.ordered_by = Some(history.directory.origin());
         job.provenance.kind = HistoryKind::Explicit;
-        if histories.len() + foreign.len() > 1 || history.directory != *directory {
+        if histories.len() > 1 || history.directory != *directory {
             job.provenance.title = Some(history.title());
         }
         job
     };
-    let jobs = histories.iter().map(plan).collect();
-
-    if !histories.is_empty() {
-        let mut notes = notes_on_unnumbered(context, directory, &histories, None)?;
-        notes.extend(split.into_iter().map(Diagnostic::suggestion));
-        histories.extend(foreign);
-        notes.extend(note_on_other_files(directory, &histories)?);
-        diagnostics.extend(notes);
-    }
-    Ok(jobs)
+    Ok(histories.iter().map(plan).collect())
 }
 
 /// Whether the names of all entries form one sequence: they have the same prefix, and no version occurs

@@ -267,12 +267,6 @@ pub enum SkipReason {
 }
 
 impl Job {
-    /// Identifies the job among those of an audited directory, by its last version. Returns `None` in a check.
-    pub fn history(&self) -> Option<&Origin> {
-        let last = self.ordered_by.as_ref().and(self.versions.last())?;
-        (last.role != VersionRole::Proposed).then_some(&last.version.origin)
-    }
-
     pub fn of(versions: Vec<PlannedVersion>) -> Self {
         Self {
             versions,
