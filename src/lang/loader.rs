@@ -68,6 +68,8 @@ pub struct VersionRoot {
     pub import_path_owners: Vec<ImportPathOwner>,
     /// The [locations](FileTree::location) of the roots of all compared versions.
     pub compared: Arc<[PathBuf]>,
+    /// Whether a missing import or type may be anywhere in it.
+    pub is_searched: bool,
 }
 
 impl VersionRoot {

@@ -93,16 +93,18 @@ impl<'t> Release<'t> {
         self.version.numbers() == [other.major().saturating_add(1)]
     }
 
-    /// Whether the version has several numbers and starts with no year, unlike `dev123` and `nightly-2026.01.05`.
+    /// Whether the version has several numbers, unlike `dev123`. A year only counts after a bare `v`, so `v2026.1.1` does,
+    /// and `nightly-2026.01.05` does not.
     pub(super) fn is_numbered(&self) -> bool {
-        self.version.has_several_numbers() && self.major() < SMALLEST_YEAR
+        self.version.has_several_numbers() && (self.major() < SMALLEST_YEAR || self.prefix == "v")
     }
 
     /// Whether the suffix says that this follows the release with its numbers, as in `v1.4.0-hotfix1`.
     pub(super) fn is_named_like_hotfix(&self) -> bool {
         let name = self.tag[self.prefix.len()..].to_ascii_lowercase();
         let mut words = name.split(|c: char| !c.is_ascii_alphabetic());
-        self.is_prerelease() && words.any(|word| matches!(word, "hotfix" | "hf" | "patch"))
+        let first = words.find(|word| !word.is_empty());
+        self.is_prerelease() && matches!(first, Some("hotfix" | "hf" | "patch"))
     }
 
     /// Returns what the releases of one line share: the product, and the major and minor version.

@@ -46,6 +46,8 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
         .map(|path| innermost(&locations, path))
         .collect_vec();
     let above_project = roots.iter().find_map(|root| way_to_project(root, inputs));
+    let is_in_git = |root: &TreePath| root.tree.root_around(&root.path).is_some();
+    let has_repository = roots.iter().any(is_in_git);
     for (version, root) in versions.into_iter().zip(&roots) {
         if let Some(directory) = &above_project {
             let current = version.exclusions.as_deref().unwrap_or(exclusions);
@@ -55,7 +57,12 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
         let owners = zip(import_paths, &enclosing)
             .map(|(path, &enclosing)| owner_of(path, enclosing, version, &location))
             .collect_vec();
+        // `/tmp/old.proto` was saved from the repository, and has nothing to do with the rest of `/tmp`.
+        let is_saved_alone = has_repository
+            && matches!(version.source, VersionSource::File(_))
+            && source_directory(version).is_some_and(|directory| directory == *root);
         version.root = Some(VersionRoot {
+            is_searched: !is_saved_alone,
             path: root.path.clone(),
             import_path_owners: owners,
             compared: Arc::clone(&locations),

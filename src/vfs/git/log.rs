@@ -278,6 +278,11 @@ impl Repository {
         self.commit_header(commit, "parent ")
     }
 
+    /// Whether the object with this ID is a commit. A tag can also point to a tree or a blob.
+    pub fn is_commit(&self, id: &str) -> Result<bool> {
+        Ok(self.commit_header(id, "tree ")?.is_some())
+    }
+
     /// Returns the root tree ID of `commit`.
     pub(super) fn tree_of(&self, commit: &str) -> Result<Arc<str>> {
         match self.commit_header(commit, "tree ")? {

@@ -27,7 +27,7 @@ const MAX_LOGS: usize = 5_000;
 const MAX_RELATED_BRANCHES: usize = 20;
 
 /// The maximum number of files with one name among which the original of a copy is looked for.
-const MAX_NAMESAKES: usize = 20;
+const MAX_ORIGINALS: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
 /// number of diffs.
@@ -159,6 +159,9 @@ impl Archive {
     /// Reads the file at `path` in a `release`, unless it is like the baseline's or like one that was read before. After a
     /// walk, that leaves the versions that only a release branch had.
     pub fn read_if_unseen(&mut self, release: &str, path: &str) -> Result<Option<ArchivedText>> {
+        if self.if_available(self.repository.is_commit(release))? != Some(true) {
+            return Ok(None);
+        }
         let id = self.if_available(self.repository.file_id(release, path))?;
         let Some(id) = id.flatten().filter(|id| !self.read_ids.contains(id)) else {
             return Ok(None);
@@ -203,7 +206,7 @@ impl Archive {
             .sorted_by_key(|other| Reverse(shared_parts(other.as_ref(), path.as_ref())));
 
         let mut texts = Vec::new();
-        for other in namesakes.take(MAX_NAMESAKES) {
+        for other in namesakes.take(MAX_ORIGINALS) {
             let in_baseline = self.if_available(self.repository.file_id(&self.base, other))?;
             let is_superseded = |is_built: &IsBuilt| is_built(path) && !is_built(other);
             if in_baseline == Some(None) || self.is_built_by_buf.as_ref().is_some_and(is_superseded)

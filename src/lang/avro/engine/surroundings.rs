@@ -77,20 +77,23 @@ impl OutsideUsers {
         Ok(Some(Self { files, records }))
     }
 
-    /// Parses both versions of a `record`, which may have moved. `None` if it is new, or was already invalid.
+    /// Parses both versions of a `record`, which may have moved. `None` if it is new, was already invalid, or may be
+    /// invalid through an edit of its own file.
     pub(super) fn parse(
         &self,
         record: &Record,
     ) -> Option<(Arc<AvroDocument>, Result<Arc<AvroDocument>>)> {
         let OldNew { old, new } = &self.files;
         let (file, name) = (Path::new(&record.file), Some(&*record.name));
-        let old = old
-            .parse(old.index().nearest(&record.name, file)?, name)
-            .ok()?;
-        new.index()
-            .files
-            .contains_key(file)
-            .then(|| (old, new.parse(file, name)))
+        let old_file = old.index().nearest(&record.name, file)?;
+        let before = old.parse(old_file, name).ok()?;
+        let outline = new.index().files.get(file)?.text.outline();
+        let digests = |outline: &AvroOutline| -> HashSet<_> {
+            outline.types.values().map(|shape| shape.digest).collect()
+        };
+        let is_edited = digests(outline) != digests(old.index().outline(old_file));
+        let after = new.parse(file, name);
+        (after.is_ok() || !is_edited).then_some((before, after))
     }
 }
 

@@ -276,7 +276,7 @@ impl<'a> Indexer<'a> {
     /// In `check new/orders --against old/orders`, `Money` may be in `common/` of each. If neither version read
     /// it, it would count as a library's type, and a break in it would pass.
     fn add_definitions_in_root(&mut self) -> Result<()> {
-        let Some(root) = self.root else {
+        let Some(root) = self.root.filter(|root| root.is_searched) else {
             return Ok(());
         };
         let outlines = self.index.files.values().map(|entry| entry.text.outline());

@@ -47,6 +47,8 @@ pub struct ImportResolver<'a> {
     root: Option<TreePlace>,
     /// See [`VersionRoot::compared`].
     compared_roots: Arc<[PathBuf]>,
+    /// See [`VersionRoot::is_searched`].
+    is_root_searched: bool,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -114,6 +116,7 @@ impl<'a> ImportResolver<'a> {
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
             compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
+            is_root_searched: root.is_some_and(|root| root.is_searched),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),

@@ -114,6 +114,7 @@ impl ImportResolver<'_> {
             return Ok(found);
         }
         if let Some(root) = &self.root
+            && self.is_root_searched
             && index.is_none_or(|index| index.path_in_git.is_none())
             && let ImportTree { files, top, .. } = self.input_tree()
             && let index = files.index(&top.join(&*root.path))?
