@@ -125,8 +125,10 @@ pub struct BranchLookup {
     pub start: FindStart,
     pub others: FindOthers,
     /// Returns the last release of each line, which can be on a branch that is never merged.
-    pub releases: fn(&Repository) -> Result<Vec<BranchTip>>,
+    pub releases: FindReleases,
 }
+
+type FindReleases = fn(&Repository) -> Result<Vec<BranchTip>>;
 
 /// Returns the commit since which the changes in a working tree are the branch's own, if that is known.
 type FindStart = fn(&TrackedPath) -> Result<Option<Snapshot>>;

@@ -75,9 +75,9 @@ pub struct VersionRoot {
 impl VersionRoot {
     /// Whether a `path` in this root is also in the root of another version, as in `check api --against old/api`.
     pub(super) fn leaves_to_other_version(&self, tree: &FileTree, path: &Path) -> bool {
-        let (own, location) = (tree.location(&self.path), tree.location(path));
+        let (own_root, location) = (tree.location(&self.path), tree.location(path));
         let mut roots = self.compared.iter();
-        roots.any(|other| location.starts_with(other) && !own.starts_with(other))
+        roots.any(|other| location.starts_with(other) && !own_root.starts_with(other))
     }
 }
 

@@ -509,7 +509,7 @@ impl AvroPlanner<'_> {
                     }
                 }
                 Some((_, Err(error))) => {
-                    self.add_invalid(indices.new, record.file.clone(), &file, error)
+                    self.add_invalid(indices.new, record.file.clone(), &file, error);
                 }
                 None => {}
             }

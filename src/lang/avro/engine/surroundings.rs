@@ -31,6 +31,9 @@ pub(super) struct Record {
     pub(super) name: String,
 }
 
+/// The old version of a record, and the new one, which may be invalid.
+type ParsedRecord = (Arc<AvroDocument>, Result<Arc<AvroDocument>>);
+
 impl OutsideUsers {
     /// Returns `None` if no record outside the versions has a default that depends on the `changed` types.
     pub(super) fn find<'n>(
@@ -79,10 +82,7 @@ impl OutsideUsers {
 
     /// Parses both versions of a `record`, which may have moved. `None` if it is new, was already invalid, or may be
     /// invalid through an edit of its own file.
-    pub(super) fn parse(
-        &self,
-        record: &Record,
-    ) -> Option<(Arc<AvroDocument>, Result<Arc<AvroDocument>>)> {
+    pub(super) fn parse(&self, record: &Record) -> Option<ParsedRecord> {
         let OldNew { old, new } = &self.files;
         let (file, name) = (Path::new(&record.file), Some(&*record.name));
         let old_file = old.index().nearest(&record.name, file)?;

@@ -27,6 +27,7 @@ use crate::vfs::{
 };
 
 type RepositoryKey = (TreePath, Origin, JsonSchemas);
+type DirectoryKey = (TreePath, Option<PathBuf>);
 
 /// Caches indexes and file contents.
 #[derive(Default)]
@@ -36,7 +37,7 @@ pub struct AvroCache {
     /// See [`index_json`].
     json: Cache<(TreePath, Origin), Arc<AvroIndex>>,
     /// Non-recursive directory indexes, by directory and root.
-    directories: Cache<(TreePath, Option<PathBuf>), Arc<AvroIndex>>,
+    directories: Cache<DirectoryKey, Arc<AvroIndex>>,
     texts: Arc<Cache<ContentKey, Arc<ScannedText>>>,
     pub(super) schemas: Arc<ParsedSchemas>,
 }

@@ -286,6 +286,21 @@ impl UsedMembers {
     }
 }
 
+impl PastMember {
+    /// Describes the `member` that had the number of `added` in the release `tag`.
+    fn of_release(member: FormerMember, tag: &str, added: Member<'_>, new_pool: &Pool) -> Self {
+        // A squashed commit hides that `card` became `card_id` on its way from the hotfix.
+        let is_restored = member.simple_type == added.simple_type(new_pool)
+            && differs_by_affix(&member.name, added.name);
+        Self {
+            member,
+            when: format!("in {tag}").into(),
+            is_restored,
+            has_reached_start: true,
+        }
+    }
+}
+
 impl MemberHistory {
     /// Records the next older version of an `occasion`.
     fn add(
@@ -323,15 +338,8 @@ impl MemberHistory {
                     .with_number
                     .filter(|_| rival.is_some() && !is_own && !is_known)
                 {
-                    // A squashed commit hides that `card` became `card_id` on its way from the hotfix.
-                    let is_restored = member.simple_type == added.simple_type(new_pool)
-                        && differs_by_affix(&member.name, added.name);
-                    self.before_baseline.of_number = Some(PastMember {
-                        member,
-                        when: format!("in {tag}").into(),
-                        is_restored,
-                        has_reached_start: true,
-                    });
+                    let past = PastMember::of_release(member, tag, added, new_pool);
+                    self.before_baseline.of_number = Some(past);
                 }
             }
             Occasion::Branch(branch) => {

@@ -122,15 +122,15 @@ impl Search<'_, '_> {
             let releases = (self.options.branches.releases)(archive.repository())?;
             let has_number =
                 |version: &Earlier| has_taken_number(slice::from_ref(version), self.diff);
-            let released =
+            let hotfixes =
                 releases::search(&mut archive, &releases, &tracked, &before, has_number)?;
-            if !released.is_empty() || has_taken_number(&result.earlier, self.diff) {
+            if !hotfixes.is_empty() || has_taken_number(&result.earlier, self.diff) {
                 result.earlier.extend(self.own_names(&mut archive)?);
             }
             result.earlier.extend(before);
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
             let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
-            result.earlier.extend(saved.into_iter().chain(released));
+            result.earlier.extend(saved.into_iter().chain(hotfixes));
             if branches.is_merge_expected {
                 result.missing_past.clone_from(&branches.incomplete);
             }

@@ -150,10 +150,11 @@ impl ImportResolver<'_> {
         };
         // In `check api --against old/api`, the root of the proposed version contains the other one.
         let is_foreign = |path: &&str| {
-            let own = index.top.location();
+            let own_root = index.top.location();
             let mut roots = self.compared_roots.iter();
             index.path_in_git.is_none()
-                && roots.any(|other| !own.starts_with(other) && location(path).starts_with(other))
+                && roots
+                    .any(|other| !own_root.starts_with(other) && location(path).starts_with(other))
         };
         let Some(nearest) = nearest.filter(|path| !is_foreign(path)) else {
             return Ok(None);
