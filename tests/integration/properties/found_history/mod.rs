@@ -63,7 +63,12 @@ fn compare_with_oracle(language: Language, scope: Scope) {
     let mut different = 0;
     let count = std::env::var("PROTOWARD_TEST_HISTORIES")
         .map_or(sample(SAMPLE_SIZE), |text| text.parse().expect("a number"));
-    for seed in 0..count {
+    let is_enough = |needed_history| is_small_sample() || needed_history > sample(10);
+    let mut seed_count = 0;
+    // A plain check finds most reused numbers by itself, so a part of the sample can need more seeds.
+    while seed_count < count || (seed_count < SAMPLE_SIZE && !is_enough(needed_history)) {
+        let seed = seed_count;
+        seed_count += 1;
         let random = &mut Random::new(seed as u64);
         let scratch = Scratch::with_repository();
         let versions = commit_history(&scratch, language, random);
@@ -93,9 +98,9 @@ fn compare_with_oracle(language: Language, scope: Scope) {
             "seed {seed} with tags, in {path}"
         );
     }
-    println!("{different} of {count} histories differ");
+    println!("{different} of {seed_count} histories differ");
     assert!(
-        is_small_sample() || needed_history > sample(10),
+        is_enough(needed_history),
         "only {needed_history} cases needed the history"
     );
 }
