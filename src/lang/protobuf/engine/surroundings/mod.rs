@@ -8,6 +8,7 @@
 
 mod graph;
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
@@ -146,9 +147,10 @@ impl ProtobufEngine {
             tree.at("")
         };
         let mut total = 0;
+        let gone = OnceCell::new();
         for path in &outside.paths {
             if total < MAX_BYTES
-                && let Some((path, bytes)) = outside.read(&top, path, self.options.max_size)
+                && let Some((path, bytes)) = outside.read(&top, path, &gone, self.options.max_size)
             {
                 total += bytes.len();
                 let origin = top.tree.editable(&top.tree.relative(&top.join(&path).path));
@@ -181,8 +183,14 @@ pub(super) struct Outside {
 
 impl Outside {
     /// Reads one of the files in the version at `top`, and returns its path there. If it has moved since, it is a file that
-    /// is gone now, and has its name or one of its types.
-    fn read(&self, top: &TreePath, path: &str, max_size: MaxSize) -> Option<(String, Vec<u8>)> {
+    /// is gone now, and has its name or one of its types. `gone` caches those files.
+    fn read(
+        &self,
+        top: &TreePath,
+        path: &str,
+        gone: &OnceCell<Vec<String>>,
+        max_size: MaxSize,
+    ) -> Option<(String, Vec<u8>)> {
         let read = |path: &str| Some((path.to_owned(), top.join(path).read(max_size).ok()?));
         if let Some(file) = read(path) {
             return Some(file);
@@ -193,11 +201,20 @@ impl Outside {
             return read(namesake);
         }
 
-        let names = scan_type_names(&self.index.top.join(path).read(max_size).ok()?);
-        let gone = earlier.files().iter().map(String::as_str).filter(is_gone);
-        let nearest = gone.k_largest_by_key(MAX_FORMER_FILES, |other| {
-            shared_parts(other.as_ref(), path.as_ref())
+        let gone = gone.get_or_init(|| {
+            let files = earlier.files().iter().map(String::as_str);
+            files.filter(is_gone).map(str::to_owned).collect()
         });
+        if gone.is_empty() {
+            return None;
+        }
+        let names = scan_type_names(&self.index.top.join(path).read(max_size).ok()?);
+        let nearest = gone
+            .iter()
+            .map(String::as_str)
+            .k_largest_by_key(MAX_FORMER_FILES, |other| {
+                shared_parts(other.as_ref(), path.as_ref())
+            });
         let mut files = nearest.filter_map(read);
         files.find(|(_, text)| {
             scan_type_names(text)
