@@ -71,8 +71,13 @@ impl<'a> CheckContext<'a> {
             mode,
             has_verdict: history.has_verdict(),
             exclusions: Arc::clone(&history.exclusions),
-            checked_in_run: Arc::clone(&subject.inputs.checked_in_run),
+            left_to_owners: Arc::clone(&subject.inputs.left_to_owners),
             is_brief: subject.is_brief,
+            roots: history
+                .versions
+                .iter()
+                .map(|loaded| loaded.root.clone())
+                .collect(),
             trees: history
                 .versions
                 .iter()

@@ -62,6 +62,8 @@ pub enum Premise {
     Layout(Evidence),
     /// The unchanged copies of a type that the branch removes are out of date, and no program is built from them.
     StaleCopies,
+    /// Something else still builds a file that the branch edits, although buf now builds a copy of it.
+    LiveOriginal,
 }
 
 /// What suggests that two paths are versions of one schema.

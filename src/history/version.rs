@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use crate::compiler::schema::{FileId, Target};
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
 use crate::lang::protobuf::FileSet;
-use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents};
+use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents, VersionRoot};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
 use crate::registry::confluent;
 use crate::registry::pulsar::StoredSchema;
@@ -27,6 +27,7 @@ pub struct LoadedVersion {
     pub commit: Option<Snapshot>,
     /// The tree that the version was read from, if any.
     pub tree: Option<FileTree>,
+    pub root: Option<VersionRoot>,
     /// The types to compare, if this is an older commit that a transitive strategy found before the
     /// baseline.
     pub found: Option<FoundTypes>,
@@ -72,6 +73,7 @@ impl LoadedVersion {
             content,
             commit: None,
             tree: None,
+            root: None,
             found: None,
             group: None,
         }

@@ -1,17 +1,17 @@
 //! The interface the pipeline uses to compare versions.
 
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use foldhash::HashSet;
 
 use super::found::FoundTypes;
+use super::loader::VersionRoot;
 use super::request::ComparisonRequest;
 use super::result::ComparisonResult;
 use crate::model::{
-    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy,
-    Version, is_test_or_third_party, with_slashes,
+    Diagnostics, Exclusions, InputError, LevelPolicy, OldNew, Result, SchemaSize, Strategy, Version,
 };
 use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
@@ -83,40 +83,15 @@ pub struct EngineOptions {
     /// rules still apply to them, but do not predict whether it accepts the schema.
     pub has_verdict: bool,
     pub exclusions: Arc<Exclusions>,
-    /// The absolute paths whose schemas this run checks, for any subject.
-    pub checked_in_run: Arc<HashSet<PathBuf>>,
+    /// The absolute paths of the schemas whose own subjects answer for them.
+    pub left_to_owners: Arc<HashSet<PathBuf>>,
     /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,
     /// The tree that each version was read from, if any.
     pub trees: Vec<Option<FileTree>>,
+    pub roots: Vec<Option<VersionRoot>>,
     pub max_size: MaxSize,
     pub branches: BranchLookup,
-}
-
-/// The files of a repository that are outside the compared versions. Paths are relative to its root.
-pub struct Surroundings {
-    /// The last version.
-    pub checked: TrackedPath,
-    /// The earlier versions that are saved in the same tree.
-    saved: Vec<PathBuf>,
-    exclusions: Arc<Exclusions>,
-}
-
-impl Surroundings {
-    pub fn contains(&self, path: &str) -> bool {
-        let mut versions = self.saved.iter().chain([&self.checked.path]);
-        !versions.any(|version| Path::new(path).starts_with(version))
-    }
-
-    /// Whether a file is outside the versions, and is neither excluded nor only for tests.
-    pub fn has_live_file(&self, path: &str, namespace: &str) -> bool {
-        let checked = &self.checked.path;
-        let checks_tests = is_test_or_third_party(&format!("{}/", with_slashes(checked)), "");
-        self.contains(path)
-            && self.exclusions.may_affect_check(path.as_ref(), checked)
-            && !self.exclusions.excludes_namespace(namespace)
-            && (checks_tests || !is_test_or_third_party(path, namespace))
-    }
 }
 
 /// Finds the branches around the checked one. That depends on the CI system and the clone, of which no engine knows.
@@ -177,34 +152,6 @@ impl EngineOptions {
     pub fn track(&self, index: usize) -> Option<TrackedPath> {
         let path = self.versions[index].origin.path();
         self.trees[index].as_ref()?.track(path.as_ref()).ok()?
-    }
-
-    /// Whether this run checks a `path` of the `repository`, perhaps for another subject. That reports its breaks, with its own settings.
-    pub fn is_checked_in_run(&self, repository: &Repository, path: &str) -> bool {
-        let location = repository.directory().join(path);
-        location
-            .ancestors()
-            .any(|outer| self.checked_in_run.contains(outer))
-    }
-
-    /// Returns the part of the repository that no version covers, whose schemas can still use the checked ones.
-    ///
-    /// `None` outside git, and for a numbered version such as `v2.proto`: the files around that are other versions.
-    pub fn surroundings(&self) -> Option<Surroundings> {
-        let last = self.versions.len() - 1;
-        let is_on_disk = |index: usize| !self.versions[index].origin.is_in_git();
-        if self.versions[last].number.is_some() && is_on_disk(last) {
-            return None;
-        }
-        let checked = self.track(last)?;
-        let saved = (0..last).filter(|&index| is_on_disk(index));
-        Some(Surroundings {
-            saved: saved
-                .filter_map(|index| Some(self.track(index)?.path))
-                .collect(),
-            exclusions: Arc::clone(&self.exclusions),
-            checked,
-        })
     }
 
     /// Opens the git history of the old version, if it is a commit or a saved baseline. A version in a history

@@ -60,7 +60,7 @@ impl ImportHints {
 /// The directory in which a version has its own copies of the files that it imports.
 ///
 /// In `check api/a.proto --against ../old/api/a.proto`, the roots are `.` and `../old`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct VersionRoot {
     /// An [absolute](FileTree::absolute) path in the version's tree.
     pub path: PathBuf,
@@ -68,7 +68,8 @@ pub struct VersionRoot {
     pub import_path_owners: Vec<ImportPathOwner>,
     /// The [locations](FileTree::location) of the roots of all compared versions.
     pub compared: Arc<[PathBuf]>,
-    /// Whether a missing import or type may be anywhere in it.
+    /// Whether a missing import or type may be anywhere in it. `/tmp/old.proto` was saved from the repository, and has
+    /// nothing to do with the rest of `/tmp`.
     pub is_searched: bool,
 }
 

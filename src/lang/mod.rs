@@ -14,6 +14,7 @@ mod request;
 mod copies;
 mod found;
 mod engine;
+mod surroundings;
 mod resolution;
 mod loader;
 mod schemas;
@@ -45,6 +46,12 @@ use crate::model::{
     ScannedFile, Version,
 };
 use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
+
+/// The rules that report a break in the [surroundings] of a checked path.
+pub static RULES_BEYOND_A_PATH: [&Rule; 2] = [
+    &protobuf::rules::http_route_changed::RULE,
+    &avro::rules::avro_values_affected::RULE,
+];
 
 /// A schema language.
 #[derive(

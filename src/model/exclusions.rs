@@ -161,6 +161,15 @@ impl Exclusions {
         }
     }
 
+    /// Returns the same patterns for all files, including those that other subjects own.
+    #[must_use]
+    pub fn without_share(&self) -> Self {
+        Self {
+            share: Arc::default(),
+            ..self.clone()
+        }
+    }
+
     /// Keeps the patterns from matching `project` or its parents, which the user does not see in any path.
     #[must_use]
     pub fn only_below(&self, project: &Path) -> Self {

@@ -1,21 +1,24 @@
 //! A subject's part of an input that several subjects have files in, such as an image of a whole workspace.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use foldhash::{HashMap, HashSet};
 
 use super::layout::is_test_or_third_party;
-use super::origin::with_slashes;
+use super::origin::{Origin, with_slashes};
 
 /// Says what the files of an input are to one subject. Files are named as in their version: by the import path
 /// in a descriptor set, and otherwise relative to the version's directory.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Share {
     /// The files that others check. Like imports, they are only compared where this subject's files use them.
     pub foreign: HashSet<String>,
     /// The directories whose files are all foreign, such as a buf workspace with settings of its own. They are
     /// relative to the repository.
     pub foreign_directories: Vec<PathBuf>,
+    /// If set, only these histories of an audited directory are the subject's. Each is named by its latest version.
+    pub histories: Option<BTreeSet<Origin>>,
     /// The sources that each other file may have been built from, if they are known.
     pub sources: HashMap<String, Vec<SourcePath>>,
 }

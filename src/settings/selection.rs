@@ -13,7 +13,8 @@ use itertools::Itertools;
 use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
-use crate::lang::is_schema;
+use crate::lang::{RULES_BEYOND_A_PATH, is_schema};
+use crate::model::{Level, Rule, Strategy};
 use crate::source::{SettingsFile, Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
@@ -119,16 +120,29 @@ impl Selection {
             subjects.extend(self.split_off_saved_histories(subject));
         }
 
-        // A subject with a root leaves most of its files unchecked.
-        let whole = subjects.iter().filter(|subject| subject.roots.is_empty());
-        let paths = whole
-            .flat_map(|subject| &subject.inputs.proposed)
-            .filter_map(place_of);
-        let checked = Arc::new(paths.filter_map(|path| absolute_path(&path)).collect());
+        let left_to_owners = Arc::new(self.left_to_owners(&subjects));
         for subject in &mut subjects {
-            subject.inputs.checked_in_run = Arc::clone(&checked);
+            subject.inputs.left_to_owners = Arc::clone(&left_to_owners);
         }
         Ok(subjects)
+    }
+
+    /// Returns the paths that the `selected` subjects check, and those of the subjects that tolerate a broken route or
+    /// default. A check of `types` must not fail for a route of `api` that a check of both would pass.
+    fn left_to_owners(&self, selected: &[Subject]) -> HashSet<PathBuf> {
+        // A subject with a root leaves most of its files unchecked.
+        let whole = selected.iter().filter(|subject| subject.roots.is_empty());
+        let checked = whole.flat_map(|subject| &subject.inputs.proposed);
+
+        let is_lowered = |(rule, level): &(&Rule, Level)| {
+            RULES_BEYOND_A_PATH.contains(rule) && *level != Level::Error
+        };
+        let tolerant = self.top_level.subjects().filter(|table| {
+            table.strategy == Some(Strategy::AlwaysCompatible) || table.rules.iter().any(is_lowered)
+        });
+        let sources = checked.chain(tolerant.flat_map(|table| &table.proposed));
+        let paths = sources.filter_map(place_of);
+        paths.filter_map(|path| absolute_path(&path)).collect()
     }
 
     /// Returns the subject for the schemas that belong to no `[[subject]]`, without any paths yet. It has the

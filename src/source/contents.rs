@@ -8,9 +8,10 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::context::LoadContext;
-use super::plan::{PlannedVersion, SubjectPlan, VersionRole, VersionSource};
+use super::plan::{Job, PlannedVersion, SubjectPlan, VersionRole, VersionSource};
 use crate::lang::avro::is_json_avro;
 use crate::lang::{Language, is_schema};
+use crate::model::Origin;
 use crate::vfs::{Child, TreePath};
 use crate::{parallel, wording};
 
@@ -27,6 +28,26 @@ pub struct Contents {
     pub location: Option<PathBuf>,
     /// Whether this is the last version of its history.
     pub is_last: bool,
+    /// Set if the version is in a history of an audited directory.
+    pub entry: Option<HistoryEntry>,
+}
+
+pub struct HistoryEntry {
+    pub place: TreePath,
+    /// The latest version of its history.
+    pub latest: Origin,
+}
+
+impl HistoryEntry {
+    fn of(job: &Job, planned: &PlannedVersion) -> Option<Self> {
+        if job.ordered_by.is_none() || job.proposed().is_some() {
+            return None;
+        }
+        Some(Self {
+            place: planned.source.place()?.clone(),
+            latest: job.versions.last()?.version.origin.clone(),
+        })
+    }
 }
 
 impl SubjectPlan {
@@ -34,15 +55,16 @@ impl SubjectPlan {
     pub fn contents(&self, roots: &[String]) -> Vec<Contents> {
         let context = LoadContext::with_exclusions(&self.inputs, Arc::default());
         let count = if roots.is_empty() { usize::MAX } else { 1 };
-        let versions = self
-            .jobs
-            .iter()
-            .flat_map(|job| job.versions.iter().rev().enumerate().take(count));
-        parallel::map(versions.collect(), 2, |(age, planned)| {
+        let versions = self.jobs.iter().flat_map(|job| {
+            let versions = job.versions.iter().rev().enumerate().take(count);
+            versions.map(move |(age, planned)| (job, age, planned))
+        });
+        parallel::map(versions.collect(), 2, |(job, age, planned)| {
             let contents = of_sources(&context, planned, roots, age)
                 .or_else(|| of_set(&context, planned, roots));
             Contents {
                 is_last: age == 0,
+                entry: HistoryEntry::of(job, planned),
                 ..contents.unwrap_or_default()
             }
         })

@@ -5,6 +5,7 @@
 //! also gets the settings of each subject that uses it, and the strictest result is that of the run.
 
 mod former;
+mod histories;
 mod roots;
 mod sources;
 
@@ -119,6 +120,12 @@ impl Selection {
     }
 }
 
+fn with_share(whole: &Subject, share: Share) -> Subject {
+    let mut subject = whole.clone();
+    subject.inputs.share = Arc::new(share);
+    subject
+}
+
 fn usage_error(message: String) -> InputError {
     InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
 }
@@ -186,8 +193,25 @@ impl Divider<'_> {
             self.ensure_one_history(whole, &plan.subjects[0])?;
         }
         let versions = plan.subjects[0].contents(&whole.roots);
+        let are_histories =
+            !versions.is_empty() && versions.iter().all(|version| version.entry.is_some());
+        if are_histories && holder.is_none() && !self.owners.is_empty() {
+            return self.divide_histories(whole, &versions, orphans);
+        }
+        self.divide_versions(whole, &versions, mode, orphans)
+    }
+
+    /// Like [`Self::divide`], by the sources of the files in `versions`.
+    fn divide_versions(
+        &self,
+        whole: &Subject,
+        versions: &[Contents],
+        mode: Mode,
+        orphans: &mut BTreeSet<PathBuf>,
+    ) -> Result<Vec<Subject>> {
+        let holder = self.owners.iter().find(|owner| owner.is(whole));
         let last = versions.iter().filter(|version| version.is_last);
-        let sources = match self.finder.find(&versions) {
+        let sources = match self.finder.find(versions) {
             // Two sets need no git. Without subjects, their sources could only have excluded something.
             Err(_) if self.owners.is_empty() => return Ok(vec![whole.clone()]),
             sources => sources?,
@@ -201,7 +225,7 @@ impl Divider<'_> {
             holder,
             sources,
             places: last.map(|version| self.finder.location(version)).collect(),
-            versions: &versions,
+            versions,
         };
 
         self.subjects_of(&input, mode)
@@ -225,9 +249,7 @@ impl Divider<'_> {
         // A checked directory can also have changed links, which are no files of any subject. A root does not ask about them.
         let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
         if others.is_empty() || is_needed || !share.sources.is_empty() {
-            let mut rest = whole.clone();
-            rest.inputs.share = Arc::new(share);
-            subjects.push(rest);
+            subjects.push(with_share(whole, share));
         }
         Ok(subjects)
     }

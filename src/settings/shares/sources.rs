@@ -11,10 +11,11 @@ use foldhash::{HashMap, HashSet};
 use itertools::{Itertools, chain};
 
 use crate::compiler::FileHeader;
-use crate::lang::{SCHEMA_SUFFIXES, is_schema};
+use crate::lang::{Language, SCHEMA_SUFFIXES, is_schema};
 use crate::model::Result;
 use crate::source::{Contents, Inputs, baseline_commits};
-use crate::vfs::{Snapshot, trailing_paths};
+use crate::vfs::{Snapshot, TreePath, trailing_paths};
+use crate::wording::simple_name;
 
 /// The sources of each file of an input. A file that matches none has an empty list.
 pub type Sources = HashMap<String, Vec<PathBuf>>;
@@ -106,6 +107,9 @@ impl<'a> SourceFinder<'a> {
     ) -> Result<Vec<PathBuf>> {
         let mut found = self.current()?.ending_with(name).cloned().collect_vec();
         self.drop_other_packages(&mut found, name, version)?;
+        if let Some(entry) = &version.entry {
+            self.drop_unrelated(&mut found, &entry.place.join(name));
+        }
         let is_at_root = found.iter().any(|path| self.is_at_root(path, name));
         // If the last version lacks the file, today's only match may be a backup of the deleted source.
         if !is_at_root && (found.is_empty() || !version.is_last) {
@@ -162,6 +166,21 @@ impl<'a> SourceFinder<'a> {
         }
         found.retain(|path| !others.contains(path) || (!has_match && self.is_at_root(path, name)));
         Ok(())
+    }
+
+    /// Drops the namesakes of a `saved` source that share no type with it. Many schemas are called `schema.avsc`.
+    fn drop_unrelated(&self, found: &mut Vec<PathBuf>, saved: &TreePath) {
+        let types = |file: &TreePath| -> Option<HashSet<String>> {
+            let text = file.read(self.inputs.max_size).ok()?;
+            let names = Language::of_schema(&file.path).scan_type_names(&file.path, &text);
+            let simple = names.iter().map(|name| simple_name(name).to_owned());
+            (!names.is_empty()).then(|| simple.collect())
+        };
+        let Some(saved) = types(saved) else {
+            return;
+        };
+        let disk = self.inputs.workspace().disk();
+        found.retain(|path| types(&disk.at(path)).is_none_or(|types| !types.is_disjoint(&saved)));
     }
 
     /// Whether `path` declares `package`, now or where the branch started. Returns `None` if it is readable in neither.

@@ -107,6 +107,23 @@ impl<'t> Release<'t> {
         self.is_prerelease() && matches!(first, Some("hotfix" | "hf" | "patch"))
     }
 
+    /// Whether the tag ends like `v1.4.0-2`.
+    pub(super) fn has_numeric_suffix(&self) -> bool {
+        let suffix = self.tag[self.prefix.len()..].split_once('-');
+        suffix.is_some_and(|(_, suffix)| suffix.parse::<u64>().is_ok())
+    }
+
+    /// Whether a word follows a `+`, as in `v1.4.0+pr.12`.
+    pub(super) fn has_labelled_build(&self) -> bool {
+        let build = self.tag.split_once('+');
+        build.is_some_and(|(_, build)| build.contains(char::is_alphabetic))
+    }
+
+    /// Whether this follows another release of its line, as `v1.4.1` does.
+    pub(super) fn is_patch(&self) -> bool {
+        self.version.numbers().len() > 2
+    }
+
     /// Returns what the releases of one line share: the product, and the major and minor version.
     pub(super) fn line(&self) -> (&'t str, u64, u64) {
         let minor = self.version.numbers().get(1).copied();

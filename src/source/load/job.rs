@@ -12,7 +12,7 @@ use itertools::Itertools;
 
 use super::{found, json_files, last_valid, links, unread_files};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
-use crate::lang::{ImportPathOwner, Language, LoadSelection, SearchScope};
+use crate::lang::{Language, LoadSelection, SearchScope, VersionRoot};
 use crate::model::rules::file_skipped;
 use crate::model::{
     Diagnostic, ErrorKind, InputError, OldNew, Origin, Profile, Result, Strategy, Version,
@@ -28,10 +28,7 @@ use crate::{client, parallel};
 const LARGE_BYTES: u64 = 100_000;
 
 /// Identifies a version, including where its imports are found.
-type VersionKey = (Arc<Version>, VersionSource, Option<RootKey>);
-
-/// A version root without the part that only affects help, which differs between jobs that can share a version.
-type RootKey = (PathBuf, Vec<ImportPathOwner>);
+type VersionKey = (Arc<Version>, VersionSource, Option<VersionRoot>);
 
 /// Loads the jobs of one subject.
 pub(super) struct JobLoader<'a> {
@@ -377,9 +374,7 @@ impl<'a> JobLoader<'a> {
         }
 
         let version = Arc::clone(&planned.version);
-        let root = planned.root.clone();
-        let root = root.map(|root| (root.path, root.import_path_owners));
-        let key = (version, planned.source.clone(), root);
+        let key = (version, planned.source.clone(), planned.root.clone());
         memoized(&self.shared, key, || {
             read(self.context, planned, selection, query)
         })
@@ -485,6 +480,7 @@ fn read(
     for loaded in &mut history.versions {
         loaded.commit.clone_from(&planned.commit);
         loaded.tree.clone_from(&tree);
+        loaded.root.clone_from(&planned.root);
     }
     history
 }

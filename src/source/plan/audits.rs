@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use itertools::Itertools;
 
@@ -42,12 +43,16 @@ pub(super) fn audit_jobs(
         [only] => context.locate_version_directory(only)?,
         _ => globbed_directory(context, sources)?,
     };
-    let jobs = match (directory, &sources[..]) {
+    let mut jobs = match (directory, &sources[..]) {
         (Some(directory), _) => of_directory(context, &directory, options.roots, diagnostics)?,
         (None, [only]) => Vec::from_iter(of_tracked_file(context, only)?),
         (None, _) => Vec::new(),
     };
     if !jobs.is_empty() {
+        if let Some(histories) = &context.inputs.share.histories {
+            let is_own = |latest: &PlannedVersion| histories.contains(&latest.version.origin);
+            jobs.retain(|job| job.versions.last().is_some_and(is_own));
+        }
         return Ok(jobs);
     }
 
@@ -90,7 +95,9 @@ fn of_directory(
     roots: &[String],
     diagnostics: &mut Diagnostics,
 ) -> Result<Vec<Job>> {
-    let within = &named_versions::context_within(context, directory);
+    // All subjects must find the same histories, whichever files of them each has.
+    let unshared = Arc::new(context.exclusions().without_share());
+    let within = &named_versions::context_within(&context.for_version(Some(&unshared)), directory);
     let series = Series::below(within, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
         ensure_first_version(context, directory, &series)?;

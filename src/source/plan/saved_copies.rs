@@ -21,7 +21,7 @@ use itertools::Itertools;
 use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
 use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan};
 use super::git::renames::MAX_NAMESAKES;
-use super::job::{ChangeScope, Job, PlannedVersion, Rival};
+use super::job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
 use crate::lang::{Language, is_schema};
@@ -78,6 +78,7 @@ pub(super) fn set_aside(context: &LoadContext<'_>, job: &mut Job) -> Result<()> 
         if !ordinary.is_empty() && may_rename_type(context, &scope)? {
             job.rivals.push(with_stale_copies(job, ordinary));
         }
+        job.rivals.extend(edited_originals(context, &scope)?);
     }
     Ok(())
 }
@@ -172,6 +173,25 @@ fn with_stale_copies(job: &Job, mut stale: Vec<String>) -> Rival {
     job.saved_copies
         .extend(stale.into_iter().map(|file| (file, SavedCopy::Checked)));
     Rival::new(Premise::StaleCopies, job)
+}
+
+/// Compares each edited file that buf replaces with a copy with its own past, which the job only compares with the copy. A file
+/// that gives up all of its types is no longer built.
+fn edited_originals(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
+    let ChangeScope { diff, checked } = scope;
+    let originals = diff.files.switched.old.iter();
+    let mut rivals = Vec::new();
+    for file in originals.filter(|file| file.starts_with(checked)) {
+        let OldNew { old, new } = diff.roots.as_ref().map(|root| root.join(file));
+        if old.differs_from(&new)
+            && !movable_names(context, &old)?.is_disjoint(&*movable_names(context, &new)?)
+        {
+            let proposed = PlannedVersion::at(&new).with_role(VersionRole::Proposed);
+            let job = Job::of(vec![PlannedVersion::at(&old), proposed]);
+            rivals.push(Rival::new(Premise::LiveOriginal, job));
+        }
+    }
+    Ok(rivals)
 }
 
 /// A file with a type of a changed one. It has no state if nothing suggests that it was saved.

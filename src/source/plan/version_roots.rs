@@ -46,7 +46,6 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
         .map(|path| innermost(&locations, path))
         .collect_vec();
     let above_project = roots.iter().find_map(|root| way_to_project(root, inputs));
-    let is_in_git = |root: &TreePath| root.tree.root_around(&root.path).is_some();
     let has_repository = roots.iter().any(is_in_git);
     for (version, root) in versions.into_iter().zip(&roots) {
         if let Some(directory) = &above_project {
@@ -57,12 +56,8 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
         let owners = zip(import_paths, &enclosing)
             .map(|(path, &enclosing)| owner_of(path, enclosing, version, &location))
             .collect_vec();
-        // `/tmp/old.proto` was saved from the repository, and has nothing to do with the rest of `/tmp`.
-        let is_saved_alone = has_repository
-            && matches!(version.source, VersionSource::File(_))
-            && source_directory(version).is_some_and(|directory| directory == *root);
         version.root = Some(VersionRoot {
-            is_searched: !is_saved_alone,
+            is_searched: !has_repository || !is_file_in(version, root),
             path: root.path.clone(),
             import_path_owners: owners,
             compared: Arc::clone(&locations),
@@ -74,8 +69,17 @@ pub(super) fn assign(job: &mut Job, inputs: &Inputs, exclusions: &Exclusions) {
 /// `check proto --against ../../../old/internal/api/proto`, it is `internal/api`, and `internal/` must not exclude it.
 fn way_to_project(root: &TreePath, inputs: &Inputs) -> Option<PathBuf> {
     let path = path_below(&root.location(), &inputs.project_directory)?;
-    let is_in_git = root.tree.root_around(&root.path).is_some();
-    (!is_in_git && !path.as_os_str().is_empty()).then_some(path)
+    (!is_in_git(root) && !path.as_os_str().is_empty()).then_some(path)
+}
+
+fn is_in_git(place: &TreePath) -> bool {
+    place.tree.root_around(&place.path).is_some()
+}
+
+/// Whether `version` is a single file directly in `directory`.
+fn is_file_in(version: &PlannedVersion, directory: &TreePath) -> bool {
+    matches!(version.source, VersionSource::File(_))
+        && source_directory(version).as_ref() == Some(directory)
 }
 
 /// Returns the roots of `versions`, given their source `directories`. In a history, these are the roots.

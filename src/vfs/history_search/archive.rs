@@ -4,6 +4,7 @@
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
 use std::cmp::Reverse;
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::HashSet;
@@ -26,7 +27,7 @@ const MAX_LOGS: usize = 5_000;
 /// The maximum number of branches of one stack that are searched, newest first.
 const MAX_RELATED_BRANCHES: usize = 20;
 
-/// The maximum number of files with one name among which the original of a copy is looked for.
+/// The maximum number of files among which the original of a copy is looked for.
 const MAX_ORIGINALS: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
@@ -187,9 +188,10 @@ impl Archive {
         Ok(!is_own && !contains(release, &checked)?)
     }
 
-    /// Reads the files of a `commit` that the one at `path` may have been copied from to replace them, nearest first.
+    /// Reads the files of a `commit` that the one at `path` may have been copied from to replace them: first those with its
+    /// name, and then the nearest.
     ///
-    /// They have its name, and the baseline no longer builds them. An original that lives on is a separate schema, like the
+    /// The baseline no longer has them, or buf builds the copy instead. An original that lives on is a separate schema, like the
     /// previous step of a tutorial. Few are originals, so the search is not incomplete if a partial clone lacks one.
     pub fn read_possible_originals(
         &mut self,
@@ -197,25 +199,40 @@ impl Archive {
         path: &str,
     ) -> Result<Vec<ArchivedText>> {
         let missing = self.missing_from_clone.clone();
-        let listing = self.repository.snapshot_named(commit, commit);
-        let listing = self.if_available(listing.and_then(|snapshot| snapshot.all_files()))?;
-        let namesakes = listing
+        let (then, in_baseline) = (self.list(commit)?, self.list(&Arc::clone(&self.base))?);
+        let extension = Path::new(path).extension();
+        let is_alike = |other: &&str| *other != path && Path::new(other).extension() == extension;
+        let remaining = in_baseline.iter().flat_map(Listing::paths);
+        let remaining: HashSet<_> = remaining.filter(is_alike).collect();
+
+        let is_namesake = |other: &str| file_name(other) == file_name(path);
+        let is_superseded = |other: &str| {
+            let is_built = self.is_built_by_buf.as_ref();
+            is_namesake(other)
+                && is_built.is_some_and(|is_built| is_built(path) && !is_built(other))
+        };
+        let originals = then
             .iter()
             .flat_map(Listing::paths)
-            .filter(|other| *other != path && file_name(other) == file_name(path))
-            .sorted_by_key(|other| Reverse(shared_parts(other.as_ref(), path.as_ref())));
+            .filter(is_alike)
+            .filter(|other| !remaining.contains(other) || is_superseded(other))
+            .k_smallest_by_key(MAX_ORIGINALS, |other| {
+                let nearness = shared_parts(other.as_ref(), path.as_ref());
+                (Reverse((is_namesake(other), nearness)), *other)
+            })
+            .collect_vec();
 
         let mut texts = Vec::new();
-        for other in namesakes.take(MAX_ORIGINALS) {
-            let in_baseline = self.if_available(self.repository.file_id(&self.base, other))?;
-            let is_superseded = |is_built: &IsBuilt| is_built(path) && !is_built(other);
-            if in_baseline == Some(None) || self.is_built_by_buf.as_ref().is_some_and(is_superseded)
-            {
-                texts.extend(self.read_at(commit, other)?);
-            }
+        for other in originals {
+            texts.extend(self.read_at(commit, other)?);
         }
         self.missing_from_clone = missing;
         Ok(texts)
+    }
+
+    fn list(&mut self, commit: &str) -> Result<Option<Listing>> {
+        let snapshot = self.repository.snapshot_named(commit, commit);
+        self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))
     }
 
     pub fn first_parent(&mut self, commit: &str) -> Result<Option<String>> {

@@ -98,6 +98,7 @@ impl AvroPlan {
                 .and_then(AvroSet::files)
                 .map(TypeUsers::new),
             excluded: Arc::default(),
+            removed: Vec::new(),
             plan: Self::default(),
         };
         let result = match (options.found.get(versions.old.index), baseline) {
@@ -131,6 +132,8 @@ struct AvroPlanner<'a> {
     reported: HashSet<ErrorKey>,
     users: Option<Arc<TypeUsers>>,
     excluded: Arc<HashSet<String>>,
+    /// The names that only the old version declares.
+    removed: Vec<String>,
     plan: AvroPlan,
 }
 
@@ -163,6 +166,7 @@ impl AvroPlanner<'_> {
         self.excluded = excluded_names(&types.new);
         let exclusive = exclusive_names(&types);
         if file_sets.both().is_some() {
+            self.removed = exclusive.old.iter().map(ToString::to_string).collect();
             let names = exclusive.old.union(&exclusive.new);
             self.plan.exclusive_names = Some(names.map(ToString::to_string).collect());
         }
@@ -437,8 +441,10 @@ impl AvroPlanner<'_> {
 
     /// Parses both versions of a type and plans their comparison.
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
-        if let Some(new) = self.parse(self.versions.new, types.new) {
-            let old = self.parse(self.versions.old, types.old);
+        // An error is only the fault of the change if the old version has none.
+        let new = self.parse(self.versions.new, types.new);
+        let old = self.parse(self.versions.old, types.old);
+        if let Some(new) = new {
             if let Some(old) = &old {
                 self.report_one_sided(OldNew { old, new: &new }, types.new);
             }
@@ -488,10 +494,10 @@ impl AvroPlanner<'_> {
             .filter_map(AvroType::full_name)
             .peekable();
         // Whether a default is valid only depends on one version, so each step is looked at once.
-        if indices.old + 1 != indices.new || changed.peek().is_none() {
+        if indices.old + 1 != indices.new || (changed.peek().is_none() && self.removed.is_empty()) {
             return Ok(());
         }
-        let Some(users) = OutsideUsers::find(self.options, indices, changed)? else {
+        let Some(users) = OutsideUsers::find(self.options, indices, changed, &self.removed)? else {
             return Ok(());
         };
 
@@ -501,6 +507,14 @@ impl AvroPlanner<'_> {
                 Some((old, Ok(new))) => {
                     let schema = |document| TopLevelSchema::new(&document, Some(file.clone()));
                     let schemas = OldNew { old, new }.map(schema).both();
+                    if let Some(OldNew { old, new }) = &schemas
+                        && defined_in(&old.schema, &new.schema)
+                            .any(|name| self.removed.iter().any(|removed| removed == name))
+                    {
+                        self.plan
+                            .violations
+                            .push(lost_elsewhere(&record.name, &file));
+                    }
                     let schemas = schemas.map(broken_defaults::with_only_kept_defaults);
                     if let Some(OldNew { old, new }) =
                         schemas.and_then(broken_defaults::if_newly_invalid)
@@ -734,6 +748,16 @@ fn lost_definition(user: &VersionedType<'_>) -> FileViolation {
         "select the imported file with `-I DIR`",
     )
     .affecting([user.to_source_file()])
+}
+
+/// Reports a record outside the checked path that still uses a removed type.
+fn lost_elsewhere(record: &str, file: &SourceFile) -> FileViolation {
+    let message = format!(
+        "`{record}` in `{}` still uses a type that was removed",
+        file.path
+    );
+    let help = "restore the type, or update that file";
+    not_compared::change(Cause::LostDefinition, record, message, help).affecting([file.clone()])
 }
 
 /// Reports a protocol whose file was deleted, and that only remains as a copy in another file.

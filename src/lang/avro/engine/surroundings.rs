@@ -1,4 +1,4 @@
-//! Finds the schemas outside the checked path whose defaults depend on its types.
+//! Finds the schemas outside the checked path that depend on its types.
 //!
 //! If `orders/parcel.avsc` has the default `{"weight": 0}` for a field of type `Size`, a check of `common` does not load
 //! it. A rename of `weight` could then pass, although `Parcel` no longer parses.
@@ -9,24 +9,26 @@ use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::lang::avro::compiler::{AvroForm, AvroOutline, namespace_of};
 use crate::lang::avro::load::document::AvroDocument;
-use crate::lang::avro::load::{AvroFiles, is_avro, load_repository};
+use crate::lang::avro::load::{AvroFiles, is_avro, load_among, load_repository};
 use crate::lang::engine::EngineOptions;
+use crate::lang::surroundings::Surroundings;
 use crate::model::{OldNew, Result};
 use crate::vfs::{MaxSize, TreeIndex};
 
-/// The records elsewhere with a default that depends on a changed type.
+/// The records elsewhere that use a removed type, or have a default that depends on a changed one.
 pub(super) struct OutsideUsers {
-    /// Both versions of the repository.
+    /// Both versions, with their surroundings.
     files: OldNew<AvroFiles>,
     pub(super) records: Vec<Record>,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Record {
-    /// The path from the root of the repository.
+    /// The path from the top of the surroundings.
     pub(super) file: String,
     pub(super) name: String,
 }
@@ -35,44 +37,42 @@ pub(super) struct Record {
 type ParsedRecord = (Arc<AvroDocument>, Result<Arc<AvroDocument>>);
 
 impl OutsideUsers {
-    /// Returns `None` if no record outside the versions has a default that depends on the `changed` types.
+    /// Returns `None` if no record outside the versions uses one of the `removed` types, or has a default that depends on one
+    /// of the `changed` ones.
     pub(super) fn find<'n>(
         options: &EngineOptions,
         indices: OldNew<usize>,
         changed: impl Iterator<Item = &'n str>,
+        removed: &[String],
     ) -> Result<Option<Self>> {
-        let Some(around) = options.surroundings() else {
+        let Some(around) = Surroundings::find(options) else {
             return Ok(None);
         };
-        let index = around.checked.index()?;
+        let index = &around.index;
         let mut paths = index.files.files().iter();
         if !paths.any(|path| is_avro(path) && around.contains(path)) {
             return Ok(None);
         }
 
-        let graph = index.top.fact(|| UserGraph::scan(&index, options.max_size));
+        let graph = index.top.fact(|| UserGraph::scan(index, options.max_size));
         let mut records = graph.with_defaults_that_use(changed);
+        records.extend(
+            removed
+                .iter()
+                .flat_map(|name| graph.users_of(name))
+                .cloned(),
+        );
         records.retain(|record| {
             around.has_live_file(&record.file, namespace_of(&record.name))
-                && !options.is_checked_in_run(&around.checked.repository, &record.file)
+                && !around.is_left_to_owner(&record.file)
         });
         if records.is_empty() {
             return Ok(None);
         }
-        let Some(tracked) = indices.map(|index| options.track(index)).both() else {
-            return Ok(None);
-        };
+        records.sort_unstable();
+        records.dedup();
 
-        // A saved baseline is in today's tree, whose records stand in for those of its time.
-        let OldNew { old, new } = indices.zip(tracked).map(|(index, tracked)| {
-            let own_types = tracked.top().join(&tracked.path).location();
-            load_repository(
-                &tracked,
-                &options.versions[index],
-                own_types,
-                options.max_size,
-            )
-        });
+        let OldNew { old, new } = indices.map(|index| load_around(options, &around, index));
         let files = OldNew {
             old: old?,
             new: new?,
@@ -97,10 +97,22 @@ impl OutsideUsers {
     }
 }
 
+/// Loads the version at `index` with the files that were `around` it. Today's stand in for those of a saved version.
+fn load_around(options: &EngineOptions, around: &Surroundings, index: usize) -> Result<AvroFiles> {
+    let version = &options.versions[index];
+    if let Some(tracked) = options.track(index) {
+        return load_repository(&tracked, version, options.max_size);
+    }
+    let names = around.index.files.files().iter();
+    let names = names.filter(|path| is_avro(path) && around.contains(path));
+    let names = names.map(Path::new).collect_vec();
+    load_among(&around.index.top, &names, version, options.max_size)
+}
+
 /// What uses each type of a repository, by its full name.
 #[derive(Default)]
 struct UserGraph {
-    types: HashMap<String, Vec<String>>,
+    types: HashMap<String, Vec<Record>>,
     defaults: HashMap<String, Vec<Record>>,
 }
 
@@ -125,21 +137,26 @@ impl UserGraph {
                 .flatten()
             };
             for (name, shape) in &outline.types {
+                let record = Record {
+                    file: file.clone(),
+                    name: name.clone(),
+                };
                 for used in shape.uses.iter().flat_map(spellings) {
-                    graph.types.entry(used).or_default().push(name.clone());
+                    graph.types.entry(used).or_default().push(record.clone());
                 }
                 for used in shape.used_by_defaults.iter().flat_map(spellings) {
-                    graph.defaults.entry(used).or_default().push(Record {
-                        file: file.clone(),
-                        name: name.clone(),
-                    });
+                    graph.defaults.entry(used).or_default().push(record.clone());
                 }
             }
         }
         graph
     }
 
-    /// Returns the records with a default that holds one of the `types`, at any depth. Sorted.
+    fn users_of(&self, name: &str) -> &[Record] {
+        self.types.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the records with a default that holds one of the `types`, at any depth.
     fn with_defaults_that_use<'n>(&self, types: impl Iterator<Item = &'n str>) -> Vec<Record> {
         let mut records = Vec::new();
         let mut seen = HashSet::default();
@@ -147,11 +164,9 @@ impl UserGraph {
         while let Some(name) = pending.pop() {
             if seen.insert(name.clone()) {
                 records.extend(self.defaults.get(&name).into_iter().flatten().cloned());
-                pending.extend(self.types.get(&name).into_iter().flatten().cloned());
+                pending.extend(self.users_of(&name).iter().map(|user| user.name.clone()));
             }
         }
-        records.sort_unstable();
-        records.dedup();
         records
     }
 }

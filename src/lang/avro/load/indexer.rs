@@ -170,6 +170,23 @@ pub(super) fn index_directory(
     indexer.finish()
 }
 
+/// Indexes the `files` of `top`, and the `others` at absolute paths, whose types they can use.
+pub(super) fn index_with_others(
+    loader: &Loader,
+    top: &TreePath,
+    files: &[&Path],
+    others: &[PathBuf],
+) -> Result<Arc<AvroIndex>> {
+    let mut indexer = Indexer::new(loader, &top.tree, &top.path);
+    for file in files {
+        indexer.add(file, None)?;
+    }
+    for path in others {
+        indexer.add_for_names(path)?;
+    }
+    indexer.finish()
+}
+
 struct Indexer<'a> {
     loader: &'a Loader,
     tree: &'a FileTree,
@@ -299,38 +316,68 @@ impl<'a> Indexer<'a> {
                 .map(|inside| root.path.join(inside));
             self.index.hints.preferred.extend(own_copy);
         }
-        let definitions = self.definitions_in(root)?;
+        let definitions = self.definitions_in(root, &self.top)?;
+        let mut today = None;
         while let Some(name) = missing.pop() {
-            // The definition may be in a file with a syntax error, which is then the error to report.
-            let paths = definitions
-                .get(&name)
-                .or(definitions.get(""))
-                .into_iter()
-                .flatten();
+            let mut paths = definitions.of(&name);
+            if paths.is_empty() {
+                if today.is_none() {
+                    today = Some(self.definitions_of_today(root)?);
+                }
+                paths = today.as_ref().map_or(paths, |today| today.of(&name));
+            }
             if !known.insert(name) {
                 continue;
             }
             for path in paths {
-                let file = self.index_path(self.tree.at(path))?;
-                if !self.index.files.contains_key(&file) {
-                    self.add(&file, None)?;
+                if let Some(file) = self.add_for_names(path)? {
                     missing.extend(types_to_find(self.index.outline(&file)));
-                    self.index.added_for_names.insert(file);
                 }
             }
         }
         Ok(())
     }
 
-    /// Returns the files of a `root` that define each type, except those that were left out of the indexed directory.
-    /// The files that define none have the empty name.
-    fn definitions_in(&self, root: &VersionRoot) -> Result<HashMap<String, Vec<PathBuf>>> {
-        let mut definitions = HashMap::<_, Vec<_>>::default();
+    /// Adds the file at an absolute `path`, so that plain schemas can name its types. Returns its index path, unless the index
+    /// already had it.
+    fn add_for_names(&mut self, path: &Path) -> Result<Option<PathBuf>> {
+        let file = self.index_path(self.tree.at(path))?;
+        if self.index.files.contains_key(&file) {
+            return Ok(None);
+        }
+        self.add(&file, None)?;
+        self.index.added_for_names.insert(file.clone());
+        Ok(Some(file))
+    }
+
+    /// Returns the definitions around the last version. If only `orders/` was saved, nothing shows an older `common/`, so
+    /// today's serves both sides. In git, the commit that saved it does.
+    fn definitions_of_today(&self, root: &VersionRoot) -> Result<Definitions> {
+        let inside = self.tree.path_below(&root.path, &self.top);
+        let (Some(last), Some(inside)) = (root.compared.last(), inside) else {
+            return Ok(Definitions::default());
+        };
+        if *last == self.tree.location(&root.path) || self.tree.root_around(last).is_some() {
+            return Ok(Definitions::default());
+        }
+        let today = VersionRoot {
+            path: last.clone(),
+            ..root.clone()
+        };
+        let mut definitions = self.definitions_in(&today, &last.join(&inside))?;
+        // What the last version defines itself may be new, and so is no old definition.
+        definitions.retain(|path| !path.starts_with(last.join(&inside)));
+        Ok(definitions)
+    }
+
+    /// Lists the types in a `root`. If all of `directory` is indexed, its other files were left out on purpose.
+    fn definitions_in(&self, root: &VersionRoot, directory: &Path) -> Result<Definitions> {
+        let mut definitions = Definitions::default();
         let mut size = 0;
         for file in self.tree.files_below(&root.path)? {
             let path = root.path.join(&file.name);
             if !is_avro(&path)
-                || (self.is_whole_directory && path.starts_with(&self.top))
+                || (self.is_whole_directory && path.starts_with(directory))
                 || root.leaves_to_other_version(self.tree, &path)
                 || self.tree.is_symlink(&path)?
             {
@@ -340,11 +387,7 @@ impl<'a> Indexer<'a> {
             size += text.size();
             let max_size = self.loader.options.max_size;
             max_size.check(size, &self.tree.origin(&root.path))?;
-            let names = text.outline().types.keys().map(String::as_str);
-            for name in names.pad_using(1, |_| "") {
-                let paths = definitions.entry(name.to_owned()).or_default();
-                paths.push(path.clone());
-            }
+            definitions.add(path, text.outline());
         }
         Ok(definitions)
     }
@@ -620,6 +663,37 @@ impl<'a> Indexer<'a> {
             Some(TreePath { tree, path }) => tree.at(tree.relative(path)),
             None => self.tree.at(&self.top).join(file),
         }
+    }
+}
+
+/// The Avro files of a version's root, as absolute paths.
+#[derive(Default)]
+struct Definitions {
+    by_type: HashMap<String, Vec<PathBuf>>,
+    without_types: Vec<PathBuf>,
+}
+
+impl Definitions {
+    fn add(&mut self, path: PathBuf, outline: &AvroOutline) {
+        for name in outline.types.keys() {
+            let paths = self.by_type.entry(name.clone()).or_default();
+            paths.push(path.clone());
+        }
+        if outline.types.is_empty() {
+            self.without_types.push(path);
+        }
+    }
+
+    fn retain(&mut self, filter: impl Fn(&PathBuf) -> bool) {
+        for paths in self.by_type.values_mut().chain([&mut self.without_types]) {
+            paths.retain(&filter);
+        }
+    }
+
+    /// Returns the files that may define a type. If none does, it may be in one with a syntax error, which is then the
+    /// error to report.
+    fn of(&self, name: &str) -> &[PathBuf] {
+        self.by_type.get(name).unwrap_or(&self.without_types)
     }
 }
 

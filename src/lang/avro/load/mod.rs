@@ -21,7 +21,7 @@ pub use external::Externals;
 use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
-use indexer::{index_children, index_directory, index_files, index_repository};
+use indexer::{index_children, index_directory, index_files, index_repository, index_with_others};
 pub use json::{JsonSchemas, holds_avro, is_json_avro, may_hold_avro};
 pub use set::{AvroFiles, AvroSet};
 
@@ -32,7 +32,7 @@ use crate::lang::loader::{
     DirectoryInput, FileInput, FileOptions, ImportHints, Loader, SearchScope, VersionRoot,
 };
 use crate::model::{Result, Version};
-use crate::vfs::{FileTree, MaxSize, TrackedPath, is_file_of_type};
+use crate::vfs::{FileTree, MaxSize, TrackedPath, TreePath, is_file_of_type};
 
 /// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
@@ -138,33 +138,57 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     Ok(AvroSet::Directory(set))
 }
 
-/// Loads a whole repository for a version that only checks a part of it. If a type has several definitions, the
-/// one at `preferred` is used.
+/// Loads a whole repository for a version that is only the `tracked` part of it. If a type has several definitions, the one
+/// in that part is used.
 pub fn load_repository(
     tracked: &TrackedPath,
     version: &Arc<Version>,
-    preferred: PathBuf,
     max_size: MaxSize,
 ) -> Result<AvroFiles> {
+    let loader = loader_preferring(&tracked.top().join(&tracked.path), max_size);
+    let index = index_repository(&loader, tracked, &JsonSchemas::default())?;
+    let scope = Some(SearchScope::Repository);
+    AvroFiles::new(&loader, index, version, PathBuf::new(), scope)
+}
+
+/// Like [`load_repository`] outside git: loads `version` together with the `files` of `top`.
+pub fn load_among(
+    top: &TreePath,
+    files: &[&Path],
+    version: &Arc<Version>,
+    max_size: MaxSize,
+) -> Result<AvroFiles> {
+    let place = top
+        .tree
+        .at(top.tree.absolute(version.origin.path().as_ref()));
+    let mut own_files = vec![place.path.clone()];
+    if place.is_dir()? {
+        let below = place.tree.files_below(&place.path)?;
+        own_files = below
+            .iter()
+            .map(|file| place.path.join(&file.name))
+            .collect();
+    }
+    own_files.retain(|path| is_avro(path));
+
+    let loader = loader_preferring(&place, max_size);
+    let index = index_with_others(&loader, top, files, &own_files)?;
+    let scope = Some(SearchScope::Repository);
+    AvroFiles::new(&loader, index, version, PathBuf::new(), scope)
+}
+
+fn loader_preferring(place: &TreePath, max_size: MaxSize) -> Loader {
     let options = FileOptions {
         import_paths: Vec::new(),
         project_directory: PathBuf::new(),
         exclusions: Arc::default(),
         max_size,
         hints: ImportHints {
-            preferred: vec![preferred],
+            preferred: vec![place.location()],
             ..ImportHints::default()
         },
     };
-    let loader = Loader::new(options, tracked.tree.workspace().clone());
-    let index = index_repository(&loader, tracked, &JsonSchemas::default())?;
-    AvroFiles::new(
-        &loader,
-        index,
-        version,
-        PathBuf::new(),
-        Some(SearchScope::Repository),
-    )
+    Loader::new(options, place.tree.workspace().clone())
 }
 
 fn load_collection(

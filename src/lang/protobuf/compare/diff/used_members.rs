@@ -77,15 +77,17 @@ pub struct FormerMember {
 struct NamedType {
     kind: Kind,
     is_repeated: bool,
+    is_map: bool,
 }
 
 impl NamedType {
     fn of(member: Member<'_>) -> Option<Self> {
         let field = member.field?;
-        let is_named = !field.is_map && (field.kind.is_message() || field.kind == Kind::Enum);
+        let is_named = field.kind.is_message() || field.kind == Kind::Enum;
         is_named.then_some(Self {
             kind: field.kind,
             is_repeated: field.is_repeated,
+            is_map: field.is_map,
         })
     }
 }
@@ -167,16 +169,17 @@ pub struct MemberHistory {
     before_reservation: Option<PastUses>,
     /// Whether the search of the sources has gone back to a version that lacks the member, as the saved baseline does.
     has_reached_save: bool,
-    recent_names: RecentNames,
+    names: NamesOfNumber,
     /// The names of the other members that have taken the number on another branch.
     pub rivals: BTreeSet<String>,
 }
 
-/// The names and types that a number has had on each branch since the old version.
+/// The names and types that a number has had on each branch since the old version, and before it.
 #[derive(Debug, Default)]
-struct RecentNames {
+struct NamesOfNumber {
     other_branches: HashSet<String>,
     this_branch: HashSet<String>,
+    before_baseline: HashSet<String>,
     related_branches: HashMap<usize, HashSet<String>>,
 }
 
@@ -286,21 +289,6 @@ impl UsedMembers {
     }
 }
 
-impl PastMember {
-    /// Describes the `member` that had the number of `added` in the release `tag`.
-    fn of_release(member: FormerMember, tag: &str, added: Member<'_>, new_pool: &Pool) -> Self {
-        // A squashed commit hides that `card` became `card_id` on its way from the hotfix.
-        let is_restored = member.simple_type == added.simple_type(new_pool)
-            && differs_by_affix(&member.name, added.name);
-        Self {
-            member,
-            when: format!("in {tag}").into(),
-            is_restored,
-            has_reached_start: true,
-        }
-    }
-}
-
 impl MemberHistory {
     /// Records the next older version of an `occasion`.
     fn add(
@@ -314,12 +302,15 @@ impl MemberHistory {
         let rival = held_by.filter(|former| !former.may_be(added, new_pool));
         let rival = rival.map(|former| former.name.clone());
         let held_by = held_by.map(|former| declaration(&former.simple_type, &former.name));
-        let recent = &mut self.recent_names;
+        let names = &mut self.names;
         let own_name = declaration(&added.simple_type(new_pool), added.name);
-        recent.this_branch.insert(own_name);
+        names.this_branch.insert(own_name);
 
         match occasion {
-            Occasion::Past(when) => self.before_baseline.add(added, new_pool, precedent, when),
+            Occasion::Past(when) => {
+                names.before_baseline.extend(held_by);
+                self.before_baseline.add(added, new_pool, precedent, when);
+            }
             // The sources can be ahead of the copy that is committed with them. If they already had `card = 2`, which is
             // `voucher = 2` now, that is a rename after the baseline.
             Occasion::BeforeSave => {
@@ -329,32 +320,20 @@ impl MemberHistory {
                     self.before_baseline.add(added, new_pool, precedent, &when);
                 }
             }
-            // A field that was ported and then renamed is no rival, and neither is a number that a line keeps free.
-            Occasion::Release(tag) => {
-                let is_own = held_by.is_some_and(|name| recent.this_branch.contains(&name));
-                let is_known =
-                    self.before_baseline.of_number.is_some() || !recent.other_branches.is_empty();
-                if let Some(member) = precedent
-                    .with_number
-                    .filter(|_| rival.is_some() && !is_own && !is_known)
-                {
-                    let past = PastMember::of_release(member, tag, added, new_pool);
-                    self.before_baseline.of_number = Some(past);
-                }
-            }
+            Occasion::Release(tag) => self.add_release(added, new_pool, precedent, tag),
             Occasion::Branch(branch) => {
                 self.rivals.extend(rival);
-                recent.other_branches.extend(held_by);
+                names.other_branches.extend(held_by);
                 let branch = Arc::clone(branch);
                 self.at_tips.push(BranchPrecedent { branch, precedent });
             }
             Occasion::BeforeTip(branch) => {
                 self.rivals.extend(rival);
-                recent.other_branches.extend(held_by);
+                names.other_branches.extend(held_by);
                 let when = format!("on {branch}").into();
                 self.before_tips.add(added, new_pool, precedent, &when);
             }
-            Occasion::BeforeNew => recent.this_branch.extend(held_by),
+            Occasion::BeforeNew => names.this_branch.extend(held_by),
             Occasion::Own => {}
             // If the member has another number there, it gave way to the one at this number, and was not renamed.
             Occasion::Related(index) => {
@@ -362,8 +341,8 @@ impl MemberHistory {
                     .with_name
                     .is_none_or(|namesake| namesake.number == added.number)
                 {
-                    let names = recent.related_branches.entry(*index).or_default();
-                    names.extend(held_by);
+                    let related = names.related_branches.entry(*index).or_default();
+                    related.extend(held_by);
                 }
             }
             Occasion::Landed if precedent.reserves_number => {
@@ -374,6 +353,37 @@ impl MemberHistory {
                     uses.add(added, new_pool, precedent, &"before it was reserved".into());
                 }
             }
+        }
+    }
+
+    /// Records a release of another branch. A member that was ported from or to it is no rival, even if it was renamed or
+    /// renumbered on the way, and neither is a number that the release keeps free.
+    fn add_release(&mut self, added: Member<'_>, new_pool: &Pool, precedent: Precedent, tag: &str) {
+        let (names, uses) = (&self.names, &mut self.before_baseline);
+        let past = |member: FormerMember| PastMember {
+            // A squashed commit hides that `card` became `card_id` on its way from the hotfix.
+            is_restored: member.simple_type == added.simple_type(new_pool)
+                && differs_by_affix(&member.name, added.name),
+            member,
+            when: format!("in {tag}").into(),
+            has_reached_start: true,
+        };
+        let is_other = |member: &FormerMember| !member.may_be(added, new_pool);
+
+        if let Some(member) = precedent.with_number.filter(is_other) {
+            let name = declaration(&member.simple_type, &member.name);
+            let is_ported =
+                names.this_branch.contains(&name) || names.before_baseline.contains(&name);
+            let has_rival = uses
+                .of_number
+                .as_ref()
+                .is_some_and(|past| !past.is_restored);
+            if !is_ported && !has_rival && names.other_branches.is_empty() {
+                uses.of_number = Some(past(member));
+            }
+        }
+        if let Some(member) = precedent.with_name.filter(is_other) {
+            uses.of_name.get_or_insert_with(|| past(member));
         }
     }
 
@@ -389,17 +399,18 @@ impl MemberHistory {
 
     /// Whether another branch has given the number to a member that never was this one.
     pub fn is_taken_on_other_branch(&self) -> bool {
-        !self.recent_names.other_branches.is_empty() && !self.was_on_both_branches()
+        !self.names.other_branches.is_empty() && !self.was_on_both_branches()
     }
 
     /// Whether another branch has, or had, the member at its number, under any name that this branch or a related one has
     /// given it. It was then cherry-picked or squashed into that branch, and one side has renamed or removed it since.
     pub fn was_on_both_branches(&self) -> bool {
-        let RecentNames {
+        let NamesOfNumber {
             other_branches,
             this_branch,
             related_branches,
-        } = &self.recent_names;
+            ..
+        } = &self.names;
         let related = related_branches
             .values()
             .filter(|names| !names.is_disjoint(this_branch));

@@ -120,10 +120,12 @@ impl Search<'_, '_> {
             }
             let before = past::before_baseline(&mut archive, &tracked)?;
             let releases = (self.options.branches.releases)(archive.repository())?;
-            let has_number =
-                |version: &Earlier| has_taken_number(slice::from_ref(version), self.diff);
+            let is_relevant = |version: &Earlier| {
+                has_taken_number(slice::from_ref(version), self.diff)
+                    || has_taken_name(version, self.diff)
+            };
             let hotfixes =
-                releases::search(&mut archive, &releases, &tracked, &before, has_number)?;
+                releases::search(&mut archive, &releases, &tracked, &before, is_relevant)?;
             if !hotfixes.is_empty() || has_taken_number(&result.earlier, self.diff) {
                 result.earlier.extend(self.own_names(&mut archive)?);
             }
@@ -455,6 +457,18 @@ fn has_taken_number(versions: &[Earlier], diff: &Diff<'_>) -> bool {
         types.filter_map(|(_, target)| Members::of(&version.pool, *target))
     });
     types.any(|members| numbers.iter().any(|&number| is_taken(&members, number)))
+}
+
+/// Whether `version` uses the name of an added member.
+fn has_taken_name(version: &Earlier, diff: &Diff<'_>) -> bool {
+    let added = diff
+        .types
+        .iter()
+        .flat_map(|types| diff.added_members(types));
+    let names = added.map(|(_, member)| member.name).collect_vec();
+    let types = version.types.iter();
+    let mut types = types.filter_map(|(_, target)| Members::of(&version.pool, *target));
+    types.any(|members| names.iter().any(|name| members.named(name).is_some()))
 }
 
 /// Gives each of the `types` the place that it has in the `found` files of another commit, if it is among them.

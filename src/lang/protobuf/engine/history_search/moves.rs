@@ -18,7 +18,7 @@ use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{FileSet, Matching, PackageHistory};
 use crate::model::{OldNew, Result, file_name, shared_parts};
-use crate::vfs::{Archive, ChangedFile, ReadPurpose};
+use crate::vfs::{Archive, ArchivedText, ChangedFile, ReadPurpose};
 use crate::wording::simple_name;
 
 /// The maximum number of files parsed per commit, applied separately to added files and to modified
@@ -81,22 +81,27 @@ pub(super) fn find(
     match_types(archive, &files, searched)
 }
 
-/// Searches the older of two `commits` for the type that the newer one copied, with its file, to make `copy`.
+/// Searches the possible `originals` of a file for the type that `commit` copied to make `copy`.
 ///
 /// A directory is often moved in two steps, and the original is deleted once nothing builds it. Unrelated examples share
 /// names too, so the copy must have all members of the original.
 pub(super) fn find_original(
     archive: &mut Archive,
-    commits: OldNew<&str>,
+    commit: &str,
     copy: &TrackedType,
+    originals: &[ArchivedText],
 ) -> Result<MovedTypes> {
     let TypeAddress { file, name } = &copy.place;
-    let mut namesakes = archive.read_possible_originals(commits.old, file)?;
-    namesakes.retain(|text| may_declare(&text.bytes, simple_name(name)));
+    let may_have_type = |text: &&ArchivedText| may_declare(&text.bytes, simple_name(name));
+    let namesakes = originals
+        .iter()
+        .filter(may_have_type)
+        .cloned()
+        .collect_vec();
     if namesakes.is_empty() {
         return Ok(MovedTypes::default());
     }
-    let copied = link_texts(Vec::from_iter(archive.read_at(commits.new, file)?));
+    let copied = link_texts(Vec::from_iter(archive.read_at(commit, file)?));
     let declared = copied.pool().types_by_address();
     let Some(copied) = declared
         .get(&copy.place)

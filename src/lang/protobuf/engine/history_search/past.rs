@@ -10,7 +10,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::moves::{self, SearchedCommit};
+use super::moves::{self, MovedTypes, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
 use crate::compiler::scan_file;
 use crate::compiler::schema::{Pool, Target};
@@ -161,15 +161,14 @@ impl Trace for Past {
         }
         let moved = moves::find(archive, commits, SearchedCommit::Old, &types)?;
         self.record(&moved.pool, &moved.counterparts, added, commits.new);
-        for followed in added.iter_mut().filter(|followed| !followed.is_present()) {
-            let original = moves::find_original(archive, commits, &followed.declaration)?;
-            let followed = slice::from_mut(followed);
-            self.record(
-                &original.pool,
-                &original.counterparts,
-                followed,
-                commits.new,
-            );
+        let absent = added.iter_mut().filter(|followed| !followed.is_present());
+        for (path, copies) in &absent.chunk_by(|followed| Arc::clone(&followed.path)) {
+            let originals = archive.read_possible_originals(commits.old, &path)?;
+            for copy in copies {
+                let MovedTypes { pool, counterparts } =
+                    moves::find_original(archive, commits.new, &copy.declaration, &originals)?;
+                self.record(&pool, &counterparts, slice::from_mut(copy), commits.new);
+            }
         }
         self.record_absent(added);
         Ok(())

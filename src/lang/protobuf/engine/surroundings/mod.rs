@@ -25,8 +25,9 @@ use crate::lang::protobuf::load::files::{FileSet, SourceText};
 use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::rules::http_route_changed;
 use crate::lang::request::ComparisonRequest;
+use crate::lang::surroundings::Surroundings;
 use crate::model::{OldNew, file_name, shared_parts, with_slashes};
-use crate::vfs::{ArchivedText, MaxSize, Repository, TreeIndex, TreePath, memoized};
+use crate::vfs::{ArchivedText, MaxSize, TreePath, memoized, path_below};
 
 /// The number of bytes after which no further file of a version is read.
 const MAX_BYTES: usize = 64 << 20;
@@ -63,7 +64,7 @@ impl ProtobufEngine {
         let pools = sets.as_ref().map(|set| &**set.pool());
         let is_unchecked = |method| {
             let path = &pools.new[pools.new.file(method)].name;
-            !self.options.is_checked_in_run(&outside.repository, path)
+            !outside.around.is_left_to_owner(path)
         };
         let violations =
             http_route_changed::check_surroundings(diff, &changed, pools, is_unchecked);
@@ -90,40 +91,36 @@ impl ProtobufEngine {
 
     /// Selects the files once, in the last version: scanning the repository in each commit of a history would be slow.
     fn find_outside(&self) -> Option<Outside> {
-        let around = self.options.surroundings()?;
-        let index = around.checked.index().ok()?;
+        let around = Surroundings::find(&self.options)?;
+        let index = &around.index;
         let mut paths = index.files.files().iter();
         paths.find(|path| is_proto(path) && around.contains(path))?;
 
-        let scan = || RepositoryGraph::scan(&index, self.options.max_size);
+        let scan = || RepositoryGraph::scan(index, self.options.max_size);
         let graph = index.top.fact(scan);
-        let repository = Arc::clone(&around.checked.repository);
-        let loaded = self.live_texts(self.versions.len() - 1, &repository)?;
+        let loaded = self.live_texts(self.versions.len() - 1, &around)?;
         let is_live = |path: &str, file: &ScannedSource| around.has_live_file(path, &file.package);
         let paths = graph.around(&loaded.into_keys().collect(), is_live);
         let has_service = paths.iter().any(|path| graph.has_service(path));
-        has_service.then_some(Outside {
-            repository,
-            index,
-            paths,
-        })
+        has_service.then_some(Outside { around, paths })
     }
 
-    /// Returns the sources that a version has loaded, by their paths. Those are relative to the `repository` if it has them.
+    /// Returns the sources that a version has loaded, by their paths. Those are relative to the top of what is `around`, if that has them.
     fn live_texts(
         &self,
         index: usize,
-        repository: &Repository,
+        around: &Surroundings,
     ) -> Option<BTreeMap<String, &SourceText>> {
         let files = self.files(index)?;
         let is_live = files.liveness();
+        let top = around.index.top.location();
         let mut texts = BTreeMap::new();
         for (name, text) in &files.texts {
             let path = Path::new(text.origin.path());
             let from_top = if text.origin.is_in_git() {
                 None
             } else {
-                repository.path_from_top(path)
+                path_below(&top, path)
             };
             if files.pool().file_named(name).is_some_and(&is_live) {
                 texts.insert(with_slashes(from_top.as_deref().unwrap_or(path)), text);
@@ -133,7 +130,7 @@ impl ProtobufEngine {
     }
 
     fn link_with(&self, outside: &Outside, index: usize) -> Option<Arc<FileSet>> {
-        let loaded = self.live_texts(index, &outside.repository)?;
+        let loaded = self.live_texts(index, &outside.around)?;
         let mut texts: BTreeMap<_, _> = loaded
             .into_iter()
             .map(|(path, text)| (path, text.clone()))
@@ -142,7 +139,7 @@ impl ProtobufEngine {
         // Nothing shows which services a saved baseline had, so today's stand in.
         let tree = self.options.trees[index].as_ref()?;
         let top = if tree.is_disk_or_index() {
-            outside.index.top.clone()
+            outside.around.index.top.clone()
         } else {
             tree.at("")
         };
@@ -175,9 +172,7 @@ impl ProtobufEngine {
 
 /// The files outside the checked path that bear on it.
 pub(super) struct Outside {
-    repository: Arc<Repository>,
-    /// The schemas around the last version.
-    index: TreeIndex,
+    around: Surroundings,
     paths: BTreeSet<String>,
 }
 
@@ -196,7 +191,7 @@ impl Outside {
             return Some(file);
         }
         let earlier = top.tree.index(&top.path).ok()?.files;
-        let is_gone = |other: &&str| is_proto(other) && !self.index.files.contains(other);
+        let is_gone = |other: &&str| is_proto(other) && !self.around.index.files.contains(other);
         if let Some(namesake) = earlier.matches(file_name(path)).find(is_gone) {
             return read(namesake);
         }
@@ -208,7 +203,7 @@ impl Outside {
         if gone.is_empty() {
             return None;
         }
-        let names = scan_type_names(&self.index.top.join(path).read(max_size).ok()?);
+        let names = scan_type_names(&self.around.index.top.join(path).read(max_size).ok()?);
         let nearest = gone
             .iter()
             .map(String::as_str)

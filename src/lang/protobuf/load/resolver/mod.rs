@@ -45,10 +45,7 @@ pub struct ImportResolver<'a> {
     import_directories: Vec<ImportDirectory>,
     /// The location of the input's [`VersionRoot`], if it has one.
     root: Option<TreePlace>,
-    /// See [`VersionRoot::compared`].
-    compared_roots: Arc<[PathBuf]>,
-    /// See [`VersionRoot::is_searched`].
-    is_root_searched: bool,
+    version_root: Option<VersionRoot>,
     /// Whether the input is a single file directly in `root`.
     is_file_in_root: bool,
     /// The files that the fallback searches. For a single file, they are listed on demand.
@@ -115,8 +112,7 @@ impl<'a> ImportResolver<'a> {
             loader,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
-            compared_roots: root.map_or_else(Arc::default, |root| Arc::clone(&root.compared)),
-            is_root_searched: root.is_some_and(|root| root.is_searched),
+            version_root: root.cloned(),
             is_file_in_root: false,
             import_directories: Vec::new(),
             file_index: OnceCell::new(),

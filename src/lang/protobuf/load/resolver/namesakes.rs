@@ -137,8 +137,9 @@ impl ImportResolver<'_> {
         let root_around = |place: &TreePlace| {
             let location = self.location(place);
             let roots = self
-                .compared_roots
+                .version_root
                 .iter()
+                .flat_map(|root| root.compared.iter())
                 .filter(|root| location.starts_with(root));
             roots.max_by_key(|root| root.iter().count())
         };

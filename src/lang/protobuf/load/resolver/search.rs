@@ -114,7 +114,10 @@ impl ImportResolver<'_> {
             return Ok(found);
         }
         if let Some(root) = &self.root
-            && self.is_root_searched
+            && self
+                .version_root
+                .as_ref()
+                .is_some_and(|root| root.is_searched)
             && index.is_none_or(|index| index.path_in_git.is_none())
             && let ImportTree { files, top, .. } = self.input_tree()
             && let index = files.index(&top.join(&*root.path))?
@@ -148,23 +151,21 @@ impl ImportResolver<'_> {
             Some(_) => None,
             None => files.find(import, ""),
         };
-        // In `check api --against old/api`, the root of the proposed version contains the other one.
-        let is_foreign = |path: &&str| {
-            let own_root = index.top.location();
-            let mut roots = self.compared_roots.iter();
-            index.path_in_git.is_none()
-                && roots
-                    .any(|other| !own_root.starts_with(other) && location(path).starts_with(other))
-        };
-        let Some(nearest) = nearest.filter(|path| !is_foreign(path)) else {
+        let is_own = |path: &&str| !self.is_of_other_version(index, path);
+        let Some(nearest) = nearest.filter(is_own) else {
             return Ok(None);
         };
 
         let Matches { all, preferred } = cached(&self.matches, import, || {
             let hints = &self.loader.options.hints;
-            let preferred = hints.pick(files.matches(import), |path| location(path));
+            let preferred = hints.pick(files.matches(import).filter(is_own), |path| location(path));
             Ok(Matches {
-                all: files.matches(import).unique().map(location).collect(),
+                all: files
+                    .matches(import)
+                    .filter(is_own)
+                    .unique()
+                    .map(location)
+                    .collect(),
                 preferred: preferred.map(|path| top.join(path)),
             })
         })?;
@@ -173,6 +174,13 @@ impl ImportResolver<'_> {
             file: file.or_else(|| Some(top.join(nearest))),
             choice: Choice::Guessed(all),
         }))
+    }
+
+    fn is_of_other_version(&self, index: &TreeIndex, path: &str) -> bool {
+        let file = index.top.join(path);
+        let root = self.version_root.as_ref();
+        index.path_in_git.is_none()
+            && root.is_some_and(|root| root.leaves_to_other_version(&file.tree, &file.path))
     }
 
     /// Searches the submodules that are checked out, whose files the repository's index lacks.

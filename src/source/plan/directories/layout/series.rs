@@ -17,13 +17,14 @@ use super::declared_types::DeclaredTypes;
 use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
 use super::searches::{FruitlessSearches, Intent, SeriesSearch};
 use super::version_name::VersionName;
-use crate::model::{InputError, Result};
+use crate::lang::is_schema;
+use crate::model::{InputError, Result, with_slashes};
 use crate::shell::CommandLine;
-use crate::source::arguments::{Inputs, Source};
+use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::invalid;
 use crate::source::plan::named_versions::exclusions_within;
-use crate::vfs::{TreePath, walk_files};
+use crate::vfs::{TrackedPath, TreePath, walk_files};
 use crate::{parallel, wording};
 
 /// The help for a directory whose entries are not named like versions.
@@ -100,6 +101,10 @@ impl Series {
         let TreePath { tree, path } = directory;
         let files = if context.inputs.input_type.is_some() {
             walk_files(tree, path, |_| true)?
+        } else if let (Intent::Versions, Some(tracked)) = (intent, tree.track(path)?)
+            && tree.index(path)?.path_in_git.is_some()
+        {
+            inputs_in_git(directory, &tracked)?
         } else {
             let inputs = tree.files_below(path)?.into_iter();
             inputs.map(|file| file.name).collect()
@@ -226,6 +231,21 @@ impl Series {
             .iter()
             .map(|entry| entry.place.origin().operand())
     }
+}
+
+/// Lists the schemas below a `directory` in git, and also the sets and saved responses, which its index leaves out.
+fn inputs_in_git(directory: &TreePath, tracked: &TrackedPath) -> Result<Vec<String>> {
+    let listing = tracked.all_files()?;
+    let others = listing.below(&tracked.path).map(Path::new);
+    let others = others
+        .filter(|file| is_input_name(file) && !is_schema(file))
+        .filter_map(|file| Some(with_slashes(file.strip_prefix(&tracked.path).ok()?)));
+    let schemas = directory.tree.files_below(&directory.path)?;
+    Ok(schemas
+        .into_iter()
+        .map(|file| file.name)
+        .chain(others)
+        .collect())
 }
 
 /// Whether `source` is a directory that directly contains a history.
