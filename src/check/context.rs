@@ -71,7 +71,7 @@ impl<'a> CheckContext<'a> {
             mode,
             has_verdict: history.has_verdict(),
             exclusions: Arc::clone(&history.exclusions),
-            left_to_owners: Arc::clone(&subject.inputs.left_to_owners),
+            checked_in_run: Arc::clone(&subject.inputs.checked_in_run),
             is_brief: subject.is_brief,
             roots: history
                 .versions

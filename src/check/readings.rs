@@ -39,9 +39,11 @@ impl OtherBreaks {
         match &reading.premise {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
-            Premise::EmptyBaseline => findings.retain(|finding| finding.cause.is_none()),
-            // What is gone lives on in the other copy, so nothing was removed.
-            Premise::StaleCopies | Premise::LiveOriginal => findings
+            Premise::EmptyBaseline | Premise::LiveOriginal => {
+                findings.retain(|finding| finding.cause.is_none())
+            }
+            // If the copies are live, a client has only dropped its own, and nothing was removed.
+            Premise::StaleCopies => findings
                 .retain(|finding| finding.cause.is_none() && finding.kind() != ChangeKind::Removal),
             Premise::Layout(evidence) => {
                 let [first, .., last] = &reading.history.versions[..] else {

@@ -83,8 +83,8 @@ pub struct EngineOptions {
     /// rules still apply to them, but do not predict whether it accepts the schema.
     pub has_verdict: bool,
     pub exclusions: Arc<Exclusions>,
-    /// The absolute paths of the schemas whose own subjects answer for them.
-    pub left_to_owners: Arc<HashSet<PathBuf>>,
+    /// The absolute paths whose schemas this run checks, for any subject.
+    pub checked_in_run: Arc<HashSet<PathBuf>>,
     /// Whether harmless additions can be counted instead of listed.
     pub is_brief: bool,
     /// The tree that each version was read from, if any.

@@ -47,12 +47,6 @@ use crate::model::{
 };
 use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
 
-/// The rules that report a break in the [surroundings] of a checked path.
-pub static RULES_BEYOND_A_PATH: [&Rule; 2] = [
-    &protobuf::rules::http_route_changed::RULE,
-    &avro::rules::avro_values_affected::RULE,
-];
-
 /// A schema language.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display, VariantArray,

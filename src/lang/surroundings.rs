@@ -21,15 +21,16 @@ pub struct Surroundings {
     /// The earlier versions that are saved in the same tree.
     saved: Vec<PathBuf>,
     exclusions: Arc<Exclusions>,
-    left_to_owners: Arc<HashSet<PathBuf>>,
+    checked_in_run: Arc<HashSet<PathBuf>>,
 }
 
 impl Surroundings {
-    /// Returns `None` for a numbered version such as `v2.proto`: the files around that are other versions.
+    /// Returns `None` for an entry of a history, such as `v2.proto` or `1.4/`: the files around that are other versions.
     pub fn find(options: &EngineOptions) -> Option<Self> {
         let last = options.versions.len() - 1;
         let is_on_disk = |index: usize| !options.versions[index].origin.is_in_git();
-        if options.versions[last].number.is_some() && is_on_disk(last) {
+        let version = &options.versions[last];
+        if (version.number.is_some() || version.entry.is_some()) && is_on_disk(last) {
             return None;
         }
         let (index, checked) = match options.track(last) {
@@ -53,7 +54,7 @@ impl Surroundings {
         Some(Self {
             saved: saved.collect(),
             exclusions: Arc::clone(&options.exclusions),
-            left_to_owners: Arc::clone(&options.left_to_owners),
+            checked_in_run: Arc::clone(&options.checked_in_run),
             index,
             checked,
         })
@@ -74,11 +75,11 @@ impl Surroundings {
             && (checks_tests || !is_test_or_third_party(path, namespace))
     }
 
-    /// Whether the subject that has the file at `path` answers for its breaks, with its own settings.
-    pub fn is_left_to_owner(&self, path: &str) -> bool {
+    /// Whether this run checks the file at `path`, perhaps for another subject. That reports its breaks, with its own settings.
+    pub fn is_checked_in_run(&self, path: &str) -> bool {
         let location = self.index.top.join(path).location();
         let mut around = location.ancestors();
-        around.any(|outer| self.left_to_owners.contains(outer))
+        around.any(|outer| self.checked_in_run.contains(outer))
     }
 }
 

@@ -17,7 +17,7 @@ pub struct Share {
     /// The directories whose files are all foreign, such as a buf workspace with settings of its own. They are
     /// relative to the repository.
     pub foreign_directories: Vec<PathBuf>,
-    /// If set, only these histories of an audited directory are the subject's. Each is named by its latest version.
+    /// If set, the subject only audits those histories of a directory that have one of these versions.
     pub histories: Option<BTreeSet<Origin>>,
     /// The sources that each other file may have been built from, if they are known.
     pub sources: HashMap<String, Vec<SourcePath>>,

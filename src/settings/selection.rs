@@ -13,8 +13,7 @@ use itertools::Itertools;
 use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
-use crate::lang::{RULES_BEYOND_A_PATH, is_schema};
-use crate::model::{Level, Rule, Strategy};
+use crate::lang::is_schema;
 use crate::source::{SettingsFile, Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
@@ -120,29 +119,16 @@ impl Selection {
             subjects.extend(self.split_off_saved_histories(subject));
         }
 
-        let left_to_owners = Arc::new(self.left_to_owners(&subjects));
+        // A subject with a root leaves most of its files unchecked.
+        let whole = subjects.iter().filter(|subject| subject.roots.is_empty());
+        let paths = whole
+            .flat_map(|subject| &subject.inputs.proposed)
+            .filter_map(place_of);
+        let checked = Arc::new(paths.filter_map(|path| absolute_path(&path)).collect());
         for subject in &mut subjects {
-            subject.inputs.left_to_owners = Arc::clone(&left_to_owners);
+            subject.inputs.checked_in_run = Arc::clone(&checked);
         }
         Ok(subjects)
-    }
-
-    /// Returns the paths that the `selected` subjects check, and those of the subjects that tolerate a broken route or
-    /// default. A check of `types` must not fail for a route of `api` that a check of both would pass.
-    fn left_to_owners(&self, selected: &[Subject]) -> HashSet<PathBuf> {
-        // A subject with a root leaves most of its files unchecked.
-        let whole = selected.iter().filter(|subject| subject.roots.is_empty());
-        let checked = whole.flat_map(|subject| &subject.inputs.proposed);
-
-        let is_lowered = |(rule, level): &(&Rule, Level)| {
-            RULES_BEYOND_A_PATH.contains(rule) && *level != Level::Error
-        };
-        let tolerant = self.top_level.subjects().filter(|table| {
-            table.strategy == Some(Strategy::AlwaysCompatible) || table.rules.iter().any(is_lowered)
-        });
-        let sources = checked.chain(tolerant.flat_map(|table| &table.proposed));
-        let paths = sources.filter_map(place_of);
-        paths.filter_map(|path| absolute_path(&path)).collect()
     }
 
     /// Returns the subject for the schemas that belong to no `[[subject]]`, without any paths yet. It has the
@@ -184,11 +170,17 @@ impl Selection {
     /// Fails if the settings conflict or the strategy performs no comparisons.
     pub fn to_audit(&self, history: &[Source]) -> Result<Subject, String> {
         let no_settings = Settings::default();
-        let settings = self
+        let users = self
             .configured_subjects()
             .filter(|subject| subject.describes_topic() || !Source::are_bare_revisions(history))
-            .find(|subject| are_same_sources(&subject.against, history))
-            .unwrap_or(&no_settings);
+            .filter(|subject| are_same_sources(&subject.against, history))
+            .collect_vec();
+        // A history of several subjects is divided among them later.
+        let settings = match users[..] {
+            [only] => only,
+            [first, ..] if first.describes_topic() => first,
+            _ => &no_settings,
+        };
         let revision = None;
         let mut subject = self.build_subject(settings, revision, history)?;
         subject.inherits_roots = self.command_line.root.is_empty();

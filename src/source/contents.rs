@@ -11,7 +11,6 @@ use super::context::LoadContext;
 use super::plan::{Job, PlannedVersion, SubjectPlan, VersionRole, VersionSource};
 use crate::lang::avro::is_json_avro;
 use crate::lang::{Language, is_schema};
-use crate::model::Origin;
 use crate::vfs::{Child, TreePath};
 use crate::{parallel, wording};
 
@@ -28,26 +27,8 @@ pub struct Contents {
     pub location: Option<PathBuf>,
     /// Whether this is the last version of its history.
     pub is_last: bool,
-    /// Set if the version is in a history of an audited directory.
-    pub entry: Option<HistoryEntry>,
-}
-
-pub struct HistoryEntry {
-    pub place: TreePath,
-    /// The latest version of its history.
-    pub latest: Origin,
-}
-
-impl HistoryEntry {
-    fn of(job: &Job, planned: &PlannedVersion) -> Option<Self> {
-        if job.ordered_by.is_none() || job.proposed().is_some() {
-            return None;
-        }
-        Some(Self {
-            place: planned.source.place()?.clone(),
-            latest: job.versions.last()?.version.origin.clone(),
-        })
-    }
+    /// The version itself, if it is in a history of an audited directory.
+    pub entry: Option<TreePath>,
 }
 
 impl SubjectPlan {
@@ -64,11 +45,18 @@ impl SubjectPlan {
                 .or_else(|| of_set(&context, planned, roots));
             Contents {
                 is_last: age == 0,
-                entry: HistoryEntry::of(job, planned),
+                entry: entry_of(job, planned),
                 ..contents.unwrap_or_default()
             }
         })
     }
+}
+
+fn entry_of(job: &Job, planned: &PlannedVersion) -> Option<TreePath> {
+    if job.ordered_by.is_none() || job.proposed().is_some() {
+        return None;
+    }
+    planned.source.place().cloned()
 }
 
 /// `age` counts the later versions in the history.

@@ -34,7 +34,7 @@ pub use arguments::{
     place_of,
 };
 pub use baseline::{BRANCH_LOOKUP, name_or_head};
-pub use contents::{Contents, HistoryEntry};
+pub use contents::Contents;
 pub use earlier_releases::earlier_releases;
 pub use forgotten_against::are_versions_of_one_schema;
 pub use formats::accept_file::text as accept_file_text;

@@ -1,7 +1,7 @@
 //! Gives each history in an audited directory the settings of its own subjects.
 //!
-//! Many histories have a `v1.proto`, so the names of their files do not tell whose they are. Their places do. Only a
-//! history that lies in no subject, such as `releases/v1/` and `releases/v2/`, can consist of copies of several.
+//! Many histories have a `v1.proto` or a `service.proto`, so each is divided by itself. A history without sources, such as one
+//! of saved responses, belongs to the subject that it lies in.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -9,12 +9,20 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::{Divider, Owner};
+use super::{Divider, Owner, with_share};
 use crate::check::Subject;
 use crate::lang::{Mode, is_schema};
 use crate::model::{Origin, Result, Share};
-use crate::source::{Contents, HistoryEntry, place_of};
-use crate::vfs::{absolute_path, path_below};
+use crate::source::{Contents, Source, place_of};
+use crate::vfs::{TreePath, absolute_path, path_below};
+
+/// Who audits one history.
+struct Claims {
+    /// The indices of the owners that audit all of it.
+    whole: Vec<usize>,
+    /// Whether the owners of its sources each audit their share.
+    is_divided: bool,
+}
 
 impl Divider<'_> {
     /// Returns the subjects that audit the histories of `whole`, whose `versions` all have a [`Contents::entry`].
@@ -24,70 +32,86 @@ impl Divider<'_> {
         versions: &[Contents],
         orphans: &mut BTreeSet<PathBuf>,
     ) -> Result<Vec<Subject>> {
-        let mut by_owner: BTreeMap<usize, BTreeSet<Origin>> = BTreeMap::new();
-        let mut unowned = BTreeSet::new();
-        let mut shared = Vec::new();
+        // Each subject searches the whole directory, so there should be few.
+        let mut undivided: BTreeMap<Option<usize>, BTreeSet<Origin>> = BTreeMap::new();
+        let mut divided = Vec::new();
         for history in versions.chunk_by(|_, next| !next.is_last) {
-            let entries = history.iter().flat_map(|version| &version.entry);
-            let entries = entries.collect_vec();
-            let latest = &entries[0].latest;
-
-            let is_owner = |owner: &Owner<'_>| entries.iter().any(|entry| self.has(owner, entry));
-            let owners = self.owners.iter().positions(is_owner).collect_vec();
+            let entries = || history.iter().flat_map(|version| &version.entry);
+            let origins = || entries().map(TreePath::origin);
+            let Claims {
+                whole: owners,
+                is_divided,
+            } = self.claims(history)?;
             for &owner in &owners {
-                by_owner.entry(owner).or_default().insert(latest.clone());
+                undivided.entry(Some(owner)).or_default().extend(origins());
             }
-            if !owners.is_empty() {
-                continue;
-            }
-            if entries.iter().all(|entry| is_schema(&entry.place.path)) {
-                unowned.insert(latest.clone());
-                continue;
-            }
-            for mut subject in self.divide_versions(whole, history, Mode::Audit, orphans)? {
-                let share = Arc::make_mut(&mut subject.inputs.share);
-                share.histories = Some([latest.clone()].into());
-                shared.push(subject);
+            if is_divided {
+                for mut subject in self.divide_versions(whole, history, Mode::Audit, orphans)? {
+                    Arc::make_mut(&mut subject.inputs.share).histories = Some(origins().collect());
+                    divided.push(subject);
+                }
+            } else if owners.is_empty() {
+                undivided.entry(None).or_default().extend(origins());
             }
         }
 
-        let share_of = |histories| Share {
-            histories: Some(histories),
-            ..Share::default()
-        };
         let mut subjects = Vec::new();
-        for (owner, histories) in by_owner {
-            subjects.push(self.subject_for(&self.owners[owner], whole, share_of(histories))?);
+        for (owner, versions) in undivided {
+            let share = Share {
+                histories: Some(versions),
+                ..Share::default()
+            };
+            subjects.push(match owner {
+                Some(owner) => self.subject_for(&self.owners[owner], whole, share)?,
+                None => with_share(whole, share),
+            });
         }
-        if !unowned.is_empty() {
-            subjects.push(
-                match self.owners.iter().find(|owner| owner.paths == [self.top]) {
-                    Some(owner) => self.subject_for(owner, whole, share_of(unowned))?,
-                    None => super::with_share(whole, share_of(unowned)),
-                },
-            );
-        }
-        subjects.extend(shared);
+        subjects.extend(divided);
         Ok(subjects)
     }
 
-    /// Whether `entry` is among the sources of `owner`, or in a baseline that only `owner` has. A subject for the whole
-    /// repository also contains the releases of all others.
-    fn has(&self, owner: &Owner<'_>, entry: &HistoryEntry) -> bool {
+    fn claims(&self, history: &[Contents]) -> Result<Claims> {
+        let entries = history.iter().flat_map(|version| &version.entry);
+        let locations = entries.map(TreePath::location).collect_vec();
+        let contains_history = |path: &Path| {
+            let mut locations = locations.iter();
+            locations.any(|location| path_below(path, location).is_some())
+        };
+        let is_in_history = |path: &PathBuf| locations.iter().any(|entry| path.starts_with(entry));
+
+        // A file such as `v1.proto` is its own source. A directory can hold copies of any others.
+        let mut sources = locations.clone();
+        if !locations.iter().all(|location| is_schema(location)) {
+            sources = self.finder.find(history)?.into_values().flatten().collect();
+        }
+        let of_sources = self.owners_of(&sources);
+        let is_divided = !sources.iter().all(is_in_history);
+
+        let has_all = |(index, owner): &(usize, &Owner<'_>)| {
+            let has_source = of_sources.contains(index);
+            let is_named = self
+                .own_baselines(owner)
+                .any(|path| contains_history(&path));
+            if is_divided {
+                return is_named && !has_source;
+            }
+            is_named || has_source || owner.paths.iter().any(|path| contains_history(path))
+        };
+        let owners = self.owners.iter().enumerate().filter(has_all);
+        Ok(Claims {
+            whole: owners.map(|(index, _)| index).collect(),
+            is_divided,
+        })
+    }
+
+    /// Returns the absolute paths in the `against` of `owner`, unless others have the same.
+    fn own_baselines(&self, owner: &Owner<'_>) -> impl Iterator<Item = PathBuf> {
         let against = &owner.settings.against;
         let users = self.owners.iter().map(|other| &other.settings.against);
         let is_shared = *against == self.selection.top_level.against
             || users.filter(|other| *other == against).count() > 1;
-        let baselines = against.iter().filter(|_| !is_shared).filter_map(place_of);
-        let baselines = baselines.filter_map(|path| absolute_path(&path));
-
-        let location = entry.place.location();
-        let contains = |path: &Path| path != self.top && path_below(path, &location).is_some();
-        owner
-            .paths
-            .iter()
-            .cloned()
-            .chain(baselines)
-            .any(|path| contains(&path))
+        let baselines: &[Source] = if is_shared { &[] } else { against };
+        let paths = baselines.iter().filter_map(place_of);
+        paths.filter_map(|path| absolute_path(&path))
     }
 }

@@ -107,15 +107,14 @@ impl<'a> SourceFinder<'a> {
     ) -> Result<Vec<PathBuf>> {
         let mut found = self.current()?.ending_with(name).cloned().collect_vec();
         self.drop_other_packages(&mut found, name, version)?;
-        if let Some(entry) = &version.entry {
-            self.drop_unrelated(&mut found, &entry.place.join(name));
-        }
+        self.drop_unrelated(&mut found, name, version);
         let is_at_root = found.iter().any(|path| self.is_at_root(path, name));
         // If the last version lacks the file, today's only match may be a backup of the deleted source.
         if !is_at_root && (found.is_empty() || !version.is_last) {
             let is_gone = found.is_empty();
             found.extend(self.past()?.ending_with(name).cloned());
             self.drop_other_packages(&mut found, name, version)?;
+            self.drop_unrelated(&mut found, name, version);
             if is_gone && !version.is_last {
                 found.extend(self.moved_to_subject(name, names)?);
             }
@@ -168,15 +167,19 @@ impl<'a> SourceFinder<'a> {
         Ok(())
     }
 
-    /// Drops the namesakes of a `saved` source that share no type with it. Many schemas are called `schema.avsc`.
-    fn drop_unrelated(&self, found: &mut Vec<PathBuf>, saved: &TreePath) {
+    /// Drops the namesakes that share no type with a file of an audited history. Many schemas are called `schema.avsc`.
+    fn drop_unrelated(&self, found: &mut Vec<PathBuf>, name: &str, version: &Contents) {
         let types = |file: &TreePath| -> Option<HashSet<String>> {
             let text = file.read(self.inputs.max_size).ok()?;
             let names = Language::of_schema(&file.path).scan_type_names(&file.path, &text);
             let simple = names.iter().map(|name| simple_name(name).to_owned());
             (!names.is_empty()).then(|| simple.collect())
         };
-        let Some(saved) = types(saved) else {
+        let Some(saved) = version
+            .entry
+            .as_ref()
+            .and_then(|entry| types(&entry.join(name)))
+        else {
             return;
         };
         let disk = self.inputs.workspace().disk();

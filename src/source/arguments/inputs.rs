@@ -45,8 +45,8 @@ pub struct Inputs {
     pub(crate) saved_releases: Arc<[PathBuf]>,
     /// The absolute paths that are in no buf module and no subject. A type that moves there is no longer built.
     pub(crate) outside_modules: Arc<[PathBuf]>,
-    /// The absolute paths of the schemas whose own subjects answer for what a change elsewhere breaks in them.
-    pub(crate) left_to_owners: Arc<HashSet<PathBuf>>,
+    /// The absolute paths whose schemas this run checks, for any subject.
+    pub(crate) checked_in_run: Arc<HashSet<PathBuf>>,
     /// The command-line options that a suggested command must repeat.
     pub(crate) options: Vec<String>,
     /// Whether `against` stands for the contents of a registry. Normally, a directory or glob of versions

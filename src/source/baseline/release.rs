@@ -10,6 +10,8 @@ const SMALLEST_DATE: u64 = 10_000_000;
 
 const SMALLEST_YEAR: u64 = 1990;
 
+const MAX_REVISION: u64 = 20;
+
 /// A tag that contains a version number.
 ///
 /// Field order matters for the derived ordering: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
@@ -104,24 +106,20 @@ impl<'t> Release<'t> {
         let name = self.tag[self.prefix.len()..].to_ascii_lowercase();
         let mut words = name.split(|c: char| !c.is_ascii_alphabetic());
         let first = words.find(|word| !word.is_empty());
-        self.is_prerelease() && matches!(first, Some("hotfix" | "hf" | "patch"))
+        matches!(first, Some("hotfix" | "hf" | "patch"))
     }
 
-    /// Whether the tag ends like `v1.4.0-2`.
-    pub(super) fn has_numeric_suffix(&self) -> bool {
+    /// Whether the tag ends like `v1.4.0-2`. A larger number is that of a build.
+    pub(super) fn has_revision(&self) -> bool {
         let suffix = self.tag[self.prefix.len()..].split_once('-');
-        suffix.is_some_and(|(_, suffix)| suffix.parse::<u64>().is_ok())
+        suffix.is_some_and(|(_, suffix)| suffix.parse().is_ok_and(|n: u64| n <= MAX_REVISION))
     }
 
-    /// Whether a word follows a `+`, as in `v1.4.0+pr.12`.
-    pub(super) fn has_labelled_build(&self) -> bool {
-        let build = self.tag.split_once('+');
-        build.is_some_and(|(_, build)| build.contains(char::is_alphabetic))
-    }
-
-    /// Whether this follows another release of its line, as `v1.4.1` does.
-    pub(super) fn is_patch(&self) -> bool {
-        self.version.numbers().len() > 2
+    /// Whether this only adds a label to the name of `other`, as a build of some branch does in `v1.4.0+pr.12`.
+    pub(super) fn is_build_of(&self, other: &Release<'_>) -> bool {
+        self.tag.split_once('+').is_some_and(|(release, label)| {
+            release == other.tag && label.contains(char::is_alphabetic)
+        })
     }
 
     /// Returns what the releases of one line share: the product, and the major and minor version.

@@ -25,14 +25,6 @@ pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
         .collect_vec();
     releases.sort_unstable_by(|one, other| other.cmp(one));
 
-    // Beside plain releases, `v1.4.0+pr.12` is a build of some branch. Some products only have tags like `v1.4.0+k3s1`.
-    let plain = releases
-        .iter()
-        .filter(|(release, _)| !release.has_labelled_build());
-    let plain: HashSet<_> = plain.map(|(release, _)| release.prefix).collect();
-    releases
-        .retain(|(release, _)| !release.has_labelled_build() || !plain.contains(release.prefix));
-
     let mut last = Vec::new();
     for line in releases.chunk_by(|(one, _), (other, _)| one.line() == other.line()) {
         last.extend(last_final(line));
@@ -54,34 +46,36 @@ pub(super) fn last_releases(repository: &Repository) -> Result<Vec<BranchTip>> {
 /// A release with the ID of its commit.
 type Tag<'r> = (Release<'r>, &'r str);
 
-/// A lone `preview-v1.1.0` or `archive/checkout-v2.0` can be on any branch, and need not have been released.
 fn last_final<'l, 'r>(line: &'l [Tag<'r>]) -> Option<&'l Tag<'r>> {
-    let mut finals = line.iter().filter(|(release, _)| !release.is_prerelease());
+    let is_build = |release: &Release<'_>| line.iter().any(|(other, _)| release.is_build_of(other));
+    let mut finals = line
+        .iter()
+        .filter(|(release, _)| !release.is_prerelease() && !is_build(release));
     let last = finals.next()?;
-    let (release, _) = last;
-    let is_patch_of_module = release.prefix.ends_with("/v") && release.is_patch();
-    let is_released =
-        finals.next().is_some() || matches!(release.prefix, "" | "v") || is_patch_of_module;
+    // A lone `preview-v1.1.0` or `archive/checkout-v2.0` can be on any branch, and need not have been released.
+    let is_released = finals.next().is_some() || matches!(last.0.prefix, "" | "v");
     is_released.then_some(last)
 }
 
-/// Finds `v1.4.0-hotfix1`, or a `v1.4.0-2` that contains `v1.4.0`. Otherwise, that is a pre-release.
+/// Finds `v1.4.0-hotfix1`, or else a `v1.4.0-2` that contains `v1.4.0`. If it does not, it is a pre-release.
 fn last_hotfix<'l, 'r>(
     repository: &Repository,
     line: &'l [Tag<'r>],
 ) -> Result<Option<&'l Tag<'r>>> {
-    for tag @ (release, id) in line {
-        if release.is_named_like_hotfix() {
-            return Ok(Some(tag));
-        }
-        if release.has_numeric_suffix()
-            && let Some((_, patched)) = line.iter().find(|(other, _)| release.may_patch(other))
-            && repository.is_commit(id)?
-            && repository.is_commit(patched)?
-            && repository.is_ancestor(patched, id)?
-        {
-            return Ok(Some(tag));
-        }
+    let named = line
+        .iter()
+        .find(|(release, _)| release.is_named_like_hotfix());
+    if named.is_some() {
+        return Ok(named);
     }
-    Ok(None)
+    let Some(tag @ (release, id)) = line.iter().find(|(release, _)| release.has_revision()) else {
+        return Ok(None);
+    };
+    let Some((_, patched)) = line.iter().find(|(other, _)| release.may_patch(other)) else {
+        return Ok(None);
+    };
+    let is_hotfix = repository.is_commit(id)?
+        && repository.is_commit(patched)?
+        && repository.is_ancestor(patched, id)?;
+    Ok(is_hotfix.then_some(tag))
 }

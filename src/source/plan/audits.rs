@@ -49,9 +49,15 @@ pub(super) fn audit_jobs(
         (None, _) => Vec::new(),
     };
     if !jobs.is_empty() {
-        if let Some(histories) = &context.inputs.share.histories {
-            let is_own = |latest: &PlannedVersion| histories.contains(&latest.version.origin);
-            jobs.retain(|job| job.versions.last().is_some_and(is_own));
+        if let Some(versions) = &context.inputs.share.histories {
+            // The subject may exclude some of the versions.
+            let is_own = |place: &TreePath| versions.contains(&place.origin());
+            jobs.retain(|job| {
+                job.versions
+                    .iter()
+                    .filter_map(|version| version.source.place())
+                    .any(is_own)
+            });
         }
         return Ok(jobs);
     }

@@ -176,14 +176,18 @@ fn with_stale_copies(job: &Job, mut stale: Vec<String>) -> Rival {
 }
 
 /// Compares each edited file that buf replaces with a copy with its own past, which the job only compares with the copy. A file
-/// that gives up all of its types is no longer built.
+/// that equals its copy has the same breaks, and one that gives up all of its types is no longer built.
 fn edited_originals(context: &LoadContext<'_>, scope: &ChangeScope) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
     let originals = diff.files.switched.old.iter();
     let mut rivals = Vec::new();
     for file in originals.filter(|file| file.starts_with(checked)) {
         let OldNew { old, new } = diff.roots.as_ref().map(|root| root.join(file));
+        let mut namesakes = diff.files.all().filter(|&(copy, change)| {
+            change == FileChange::Added && copy.file_name() == file.file_name()
+        });
         if old.differs_from(&new)
+            && namesakes.all(|(copy, _)| new.differs_from(&diff.roots.new.join(copy)))
             && !movable_names(context, &old)?.is_disjoint(&*movable_names(context, &new)?)
         {
             let proposed = PlannedVersion::at(&new).with_role(VersionRole::Proposed);

@@ -4,10 +4,11 @@
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
 use std::cmp::Reverse;
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::model::{
@@ -27,7 +28,7 @@ const MAX_LOGS: usize = 5_000;
 /// The maximum number of branches of one stack that are searched, newest first.
 const MAX_RELATED_BRANCHES: usize = 20;
 
-/// The maximum number of files among which the original of a copy is looked for.
+/// The maximum number of files with its name, and with others, among which the original of a copy is looked for.
 const MAX_ORIGINALS: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
@@ -52,6 +53,8 @@ pub struct ArchivedText {
     pub bytes: Vec<u8>,
 }
 
+type FilesByName = BTreeMap<String, Vec<String>>;
+
 type IsBuilt = Box<dyn Fn(&str) -> bool>;
 
 /// Reads a repository's commits for one history search, and records why the search is incomplete, if it is.
@@ -69,6 +72,8 @@ pub struct Archive {
     has_reached_limit: bool,
     /// The IDs of the file versions that have been read.
     read_ids: HashSet<Arc<str>>,
+    /// By commit and extension.
+    listings: HashMap<(String, String), Rc<FilesByName>>,
     log_count: usize,
     version_bytes: usize,
     move_bytes: usize,
@@ -89,6 +94,7 @@ impl Archive {
             missing_from_clone: None,
             has_reached_limit: false,
             read_ids: HashSet::default(),
+            listings: HashMap::default(),
             log_count: 0,
             version_bytes: 0,
             move_bytes: 0,
@@ -191,36 +197,33 @@ impl Archive {
     /// Reads the files of a `commit` that the one at `path` may have been copied from to replace them: first those with its
     /// name, and then the nearest.
     ///
-    /// The baseline no longer has them, or buf builds the copy instead. An original that lives on is a separate schema, like the
-    /// previous step of a tutorial. Few are originals, so the search is not incomplete if a partial clone lacks one.
+    /// They are gone, or buf builds the copy instead. An original that lives on is a separate schema, like the previous step of
+    /// a tutorial. Few are originals, so the search is not incomplete if a partial clone lacks one.
     pub fn read_possible_originals(
         &mut self,
         commit: &str,
         path: &str,
     ) -> Result<Vec<ArchivedText>> {
         let missing = self.missing_from_clone.clone();
-        let (then, in_baseline) = (self.list(commit)?, self.list(&Arc::clone(&self.base))?);
-        let extension = Path::new(path).extension();
-        let is_alike = |other: &&str| *other != path && Path::new(other).extension() == extension;
-        let remaining = in_baseline.iter().flat_map(Listing::paths);
-        let remaining: HashSet<_> = remaining.filter(is_alike).collect();
+        let then = self.files_like(commit, path)?;
+        let in_baseline = self.files_like(&Arc::clone(&self.base), path)?;
+        let distance = |other: &&String| Reverse(shared_parts(other.as_ref(), path.as_ref()));
 
-        let is_namesake = |other: &str| file_name(other) == file_name(path);
-        let is_superseded = |other: &str| {
-            let is_built = self.is_built_by_buf.as_ref();
-            is_namesake(other)
-                && is_built.is_some_and(|is_built| is_built(path) && !is_built(other))
-        };
-        let originals = then
+        let mut originals = Vec::new();
+        let namesakes = then.get(file_name(path)).into_iter().flatten();
+        let namesakes = namesakes.filter(|other| *other != path);
+        for other in namesakes.sorted_by_key(distance).take(MAX_ORIGINALS) {
+            if self.is_replaced(other, path)? {
+                originals.push(other);
+            }
+        }
+        // A file whose name remains may only have moved.
+        let gone = then
             .iter()
-            .flat_map(Listing::paths)
-            .filter(is_alike)
-            .filter(|other| !remaining.contains(other) || is_superseded(other))
-            .k_smallest_by_key(MAX_ORIGINALS, |other| {
-                let nearness = shared_parts(other.as_ref(), path.as_ref());
-                (Reverse((is_namesake(other), nearness)), *other)
-            })
-            .collect_vec();
+            .filter(|(name, _)| !in_baseline.contains_key(*name));
+        let others = gone.filter(|(name, _)| *name != file_name(path));
+        let others = others.flat_map(|(_, paths)| paths);
+        originals.extend(others.sorted_by_key(distance).take(MAX_ORIGINALS));
 
         let mut texts = Vec::new();
         for other in originals {
@@ -230,9 +233,38 @@ impl Archive {
         Ok(texts)
     }
 
-    fn list(&mut self, commit: &str) -> Result<Option<Listing>> {
+    /// Whether the baseline or the checked commit lacks an `original`, or buf only builds its `copy`.
+    fn is_replaced(&mut self, original: &str, copy: &str) -> Result<bool> {
+        for commit in [Arc::clone(&self.base), self.checked_commit()?] {
+            if self.if_available(self.repository.file_id(&commit, original))? == Some(None) {
+                return Ok(true);
+            }
+        }
+        let is_built = self.is_built_by_buf.as_ref();
+        Ok(is_built.is_some_and(|is_built| is_built(copy) && !is_built(original)))
+    }
+
+    /// Lists the files of a `commit` that have the extension of `path`.
+    fn files_like(&mut self, commit: &str, path: &str) -> Result<Rc<FilesByName>> {
+        let extension = path.rsplit('.').next().unwrap_or_default();
+        let key = (commit.to_owned(), format!(".{extension}"));
+        if let Some(files) = self.listings.get(&key) {
+            return Ok(Rc::clone(files));
+        }
         let snapshot = self.repository.snapshot_named(commit, commit);
-        self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))
+        let listing = self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))?;
+
+        let mut files = FilesByName::new();
+        let paths = listing.iter().flat_map(Listing::paths);
+        for path in paths.filter(|path| path.ends_with(&key.1)) {
+            let namesakes = files.entry(file_name(path).to_owned()).or_default();
+            namesakes.push(path.to_owned());
+        }
+        // The walk only returns to the baseline, and to the commit that it is at.
+        self.listings.retain(|(known, _), _| **known == *self.base);
+        Ok(Rc::clone(
+            self.listings.entry(key).or_insert(Rc::new(files)),
+        ))
     }
 
     pub fn first_parent(&mut self, commit: &str) -> Result<Option<String>> {

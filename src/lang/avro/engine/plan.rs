@@ -98,7 +98,7 @@ impl AvroPlan {
                 .and_then(AvroSet::files)
                 .map(TypeUsers::new),
             excluded: Arc::default(),
-            removed: Vec::new(),
+            removed: HashSet::default(),
             plan: Self::default(),
         };
         let result = match (options.found.get(versions.old.index), baseline) {
@@ -133,7 +133,7 @@ struct AvroPlanner<'a> {
     users: Option<Arc<TypeUsers>>,
     excluded: Arc<HashSet<String>>,
     /// The names that only the old version declares.
-    removed: Vec<String>,
+    removed: HashSet<String>,
     plan: AvroPlan,
 }
 
@@ -165,8 +165,8 @@ impl AvroPlanner<'_> {
         let types = list_types(sets, &files, unions, &options.exclusions);
         self.excluded = excluded_names(&types.new);
         let exclusive = exclusive_names(&types);
+        self.removed = exclusive.old.iter().map(ToString::to_string).collect();
         if file_sets.both().is_some() {
-            self.removed = exclusive.old.iter().map(ToString::to_string).collect();
             let names = exclusive.old.union(&exclusive.new);
             self.plan.exclusive_names = Some(names.map(ToString::to_string).collect());
         }
@@ -441,7 +441,7 @@ impl AvroPlanner<'_> {
 
     /// Parses both versions of a type and plans their comparison.
     fn add_changed(&mut self, types: VersionedTypePair<'_>) {
-        // An error is only the fault of the change if the old version has none.
+        // The errors of both count: a rival import with which the old version does not compile is not the imported file.
         let new = self.parse(self.versions.new, types.new);
         let old = self.parse(self.versions.old, types.old);
         if let Some(new) = new {
@@ -509,7 +509,7 @@ impl AvroPlanner<'_> {
                     let schemas = OldNew { old, new }.map(schema).both();
                     if let Some(OldNew { old, new }) = &schemas
                         && defined_in(&old.schema, &new.schema)
-                            .any(|name| self.removed.iter().any(|removed| removed == name))
+                            .any(|name| self.removed.contains(name))
                     {
                         self.plan
                             .violations

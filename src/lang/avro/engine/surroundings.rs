@@ -16,7 +16,7 @@ use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, is_avro, load_among, load_repository};
 use crate::lang::engine::EngineOptions;
 use crate::lang::surroundings::Surroundings;
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{MaxSize, TreeIndex};
 
 /// The records elsewhere that use a removed type, or have a default that depends on a changed one.
@@ -43,7 +43,7 @@ impl OutsideUsers {
         options: &EngineOptions,
         indices: OldNew<usize>,
         changed: impl Iterator<Item = &'n str>,
-        removed: &[String],
+        removed: &HashSet<String>,
     ) -> Result<Option<Self>> {
         let Some(around) = Surroundings::find(options) else {
             return Ok(None);
@@ -55,16 +55,30 @@ impl OutsideUsers {
         }
 
         let graph = index.top.fact(|| UserGraph::scan(index, options.max_size));
-        let mut records = graph.with_defaults_that_use(changed);
+        let changed = changed.collect_vec();
+        let mut records = graph.with_defaults_that_use(changed.iter().copied());
+        // If a record has copies, nothing tells which of them is still built.
+        let users = removed.iter().flat_map(|name| graph.users_of(name));
         records.extend(
-            removed
-                .iter()
-                .flat_map(|name| graph.users_of(name))
+            users
+                .filter(|user| graph.files[&user.name].len() == 1)
                 .cloned(),
         );
+
+        // A saved release or a build directory has its own copies of the checked types.
+        let names = changed
+            .into_iter()
+            .chain(removed.iter().map(String::as_str));
+        let copies = graph.copies_elsewhere(names, &around, removed);
+        let uses_copy = |record: &Record| {
+            let nearness = |other: &Path| shared_parts(other, record.file.as_ref());
+            let mut copies = copies.iter();
+            copies.any(|copy| nearness(copy.as_ref()) > nearness(&around.checked))
+        };
         records.retain(|record| {
             around.has_live_file(&record.file, namespace_of(&record.name))
-                && !around.is_left_to_owner(&record.file)
+                && !around.is_checked_in_run(&record.file)
+                && !uses_copy(record)
         });
         if records.is_empty() {
             return Ok(None);
@@ -72,6 +86,11 @@ impl OutsideUsers {
         records.sort_unstable();
         records.dedup();
 
+        // A commit cannot be combined with files from outside git.
+        let is_tracked = |index| options.track(index).is_some();
+        if !is_tracked(indices.old) && !index.top.tree.is_disk_or_index() {
+            return Ok(None);
+        }
         let OldNew { old, new } = indices.map(|index| load_around(options, &around, index));
         let files = OldNew {
             old: old?,
@@ -114,6 +133,8 @@ fn load_around(options: &EngineOptions, around: &Surroundings, index: usize) -> 
 struct UserGraph {
     types: HashMap<String, Vec<Record>>,
     defaults: HashMap<String, Vec<Record>>,
+    /// The files that define it.
+    files: HashMap<String, Vec<String>>,
 }
 
 impl UserGraph {
@@ -141,6 +162,11 @@ impl UserGraph {
                     file: file.clone(),
                     name: name.clone(),
                 };
+                graph
+                    .files
+                    .entry(name.clone())
+                    .or_default()
+                    .push(file.clone());
                 for used in shape.uses.iter().flat_map(spellings) {
                     graph.types.entry(used).or_default().push(record.clone());
                 }
@@ -150,6 +176,23 @@ impl UserGraph {
             }
         }
         graph
+    }
+
+    /// Returns the files `around` the checked path that define one of the `types` which that path has, or has `removed`.
+    fn copies_elsewhere<'n>(
+        &self,
+        types: impl Iterator<Item = &'n str>,
+        around: &Surroundings,
+        removed: &HashSet<String>,
+    ) -> HashSet<&String> {
+        let mut copies = HashSet::default();
+        for name in types {
+            let files = || self.files.get(name).into_iter().flatten();
+            if removed.contains(name) || files().any(|file| !around.contains(file)) {
+                copies.extend(files().filter(|file| around.contains(file)));
+            }
+        }
+        copies
     }
 
     fn users_of(&self, name: &str) -> &[Record] {

@@ -316,16 +316,9 @@ impl<'a> Indexer<'a> {
                 .map(|inside| root.path.join(inside));
             self.index.hints.preferred.extend(own_copy);
         }
-        let definitions = self.definitions_in(root, &self.top)?;
-        let mut today = None;
+        let definitions = self.definitions_in(root)?;
         while let Some(name) = missing.pop() {
-            let mut paths = definitions.of(&name);
-            if paths.is_empty() {
-                if today.is_none() {
-                    today = Some(self.definitions_of_today(root)?);
-                }
-                paths = today.as_ref().map_or(paths, |today| today.of(&name));
-            }
+            let paths = definitions.of(&name);
             if !known.insert(name) {
                 continue;
             }
@@ -350,34 +343,14 @@ impl<'a> Indexer<'a> {
         Ok(Some(file))
     }
 
-    /// Returns the definitions around the last version. If only `orders/` was saved, nothing shows an older `common/`, so
-    /// today's serves both sides. In git, the commit that saved it does.
-    fn definitions_of_today(&self, root: &VersionRoot) -> Result<Definitions> {
-        let inside = self.tree.path_below(&root.path, &self.top);
-        let (Some(last), Some(inside)) = (root.compared.last(), inside) else {
-            return Ok(Definitions::default());
-        };
-        if *last == self.tree.location(&root.path) || self.tree.root_around(last).is_some() {
-            return Ok(Definitions::default());
-        }
-        let today = VersionRoot {
-            path: last.clone(),
-            ..root.clone()
-        };
-        let mut definitions = self.definitions_in(&today, &last.join(&inside))?;
-        // What the last version defines itself may be new, and so is no old definition.
-        definitions.retain(|path| !path.starts_with(last.join(&inside)));
-        Ok(definitions)
-    }
-
-    /// Lists the types in a `root`. If all of `directory` is indexed, its other files were left out on purpose.
-    fn definitions_in(&self, root: &VersionRoot, directory: &Path) -> Result<Definitions> {
+    /// Lists the types in a `root`, except those that were left out of the indexed directory.
+    fn definitions_in(&self, root: &VersionRoot) -> Result<Definitions> {
         let mut definitions = Definitions::default();
         let mut size = 0;
         for file in self.tree.files_below(&root.path)? {
             let path = root.path.join(&file.name);
             if !is_avro(&path)
-                || (self.is_whole_directory && path.starts_with(directory))
+                || (self.is_whole_directory && path.starts_with(&self.top))
                 || root.leaves_to_other_version(self.tree, &path)
                 || self.tree.is_symlink(&path)?
             {
@@ -681,12 +654,6 @@ impl Definitions {
         }
         if outline.types.is_empty() {
             self.without_types.push(path);
-        }
-    }
-
-    fn retain(&mut self, filter: impl Fn(&PathBuf) -> bool) {
-        for paths in self.by_type.values_mut().chain([&mut self.without_types]) {
-            paths.retain(&filter);
         }
     }
 

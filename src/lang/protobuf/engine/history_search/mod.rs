@@ -30,7 +30,7 @@ use std::slice;
 use std::sync::Arc;
 
 use deleted::SearchedPackage;
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 pub use fork::{ForkPoints, VersionedDeclaration};
 use itertools::Itertools;
 use texts::TrackedType;
@@ -41,7 +41,7 @@ use crate::lang::copies::is_archived;
 use crate::lang::engine::{EngineOptions, Mode};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::TypeDiff;
-use crate::lang::protobuf::compare::matching::Members;
+use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, Occasion};
 use crate::model::{Incomplete, OldNew, Origin, Result, is_test_or_third_party};
 use crate::vfs::{Archive, BranchTip, CommitRange, Presence};
@@ -121,8 +121,9 @@ impl Search<'_, '_> {
             let before = past::before_baseline(&mut archive, &tracked)?;
             let releases = (self.options.branches.releases)(archive.repository())?;
             let is_relevant = |version: &Earlier| {
-                has_taken_number(slice::from_ref(version), self.diff)
-                    || has_taken_name(version, self.diff)
+                any_added(slice::from_ref(version), self.diff, |members, added| {
+                    is_taken(members, added.number) || members.named(added.name).is_some()
+                })
             };
             let hotfixes =
                 releases::search(&mut archive, &releases, &tracked, &before, is_relevant)?;
@@ -447,28 +448,30 @@ fn source_of<'p>(name: &str, paths: impl Iterator<Item = &'p str>) -> Option<Str
 
 /// Whether one of the `versions` uses or reserves the number of an added member.
 fn has_taken_number(versions: &[Earlier], diff: &Diff<'_>) -> bool {
-    let added = diff
-        .types
-        .iter()
-        .flat_map(|types| diff.added_members(types));
-    let numbers: HashSet<i32> = added.map(|(_, member)| member.number).collect();
-    let mut types = versions.iter().flat_map(|version| {
-        let types = version.types.iter();
-        types.filter_map(|(_, target)| Members::of(&version.pool, *target))
-    });
-    types.any(|members| numbers.iter().any(|&number| is_taken(&members, number)))
+    any_added(versions, diff, |members, added| {
+        is_taken(members, added.number)
+    })
 }
 
-/// Whether `version` uses the name of an added member.
-fn has_taken_name(version: &Earlier, diff: &Diff<'_>) -> bool {
-    let added = diff
-        .types
-        .iter()
-        .flat_map(|types| diff.added_members(types));
-    let names = added.map(|(_, member)| member.name).collect_vec();
-    let types = version.types.iter();
-    let mut types = types.filter_map(|(_, target)| Members::of(&version.pool, *target));
-    types.any(|members| names.iter().any(|name| members.named(name).is_some()))
+/// Whether `test` holds for an added member, and the members of its type in one of the `versions`.
+fn any_added(
+    versions: &[Earlier],
+    diff: &Diff<'_>,
+    test: impl Fn(&Members<'_>, Member<'_>) -> bool,
+) -> bool {
+    let mut added: HashMap<TypeAddress, Vec<Member<'_>>> = HashMap::default();
+    for types in diff.types_with_added_members() {
+        if let Some(address) = TypeAddress::of(diff.pools.old, types.ids.old) {
+            let members = diff.added_members(types).map(|(_, member)| member);
+            added.entry(address).or_default().extend(members);
+        }
+    }
+    versions.iter().any(|version| {
+        version.types.iter().any(|(address, target)| {
+            let found = added.get(address).zip(Members::of(&version.pool, *target));
+            found.is_some_and(|(added, members)| added.iter().any(|&added| test(&members, added)))
+        })
+    })
 }
 
 /// Gives each of the `types` the place that it has in the `found` files of another commit, if it is among them.

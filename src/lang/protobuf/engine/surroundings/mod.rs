@@ -64,7 +64,7 @@ impl ProtobufEngine {
         let pools = sets.as_ref().map(|set| &**set.pool());
         let is_unchecked = |method| {
             let path = &pools.new[pools.new.file(method)].name;
-            !outside.around.is_left_to_owner(path)
+            !outside.around.is_checked_in_run(path)
         };
         let violations =
             http_route_changed::check_surroundings(diff, &changed, pools, is_unchecked);
