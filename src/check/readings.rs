@@ -40,7 +40,7 @@ impl OtherBreaks {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
             Premise::EmptyBaseline | Premise::LiveOriginal => {
-                findings.retain(|finding| finding.cause.is_none())
+                findings.retain(|finding| finding.cause.is_none());
             }
             // If the copies are live, a client has only dropped its own, and nothing was removed.
             Premise::StaleCopies => findings

@@ -112,7 +112,11 @@ impl<'t> Release<'t> {
     /// Whether the tag ends like `v1.4.0-2`. A larger number is that of a build.
     pub(super) fn has_revision(&self) -> bool {
         let suffix = self.tag[self.prefix.len()..].split_once('-');
-        suffix.is_some_and(|(_, suffix)| suffix.parse().is_ok_and(|n: u64| n <= MAX_REVISION))
+        suffix.is_some_and(|(_, suffix)| {
+            suffix
+                .parse()
+                .is_ok_and(|number: u64| number <= MAX_REVISION)
+        })
     }
 
     /// Whether this only adds a label to the name of `other`, as a build of some branch does in `v1.4.0+pr.12`.
