@@ -78,6 +78,7 @@ impl<'a> CheckContext<'a> {
                 .iter()
                 .map(|loaded| loaded.root.clone())
                 .collect(),
+            import_paths: subject.inputs.proto_paths.clone(),
             trees: history
                 .versions
                 .iter()

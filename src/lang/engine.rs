@@ -90,6 +90,8 @@ pub struct EngineOptions {
     /// The tree that each version was read from, if any.
     pub trees: Vec<Option<FileTree>>,
     pub roots: Vec<Option<VersionRoot>>,
+    /// The `-I` directories.
+    pub import_paths: Vec<PathBuf>,
     pub max_size: MaxSize,
     pub branches: BranchLookup,
 }

@@ -64,5 +64,5 @@ pub use report::rejected_clients::{ASSUMES_PIP_246, RejectedClients, Rejection};
 pub use report::subject::{Comparison, SchemaSize, SubjectResult, Summary, UpgradeOrder};
 pub use report::verdict::Verdict;
 pub use scanned::{FullName, ScannedExtension, ScannedFile, ScannedType, TypeUse};
-pub use share::{Share, SourcePath};
+pub use share::{OwnHistories, Share, SourcePath};
 pub use writer_reader::WriterReader;

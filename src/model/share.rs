@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use foldhash::{HashMap, HashSet};
 
 use super::layout::is_test_or_third_party;
-use super::origin::{Origin, with_slashes};
+use super::origin::with_slashes;
 
 /// Says what the files of an input are to one subject. Files are named as in their version: by the import path
 /// in a descriptor set, and otherwise relative to the version's directory.
@@ -17,10 +17,19 @@ pub struct Share {
     /// The directories whose files are all foreign, such as a buf workspace with settings of its own. They are
     /// relative to the repository.
     pub foreign_directories: Vec<PathBuf>,
-    /// If set, the subject only audits those histories of a directory that have one of these versions.
-    pub histories: Option<BTreeSet<Origin>>,
+    /// Set if several subjects divide the histories of an audited directory.
+    pub histories: Option<OwnHistories>,
     /// The sources that each other file may have been built from, if they are known.
     pub sources: HashMap<String, Vec<SourcePath>>,
+}
+
+/// The histories that one subject audits.
+#[derive(Clone, Debug)]
+pub struct OwnHistories {
+    /// The absolute paths of their versions. The subject may exclude some.
+    pub versions: BTreeSet<PathBuf>,
+    /// Whether this subject also looks at the rest of the directory, to say what is in no history. One is enough.
+    pub reports_rest: bool,
 }
 
 /// Where a source is, in the terms that the patterns of the settings use.

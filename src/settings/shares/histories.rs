@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use super::{Divider, Owner, with_share};
+use super::{Divider, Owner};
 use crate::check::Subject;
 use crate::lang::{Mode, is_schema};
-use crate::model::{Origin, Result, Share};
-use crate::source::{Contents, Source, place_of};
+use crate::model::{OwnHistories, Result, Share};
+use crate::source::{Contents, place_of};
 use crate::vfs::{TreePath, absolute_path, path_below};
 
 /// Who audits one history.
@@ -32,47 +32,59 @@ impl Divider<'_> {
         versions: &[Contents],
         orphans: &mut BTreeSet<PathBuf>,
     ) -> Result<Vec<Subject>> {
-        // Each subject searches the whole directory, so there should be few.
-        let mut undivided: BTreeMap<Option<usize>, BTreeSet<Origin>> = BTreeMap::new();
+        let mut undivided: BTreeMap<Option<usize>, BTreeSet<PathBuf>> = BTreeMap::new();
         let mut divided = Vec::new();
         for history in versions.chunk_by(|_, next| !next.is_last) {
-            let entries = || history.iter().flat_map(|version| &version.entry);
-            let origins = || entries().map(TreePath::origin);
+            let entries = history.iter().flat_map(|version| &version.entry);
+            let locations = entries.map(TreePath::location).collect_vec();
             let Claims {
                 whole: owners,
                 is_divided,
-            } = self.claims(history)?;
+            } = self.claims(history, &locations)?;
             for &owner in &owners {
-                undivided.entry(Some(owner)).or_default().extend(origins());
+                undivided
+                    .entry(Some(owner))
+                    .or_default()
+                    .extend(locations.iter().cloned());
             }
             if is_divided {
-                for mut subject in self.divide_versions(whole, history, Mode::Audit, orphans)? {
-                    Arc::make_mut(&mut subject.inputs.share).histories = Some(origins().collect());
-                    divided.push(subject);
-                }
+                let subjects = self.divide_versions(whole, history, Mode::Audit, orphans)?;
+                let versions = BTreeSet::from_iter(locations);
+                divided.extend(
+                    subjects
+                        .into_iter()
+                        .map(|subject| (subject, versions.clone())),
+                );
             } else if owners.is_empty() {
-                undivided.entry(None).or_default().extend(origins());
+                undivided
+                    .entry(None)
+                    .or_default()
+                    .extend(locations.iter().cloned());
             }
         }
 
         let mut subjects = Vec::new();
         for (owner, versions) in undivided {
-            let share = Share {
-                histories: Some(versions),
-                ..Share::default()
+            let subject = match owner {
+                Some(owner) => self.subject_for(&self.owners[owner], whole, Share::default())?,
+                None => whole.clone(),
             };
-            subjects.push(match owner {
-                Some(owner) => self.subject_for(&self.owners[owner], whole, share)?,
-                None => with_share(whole, share),
-            });
+            subjects.push((subject, versions));
         }
         subjects.extend(divided);
-        Ok(subjects)
+
+        let restrict = |(index, (mut subject, versions)): (usize, (Subject, _))| {
+            Arc::make_mut(&mut subject.inputs.share).histories = Some(OwnHistories {
+                versions,
+                reports_rest: index == 0,
+            });
+            subject
+        };
+        Ok(subjects.into_iter().enumerate().map(restrict).collect())
     }
 
-    fn claims(&self, history: &[Contents]) -> Result<Claims> {
-        let entries = history.iter().flat_map(|version| &version.entry);
-        let locations = entries.map(TreePath::location).collect_vec();
+    /// `locations` are those of the versions in `history`.
+    fn claims(&self, history: &[Contents], locations: &[PathBuf]) -> Result<Claims> {
         let contains_history = |path: &Path| {
             let mut locations = locations.iter();
             locations.any(|location| path_below(path, location).is_some())
@@ -80,7 +92,7 @@ impl Divider<'_> {
         let is_in_history = |path: &PathBuf| locations.iter().any(|entry| path.starts_with(entry));
 
         // A file such as `v1.proto` is its own source. A directory can hold copies of any others.
-        let mut sources = locations.clone();
+        let mut sources = locations.to_vec();
         if !locations.iter().all(|location| is_schema(location)) {
             sources = self.finder.find(history)?.into_values().flatten().collect();
         }
@@ -89,11 +101,11 @@ impl Divider<'_> {
 
         let has_all = |(index, owner): &(usize, &Owner<'_>)| {
             let has_source = of_sources.contains(index);
-            let is_named = self
-                .own_baselines(owner)
-                .any(|path| contains_history(&path));
+            let baselines = owner.settings.against.iter().filter_map(place_of);
+            let mut baselines = baselines.filter_map(|path| absolute_path(&path));
+            let is_named = baselines.any(|path| contains_history(&path));
             if is_divided {
-                return is_named && !has_source;
+                return is_named && !has_source && self.has_own_baseline(owner);
             }
             is_named || has_source || owner.paths.iter().any(|path| contains_history(path))
         };
@@ -104,14 +116,11 @@ impl Divider<'_> {
         })
     }
 
-    /// Returns the absolute paths in the `against` of `owner`, unless others have the same.
-    fn own_baselines(&self, owner: &Owner<'_>) -> impl Iterator<Item = PathBuf> {
+    /// A baseline that several subjects have can lack the files of a new one.
+    fn has_own_baseline(&self, owner: &Owner<'_>) -> bool {
         let against = &owner.settings.against;
         let users = self.owners.iter().map(|other| &other.settings.against);
-        let is_shared = *against == self.selection.top_level.against
-            || users.filter(|other| *other == against).count() > 1;
-        let baselines: &[Source] = if is_shared { &[] } else { against };
-        let paths = baselines.iter().filter_map(place_of);
-        paths.filter_map(|path| absolute_path(&path))
+        *against != self.selection.top_level.against
+            && users.filter(|other| *other == against).count() == 1
     }
 }

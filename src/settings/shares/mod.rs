@@ -120,12 +120,6 @@ impl Selection {
     }
 }
 
-fn with_share(whole: &Subject, share: Share) -> Subject {
-    let mut subject = whole.clone();
-    subject.inputs.share = Arc::new(share);
-    subject
-}
-
 fn usage_error(message: String) -> InputError {
     InputError::new(ErrorKind::Usage, &Path::new(".").into(), message)
 }
@@ -249,7 +243,9 @@ impl Divider<'_> {
         // A checked directory can also have changed links, which are no files of any subject. A root does not ask about them.
         let is_needed = mode == Mode::Check && input.places.is_some() && whole.roots.is_empty();
         if others.is_empty() || is_needed || !share.sources.is_empty() {
-            subjects.push(with_share(whole, share));
+            let mut rest = whole.clone();
+            rest.inputs.share = Arc::new(share);
+            subjects.push(rest);
         }
         Ok(subjects)
     }

@@ -167,23 +167,26 @@ impl<'a> SourceFinder<'a> {
         Ok(())
     }
 
-    /// Drops the namesakes that share no type with a file of an audited history. Many schemas are called `schema.avsc`.
+    /// Drops the namesakes that share neither a type nor the namespace with a file of an audited history. Many schemas are
+    /// called `schema.avsc`.
     fn drop_unrelated(&self, found: &mut Vec<PathBuf>, name: &str, version: &Contents) {
-        let types = |file: &TreePath| -> Option<HashSet<String>> {
+        let names = |file: &TreePath| -> Option<HashSet<String>> {
             let text = file.read(self.inputs.max_size).ok()?;
-            let names = Language::of_schema(&file.path).scan_type_names(&file.path, &text);
-            let simple = names.iter().map(|name| simple_name(name).to_owned());
-            (!names.is_empty()).then(|| simple.collect())
+            let language = Language::of_schema(&file.path);
+            let types = language.scan_type_names(&file.path, &text);
+            let simple = types.iter().map(|name| simple_name(name).to_owned());
+            Some(
+                simple
+                    .chain([language.scan_namespace(&file.path, &text)])
+                    .collect(),
+            )
         };
-        let Some(saved) = version
-            .entry
-            .as_ref()
-            .and_then(|entry| types(&entry.join(name)))
-        else {
+        let saved = version.entry.as_ref().map(|entry| entry.join(name));
+        let Some(saved) = saved.as_ref().and_then(names) else {
             return;
         };
         let disk = self.inputs.workspace().disk();
-        found.retain(|path| types(&disk.at(path)).is_none_or(|types| !types.is_disjoint(&saved)));
+        found.retain(|path| names(&disk.at(path)).is_none_or(|names| !names.is_disjoint(&saved)));
     }
 
     /// Whether `path` declares `package`, now or where the branch started. Returns `None` if it is readable in neither.

@@ -119,10 +119,11 @@ impl<'t> Release<'t> {
         })
     }
 
-    /// Whether this only adds a label to the name of `other`, as a build of some branch does in `v1.4.0+pr.12`.
+    /// Whether this is named like a build of some branch since `other`: `v1.4.0+pr.12`, but not `v1.4.0+security.1`.
     pub(super) fn is_build_of(&self, other: &Release<'_>) -> bool {
         self.tag.split_once('+').is_some_and(|(release, label)| {
-            release == other.tag && label.contains(char::is_alphabetic)
+            let word = label.split(|c: char| !c.is_ascii_alphabetic()).next();
+            release == other.tag && matches!(word, Some("pr" | "mr" | "ci" | "dev" | "build"))
         })
     }
 

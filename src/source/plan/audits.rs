@@ -1,7 +1,7 @@
 //! Turns the arguments of an audit into one job per history.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use itertools::Itertools;
@@ -11,7 +11,7 @@ use super::directories::entries::{
     plan_entry,
 };
 use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionName, entries_of, in_version_order,
+    DeclaredTypes, Intent, Series, VersionEntry, VersionName, entries_of, in_version_order,
     is_hidden_or_document, is_named_like_version,
 };
 use super::directories::version_changes::{VersionChange, VersionChanges};
@@ -43,22 +43,12 @@ pub(super) fn audit_jobs(
         [only] => context.locate_version_directory(only)?,
         _ => globbed_directory(context, sources)?,
     };
-    let mut jobs = match (directory, &sources[..]) {
+    let jobs = match (directory, &sources[..]) {
         (Some(directory), _) => of_directory(context, &directory, options.roots, diagnostics)?,
         (None, [only]) => Vec::from_iter(of_tracked_file(context, only)?),
         (None, _) => Vec::new(),
     };
-    if !jobs.is_empty() {
-        if let Some(versions) = &context.inputs.share.histories {
-            // The subject may exclude some of the versions.
-            let is_own = |place: &TreePath| versions.contains(&place.origin());
-            jobs.retain(|job| {
-                job.versions
-                    .iter()
-                    .filter_map(|version| version.source.place())
-                    .any(is_own)
-            });
-        }
+    if !jobs.is_empty() || context.inputs.share.histories.is_some() {
         return Ok(jobs);
     }
 
@@ -104,6 +94,41 @@ fn of_directory(
     // All subjects must find the same histories, whichever files of them each has.
     let unshared = Arc::new(context.exclusions().without_share());
     let within = &named_versions::context_within(&context.for_version(Some(&unshared)), directory);
+    let share = context.inputs.share.histories.as_ref();
+    let mut histories = match share {
+        Some(share) if !share.reports_rest => {
+            let series = series_around(within, directory, &share.versions)?;
+            covered_histories(within, directory, series, roots)?
+        }
+        _ => all_histories(context, within, directory, roots, diagnostics)?,
+    };
+    let is_alone = histories.len() == 1 && share.is_none_or(|share| share.reports_rest);
+    if let Some(share) = share {
+        let is_own = |entry: &VersionEntry| share.versions.contains(&entry.place.location());
+        histories.retain(|history| history.entries.iter().any(is_own));
+    }
+
+    let plan = |history: &Series| {
+        let mut job = Job::of(history.entries.iter().map(plan_entry).collect());
+        named_versions::include(context, &mut job.versions);
+        job.ordered_by = Some(history.directory.origin());
+        job.provenance.kind = HistoryKind::Explicit;
+        if !is_alone || history.directory != *directory {
+            job.provenance.title = Some(history.title());
+        }
+        job
+    };
+    Ok(histories.iter().map(plan).collect())
+}
+
+/// Finds the histories in a directory, and notes what is in none. `within` is the context for that search.
+fn all_histories(
+    context: &LoadContext<'_>,
+    within: &LoadContext<'_>,
+    directory: &TreePath,
+    roots: &[String],
+    diagnostics: &mut Diagnostics,
+) -> Result<Vec<Series>> {
     let series = Series::below(within, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
         ensure_first_version(context, directory, &series)?;
@@ -117,17 +142,23 @@ fn of_directory(
         notes.extend(note_on_other_files(directory, &histories)?);
         diagnostics.extend(notes);
     }
-    let plan = |history: &Series| {
-        let mut job = Job::of(history.entries.iter().map(plan_entry).collect());
-        named_versions::include(context, &mut job.versions);
-        job.ordered_by = Some(history.directory.origin());
-        job.provenance.kind = HistoryKind::Explicit;
-        if histories.len() > 1 || history.directory != *directory {
-            job.provenance.title = Some(history.title());
-        }
-        job
+    Ok(histories)
+}
+
+/// Finds the series in `directory` that have one of the absolute `versions`.
+fn series_around(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+    versions: &BTreeSet<PathBuf>,
+) -> Result<Vec<Series>> {
+    let top = directory.location();
+    let paths = versions.iter().flat_map(|path| path.strip_prefix(&top));
+    let intent = |parent: &Path| match parent.file_name() {
+        Some(_) => Some(Intent::Discovered),
+        None => Some(Intent::Versions),
     };
-    Ok(histories.iter().map(plan).collect())
+    let found = Series::around(context, directory, paths, intent).into_iter();
+    found.map_ok(|(_, series)| series).collect()
 }
 
 /// Whether the names of all entries form one sequence: they have the same prefix, and no version occurs

@@ -233,12 +233,10 @@ impl Archive {
         Ok(texts)
     }
 
-    /// Whether the baseline or the checked commit lacks an `original`, or buf only builds its `copy`.
+    /// Whether the baseline lacks an `original`, or buf only builds its `copy`.
     fn is_replaced(&mut self, original: &str, copy: &str) -> Result<bool> {
-        for commit in [Arc::clone(&self.base), self.checked_commit()?] {
-            if self.if_available(self.repository.file_id(&commit, original))? == Some(None) {
-                return Ok(true);
-            }
+        if self.if_available(self.repository.file_id(&self.base, original))? == Some(None) {
+            return Ok(true);
         }
         let is_built = self.is_built_by_buf.as_ref();
         Ok(is_built.is_some_and(|is_built| is_built(copy) && !is_built(original)))

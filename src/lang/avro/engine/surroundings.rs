@@ -5,7 +5,7 @@
 //!
 //! The user did not ask to check these files, so one that cannot be read is left out.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -15,6 +15,7 @@ use crate::lang::avro::compiler::{AvroForm, AvroOutline, namespace_of};
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, is_avro, load_among, load_repository};
 use crate::lang::engine::EngineOptions;
+use crate::lang::loader::{FileOptions, ImportHints};
 use crate::lang::surroundings::Surroundings;
 use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{MaxSize, TreeIndex};
@@ -119,13 +120,20 @@ impl OutsideUsers {
 /// Loads the version at `index` with the files that were `around` it. Today's stand in for those of a saved version.
 fn load_around(options: &EngineOptions, around: &Surroundings, index: usize) -> Result<AvroFiles> {
     let version = &options.versions[index];
+    let file_options = FileOptions {
+        import_paths: options.import_paths.clone(),
+        project_directory: PathBuf::new(),
+        exclusions: Arc::default(),
+        max_size: options.max_size,
+        hints: ImportHints::default(),
+    };
     if let Some(tracked) = options.track(index) {
-        return load_repository(&tracked, version, options.max_size);
+        return load_repository(&tracked, version, file_options);
     }
     let names = around.index.files.files().iter();
     let names = names.filter(|path| is_avro(path) && around.contains(path));
     let names = names.map(Path::new).collect_vec();
-    load_among(&around.index.top, &names, version, options.max_size)
+    load_among(&around.index.top, &names, version, file_options)
 }
 
 /// What uses each type of a repository, by its full name.

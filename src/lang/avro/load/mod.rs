@@ -29,10 +29,10 @@ use super::compiler::{AvroForm, AvroNames, AvroOutline};
 use super::load::document::{AvroDocument, AvroFile, AvroImports};
 use crate::lang::is_schema;
 use crate::lang::loader::{
-    DirectoryInput, FileInput, FileOptions, ImportHints, Loader, SearchScope, VersionRoot,
+    DirectoryInput, FileInput, FileOptions, Loader, SearchScope, VersionRoot,
 };
 use crate::model::{Result, Version};
-use crate::vfs::{FileTree, MaxSize, TrackedPath, TreePath, is_file_of_type};
+use crate::vfs::{FileTree, TrackedPath, TreePath, is_file_of_type};
 
 /// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
@@ -143,9 +143,9 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
 pub fn load_repository(
     tracked: &TrackedPath,
     version: &Arc<Version>,
-    max_size: MaxSize,
+    options: FileOptions,
 ) -> Result<AvroFiles> {
-    let loader = loader_preferring(&tracked.top().join(&tracked.path), max_size);
+    let loader = loader_preferring(&tracked.top().join(&tracked.path), options);
     let index = index_repository(&loader, tracked, &JsonSchemas::default())?;
     let scope = Some(SearchScope::Repository);
     AvroFiles::new(&loader, index, version, PathBuf::new(), scope)
@@ -156,7 +156,7 @@ pub fn load_among(
     top: &TreePath,
     files: &[&Path],
     version: &Arc<Version>,
-    max_size: MaxSize,
+    options: FileOptions,
 ) -> Result<AvroFiles> {
     let place = top
         .tree
@@ -171,23 +171,14 @@ pub fn load_among(
     }
     own_files.retain(|path| is_avro(path));
 
-    let loader = loader_preferring(&place, max_size);
+    let loader = loader_preferring(&place, options);
     let index = index_with_others(&loader, top, files, &own_files)?;
     let scope = Some(SearchScope::Repository);
     AvroFiles::new(&loader, index, version, PathBuf::new(), scope)
 }
 
-fn loader_preferring(place: &TreePath, max_size: MaxSize) -> Loader {
-    let options = FileOptions {
-        import_paths: Vec::new(),
-        project_directory: PathBuf::new(),
-        exclusions: Arc::default(),
-        max_size,
-        hints: ImportHints {
-            preferred: vec![place.location()],
-            ..ImportHints::default()
-        },
-    };
+fn loader_preferring(place: &TreePath, mut options: FileOptions) -> Loader {
+    options.hints.preferred.push(place.location());
     Loader::new(options, place.tree.workspace().clone())
 }
 
