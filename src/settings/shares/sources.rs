@@ -3,7 +3,7 @@
 //! A set knows `proto/shop/order.proto` only as `shop/order.proto`, so any file whose path ends like that is a
 //! candidate, unless it declares another package. All paths here are absolute.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
@@ -31,6 +31,8 @@ pub struct SourceFinder<'a> {
     current: OnceCell<Result<PathIndex>>,
     /// The schemas that any earlier commit had. This needs the whole log.
     past: OnceCell<Result<PathIndex>>,
+    /// Caches [`Self::names_in`] for the working tree.
+    names: RefCell<HashMap<PathBuf, Option<HashSet<String>>>>,
 }
 
 /// Paths by their last component.
@@ -45,6 +47,7 @@ impl<'a> SourceFinder<'a> {
             start: OnceCell::new(),
             current: OnceCell::new(),
             past: OnceCell::new(),
+            names: RefCell::default(),
         }
     }
 
@@ -170,23 +173,32 @@ impl<'a> SourceFinder<'a> {
     /// Drops the namesakes that share neither a type nor the namespace with a file of an audited history. Many schemas are
     /// called `schema.avsc`.
     fn drop_unrelated(&self, found: &mut Vec<PathBuf>, name: &str, version: &Contents) {
-        let names = |file: &TreePath| -> Option<HashSet<String>> {
-            let text = file.read(self.inputs.max_size).ok()?;
-            let language = Language::of_schema(&file.path);
-            let types = language.scan_type_names(&file.path, &text);
-            let simple = types.iter().map(|name| simple_name(name).to_owned());
-            Some(
-                simple
-                    .chain([language.scan_namespace(&file.path, &text)])
-                    .collect(),
-            )
-        };
         let saved = version.entry.as_ref().map(|entry| entry.join(name));
-        let Some(saved) = saved.as_ref().and_then(names) else {
+        let Some(saved) = saved.and_then(|file| self.names_in(&file)) else {
             return;
         };
         let disk = self.inputs.workspace().disk();
-        found.retain(|path| names(&disk.at(path)).is_none_or(|names| !names.is_disjoint(&saved)));
+        let mut known = self.names.borrow_mut();
+        found.retain(|path| {
+            let scan = || self.names_in(&disk.at(path));
+            let names = known.entry(path.clone()).or_insert_with(scan);
+            names
+                .as_ref()
+                .is_none_or(|names| !names.is_disjoint(&saved))
+        });
+    }
+
+    /// Returns the namespace of a file and the simple names of its types, if it is readable.
+    fn names_in(&self, file: &TreePath) -> Option<HashSet<String>> {
+        let text = file.read(self.inputs.max_size).ok()?;
+        let language = Language::of_schema(&file.path);
+        let types = language.scan_type_names(&file.path, &text);
+        let simple = types.iter().map(|name| simple_name(name).to_owned());
+        Some(
+            simple
+                .chain([language.scan_namespace(&file.path, &text)])
+                .collect(),
+        )
     }
 
     /// Whether `path` declares `package`, now or where the branch started. Returns `None` if it is readable in neither.
