@@ -38,19 +38,8 @@ impl Surroundings {
             None => in_root(options, last)?,
         };
 
-        let top = index.top.location();
-        let saved = (0..last).filter(|&version| is_on_disk(version));
-        let saved = saved.filter_map(|version| {
-            let path = path_below(&top, options.versions[version].origin.path().as_ref())?;
-            // Outside git, `check api --against old/api` must not take the rest of `old/` for today's files.
-            let root = options.roots[version].as_ref();
-            match root.and_then(|root| path_below(&top, &root.path)) {
-                Some(root) if index.path_in_git.is_none() && !checked.starts_with(&root) => {
-                    Some(root)
-                }
-                _ => Some(path),
-            }
-        });
+        let earlier = (0..last).filter(|&version| is_on_disk(version));
+        let saved = earlier.filter_map(|version| saved_path(options, version, &index, &checked));
         Some(Self {
             saved: saved.collect(),
             exclusions: Arc::clone(&options.exclusions),
@@ -81,6 +70,25 @@ impl Surroundings {
         let mut around = location.ancestors();
         around.any(|outer| self.checked_in_run.contains(outer))
     }
+}
+
+/// Returns the path in `index` that an earlier version takes up. Outside git, that is its whole root:
+/// `check api --against old/api` must not take the rest of `old/` for today's files.
+fn saved_path(
+    options: &EngineOptions,
+    version: usize,
+    index: &TreeIndex,
+    checked: &Path,
+) -> Option<PathBuf> {
+    let top = index.top.location();
+    if index.path_in_git.is_none()
+        && let Some(root) = &options.roots[version]
+        && let Some(root) = path_below(&top, &root.path)
+        && !checked.starts_with(&root)
+    {
+        return Some(root);
+    }
+    path_below(&top, options.versions[version].origin.path().as_ref())
 }
 
 /// Returns the files in the root of a version, and its path among them. A root that is only the directory of a file can be

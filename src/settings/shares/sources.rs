@@ -20,6 +20,9 @@ use crate::wording::simple_name;
 /// The sources of each file of an input. A file that matches none has an empty list.
 pub type Sources = HashMap<String, Vec<PathBuf>>;
 
+/// The namespace of a file, and the simple names of its types.
+type Names = HashSet<String>;
+
 pub struct SourceFinder<'a> {
     inputs: &'a Inputs,
     top: &'a Path,
@@ -32,7 +35,7 @@ pub struct SourceFinder<'a> {
     /// The schemas that any earlier commit had. This needs the whole log.
     past: OnceCell<Result<PathIndex>>,
     /// Caches [`Self::names_in`] for the working tree.
-    names: RefCell<HashMap<PathBuf, Option<HashSet<String>>>>,
+    names: RefCell<HashMap<PathBuf, Option<Names>>>,
 }
 
 /// Paths by their last component.
@@ -188,8 +191,8 @@ impl<'a> SourceFinder<'a> {
         });
     }
 
-    /// Returns the namespace of a file and the simple names of its types, if it is readable.
-    fn names_in(&self, file: &TreePath) -> Option<HashSet<String>> {
+    /// Returns `None` if the file is not readable.
+    fn names_in(&self, file: &TreePath) -> Option<Names> {
         let text = file.read(self.inputs.max_size).ok()?;
         let language = Language::of_schema(&file.path);
         let types = language.scan_type_names(&file.path, &text);

@@ -506,20 +506,8 @@ impl AvroPlanner<'_> {
             match users.parse(record) {
                 Some((old, Ok(new))) => {
                     let schema = |document| TopLevelSchema::new(&document, Some(file.clone()));
-                    let schemas = OldNew { old, new }.map(schema).both();
-                    if let Some(OldNew { old, new }) = &schemas
-                        && defined_in(&old.schema, &new.schema)
-                            .any(|name| self.removed.contains(name))
-                    {
-                        self.plan
-                            .violations
-                            .push(lost_elsewhere(&record.name, &file));
-                    }
-                    let schemas = schemas.map(broken_defaults::with_only_kept_defaults);
-                    if let Some(OldNew { old, new }) =
-                        schemas.and_then(broken_defaults::if_newly_invalid)
-                    {
-                        self.add_pair(Some(old), new);
+                    if let Some(schemas) = (OldNew { old, new }).map(schema).both() {
+                        self.add_outside_user(&record.name, &file, schemas);
                     }
                 }
                 Some((_, Err(error))) => {
@@ -529,6 +517,17 @@ impl AvroPlanner<'_> {
             }
         }
         Ok(())
+    }
+
+    fn add_outside_user(&mut self, name: &str, file: &SourceFile, schemas: OldNew<TopLevelSchema>) {
+        let OldNew { old, new } = &schemas;
+        if defined_in(&old.schema, &new.schema).any(|used| self.removed.contains(used)) {
+            self.plan.violations.push(lost_elsewhere(name, file));
+        }
+        let schemas = broken_defaults::with_only_kept_defaults(schemas);
+        if let Some(OldNew { old, new }) = broken_defaults::if_newly_invalid(schemas) {
+            self.add_pair(Some(old), new);
+        }
     }
 
     /// Plans the comparison of a used type with a copy that its user may now resolve to.

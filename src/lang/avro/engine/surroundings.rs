@@ -5,6 +5,7 @@
 //!
 //! The user did not ask to check these files, so one that cannot be read is left out.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -24,7 +25,7 @@ use crate::vfs::{MaxSize, TreeIndex};
 pub(super) struct OutsideUsers {
     /// Both versions, with their surroundings.
     files: OldNew<AvroFiles>,
-    pub(super) records: Vec<Record>,
+    pub(super) records: BTreeSet<Record>,
 }
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -56,36 +57,25 @@ impl OutsideUsers {
         }
 
         let graph = index.top.fact(|| UserGraph::scan(index, options.max_size));
-        let changed = changed.collect_vec();
-        let mut records = graph.with_defaults_that_use(changed.iter().copied());
-        // If a record has copies, nothing tells which of them is still built.
-        let users = removed.iter().flat_map(|name| graph.users_of(name));
-        records.extend(
-            users
-                .filter(|user| graph.files[&user.name].len() == 1)
-                .cloned(),
-        );
-
-        // A saved release or a build directory has its own copies of the checked types.
-        let names = changed
-            .into_iter()
-            .chain(removed.iter().map(String::as_str));
-        let copies = graph.copies_elsewhere(names, &around, removed);
-        let uses_copy = |record: &Record| {
-            let nearness = |other: &Path| shared_parts(other, record.file.as_ref());
-            let mut copies = copies.iter();
-            copies.any(|copy| nearness(copy.as_ref()) > nearness(&around.checked))
-        };
+        let mut records = BTreeSet::new();
+        for name in changed.unique() {
+            let users = graph.with_defaults_that_use(name);
+            records.extend(graph.without_nearer_copy(users, name, &around));
+        }
+        for name in removed {
+            // If a record has copies, nothing tells which of them is still built.
+            let mut users = graph.users_of(name).to_vec();
+            users.retain(|user| graph.files_of(&user.name).len() == 1);
+            users.extend(graph.with_defaults_that_use(name));
+            records.extend(graph.without_nearer_copy(users, name, &around));
+        }
         records.retain(|record| {
             around.has_live_file(&record.file, namespace_of(&record.name))
                 && !around.is_checked_in_run(&record.file)
-                && !uses_copy(record)
         });
         if records.is_empty() {
             return Ok(None);
         }
-        records.sort_unstable();
-        records.dedup();
 
         // A commit cannot be combined with files from outside git.
         let is_tracked = |index| options.track(index).is_some();
@@ -186,36 +176,42 @@ impl UserGraph {
         graph
     }
 
-    /// Returns the files `around` the checked path that define one of the `types` which that path has, or has `removed`.
-    fn copies_elsewhere<'n>(
+    /// Drops the `users` of the type `name` that have a copy of it nearby, as in a saved release or a build directory.
+    fn without_nearer_copy(
         &self,
-        types: impl Iterator<Item = &'n str>,
+        mut users: Vec<Record>,
+        name: &str,
         around: &Surroundings,
-        removed: &HashSet<String>,
-    ) -> HashSet<&String> {
-        let mut copies = HashSet::default();
-        for name in types {
-            let files = || self.files.get(name).into_iter().flatten();
-            if removed.contains(name) || files().any(|file| !around.contains(file)) {
-                copies.extend(files().filter(|file| around.contains(file)));
-            }
-        }
-        copies
+    ) -> Vec<Record> {
+        let copies = self
+            .files_of(name)
+            .iter()
+            .filter(|file| around.contains(file));
+        users.retain(|user| {
+            let nearness = |other: &Path| shared_parts(other, user.file.as_ref());
+            let mut copies = copies.clone();
+            copies.all(|copy| nearness(copy.as_ref()) <= nearness(&around.checked))
+        });
+        users
+    }
+
+    fn files_of(&self, name: &str) -> &[String] {
+        self.files.get(name).map_or(&[], Vec::as_slice)
     }
 
     fn users_of(&self, name: &str) -> &[Record] {
         self.types.get(name).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the records with a default that holds one of the `types`, at any depth.
-    fn with_defaults_that_use<'n>(&self, types: impl Iterator<Item = &'n str>) -> Vec<Record> {
+    /// Returns the records with a default that holds the type `name`, at any depth.
+    fn with_defaults_that_use(&self, name: &str) -> Vec<Record> {
         let mut records = Vec::new();
         let mut seen = HashSet::default();
-        let mut pending: Vec<String> = types.map(str::to_owned).collect();
+        let mut pending = vec![name];
         while let Some(name) = pending.pop() {
-            if seen.insert(name.clone()) {
-                records.extend(self.defaults.get(&name).into_iter().flatten().cloned());
-                pending.extend(self.users_of(&name).iter().map(|user| user.name.clone()));
+            if seen.insert(name) {
+                records.extend(self.defaults.get(name).into_iter().flatten().cloned());
+                pending.extend(self.users_of(name).iter().map(|user| user.name.as_str()));
             }
         }
         records
