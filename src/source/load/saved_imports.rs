@@ -193,6 +193,9 @@ impl Borrower<'_> {
             .filter(|project| project.tree.is_disk_or_index())
         else {
             self.take_missing_from(last, history.versions.last())?;
+            if let Some(place) = last.filter(|_| self.saved.is_in_history) {
+                self.find_types_beside(context, place)?;
+            }
             return Ok(self.without_repository(context, job));
         };
 
@@ -305,6 +308,46 @@ impl Borrower<'_> {
                 .take()
                 .or_else(|| found.get(import).cloned())
                 .or_else(own_file);
+        }
+        Ok(())
+    }
+
+    /// Gives each Avro type that no version defines its file in the directory around both the history and the proposed `place`.
+    /// In `check orders --against history`, a type of `common/` would otherwise pass as a library's.
+    fn find_types_beside(&mut self, context: &LoadContext<'_>, place: &TreePath) -> Result<()> {
+        let mut missing: HashMap<&str, Vec<_>> = HashMap::default();
+        for Resolution { import, file, .. } in &mut self.borrowed {
+            if let (Import::Type(name), None) = (&*import, &file) {
+                missing.entry(name).or_default().push(file);
+            }
+        }
+        let (proposed, saved) = (place.location(), &self.saved.location);
+        let project = absolute_path(&context.inputs.project_directory);
+        let around = proposed.ancestors().find(|outer| saved.starts_with(outer));
+        let (Some(around), Some(project)) = (around, project) else {
+            return Ok(());
+        };
+        if missing.is_empty() || !around.starts_with(project) {
+            return Ok(());
+        }
+
+        let disk = context.workspace().disk();
+        for listed in disk.files_below(around)? {
+            let path = around.join(&listed.name);
+            let is_saved = saved
+                .parent()
+                .is_some_and(|history| path.starts_with(history));
+            if is_saved || !Language::Avro.owns(&path) {
+                continue;
+            }
+            let text = disk
+                .read(&path, context.inputs.max_size)
+                .unwrap_or_default();
+            for name in Language::Avro.scan_type_names(&path, &text) {
+                for file in missing.remove(&*name).into_iter().flatten() {
+                    *file = Some(path.clone());
+                }
+            }
         }
         Ok(())
     }

@@ -24,7 +24,7 @@ use crate::source::arguments::{Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::invalid;
 use crate::source::plan::named_versions::exclusions_within;
-use crate::vfs::{TrackedPath, TreePath, walk_files};
+use crate::vfs::{TreePath, is_file_of_type, walk_files};
 use crate::{parallel, wording};
 
 /// The help for a directory whose entries are not named like versions.
@@ -101,10 +101,8 @@ impl Series {
         let TreePath { tree, path } = directory;
         let files = if context.inputs.input_type.is_some() {
             walk_files(tree, path, |_| true)?
-        } else if let (Intent::Versions, Some(tracked)) = (intent, tree.track(path)?)
-            && tree.index(path)?.path_in_git.is_some()
-        {
-            inputs_in_git(directory, &tracked)?
+        } else if intent == Intent::Versions {
+            possible_versions(directory)?
         } else {
             let inputs = tree.files_below(path)?.into_iter();
             inputs.map(|file| file.name).collect()
@@ -233,19 +231,19 @@ impl Series {
     }
 }
 
-/// Lists the schemas below a `directory` in git, and also the sets and saved responses, which its index leaves out.
-fn inputs_in_git(directory: &TreePath, tracked: &TrackedPath) -> Result<Vec<String>> {
+/// Lists the files below a `directory` that can be versions. Its index has no YAML images, and in git only sources.
+fn possible_versions(TreePath { tree, path }: &TreePath) -> Result<Vec<String>> {
+    let may_be_version = |file: &Path| is_input_name(file) || is_file_of_type(file, ".yaml");
+    let (Some(tracked), Some(_)) = (tree.track(path)?, tree.index(path)?.path_in_git) else {
+        return walk_files(tree, path, may_be_version);
+    };
     let listing = tracked.all_files()?;
     let others = listing.below(&tracked.path).map(Path::new);
     let others = others
-        .filter(|file| is_input_name(file) && !is_schema(file))
+        .filter(|file| may_be_version(file) && !is_schema(file))
         .filter_map(|file| Some(with_slashes(file.strip_prefix(&tracked.path).ok()?)));
-    let schemas = directory.tree.files_below(&directory.path)?;
-    Ok(schemas
-        .into_iter()
-        .map(|file| file.name)
-        .chain(others)
-        .collect())
+    let sources = tree.files_below(path)?.into_iter().map(|file| file.name);
+    Ok(sources.chain(others).collect())
 }
 
 /// Whether `source` is a directory that directly contains a history.
