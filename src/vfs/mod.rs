@@ -49,7 +49,7 @@ pub use git::{
     is_commit_id, short_id,
 };
 pub use history_search::{
-    Archive, ArchivedText, CommitRange, Followed, Presence, ReadPurpose, Trace,
+    Archive, ArchivedText, CommitRange, Followed, Originals, Presence, ReadPurpose, Trace,
 };
 pub use max_size::MaxSize;
 pub use memory::MemoryFiles;

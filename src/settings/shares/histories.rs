@@ -14,106 +14,132 @@ use crate::check::Subject;
 use crate::lang::{Mode, is_schema};
 use crate::model::{OwnHistories, Result, Share};
 use crate::source::{Contents, place_of};
-use crate::vfs::{TreePath, absolute_path, path_below};
+use crate::vfs::{absolute_path, path_below};
 
-/// Who audits one history.
-struct Claims {
-    /// The indices of the owners that audit all of it.
-    whole: Vec<usize>,
-    /// Whether the owners of its sources each audit their share.
-    is_divided: bool,
+/// One history of the audited directory.
+pub(super) struct AuditedHistory<'a> {
+    /// The absolute paths of all versions.
+    pub(super) entries: BTreeSet<PathBuf>,
+    /// Newest first.
+    pub(super) contents: &'a [Contents],
+}
+
+impl AuditedHistory<'_> {
+    fn lies_in(&self, path: &Path) -> bool {
+        let mut entries = self.entries.iter();
+        entries.any(|entry| path_below(path, entry).is_some())
+    }
+
+    fn contains(&self, file: &Path) -> bool {
+        file.ancestors().any(|outer| self.entries.contains(outer))
+    }
+
+    fn is_baseline_of(&self, owner: &Owner<'_>) -> bool {
+        let baselines = owner.settings.against.iter().filter_map(place_of);
+        baselines
+            .filter_map(|path| absolute_path(&path))
+            .any(|path| self.lies_in(&path))
+    }
 }
 
 impl Divider<'_> {
-    /// Returns the subjects that audit the histories of `whole`, whose `versions` all have a [`Contents::entry`].
-    pub(super) fn divide_histories(
+    /// Returns the subjects that audit the `histories` of `whole`.
+    pub(super) fn divide_histories<'h>(
         &self,
         whole: &Subject,
-        versions: &[Contents],
+        histories: impl Iterator<Item = AuditedHistory<'h>>,
         orphans: &mut BTreeSet<PathBuf>,
     ) -> Result<Vec<Subject>> {
+        // The entries that each owner audits in full. Those without an owner get the top-level settings.
         let mut undivided: BTreeMap<Option<usize>, BTreeSet<PathBuf>> = BTreeMap::new();
         let mut divided = Vec::new();
-        for history in versions.chunk_by(|_, next| !next.is_last) {
-            let entries = history.iter().flat_map(|version| &version.entry);
-            let locations = entries.map(TreePath::location).collect_vec();
-            let Claims {
-                whole: owners,
-                is_divided,
-            } = self.claims(history, &locations)?;
-            for &owner in &owners {
-                undivided
-                    .entry(Some(owner))
-                    .or_default()
-                    .extend(locations.iter().cloned());
-            }
-            if is_divided {
-                let subjects = self.divide_versions(whole, history, Mode::Audit, orphans)?;
-                let versions = BTreeSet::from_iter(locations);
-                divided.extend(
-                    subjects
-                        .into_iter()
-                        .map(|subject| (subject, versions.clone())),
-                );
-            } else if owners.is_empty() {
-                undivided
-                    .entry(None)
-                    .or_default()
-                    .extend(locations.iter().cloned());
+        for history in histories {
+            let sources = self.sources_of(&history)?;
+            let owners = if sources.iter().all(|source| history.contains(source)) {
+                self.owners_of_original(&history, &sources)
+            } else {
+                for subject in
+                    self.divide_versions(whole, history.contents, Mode::Audit, orphans)?
+                {
+                    divided.push((subject, history.entries.clone()));
+                }
+                self.owners_without_copies(&history, &sources)
+            };
+            for owner in owners {
+                let entries = undivided.entry(owner).or_default();
+                entries.extend(history.entries.iter().cloned());
             }
         }
 
-        let mut subjects = Vec::new();
-        for (owner, versions) in undivided {
+        let mut parts = Vec::new();
+        for (owner, entries) in undivided {
             let subject = match owner {
                 Some(owner) => self.subject_for(&self.owners[owner], whole, Share::default())?,
                 None => whole.clone(),
             };
-            subjects.push((subject, versions));
+            parts.push((subject, entries));
         }
-        subjects.extend(divided);
 
-        let restrict = |(index, (mut subject, versions)): (usize, (Subject, _))| {
+        let mut subjects = Vec::new();
+        for (mut subject, versions) in parts.into_iter().chain(divided) {
             Arc::make_mut(&mut subject.inputs.share).histories = Some(OwnHistories {
                 versions,
-                reports_rest: index == 0,
+                reports_rest: subjects.is_empty(),
             });
-            subject
-        };
-        Ok(subjects.into_iter().enumerate().map(restrict).collect())
+            subjects.push(subject);
+        }
+        Ok(subjects)
     }
 
-    /// `locations` are those of the versions in `history`.
-    fn claims(&self, history: &[Contents], locations: &[PathBuf]) -> Result<Claims> {
-        let contains_history = |path: &Path| {
-            let mut locations = locations.iter();
-            locations.any(|location| path_below(path, location).is_some())
-        };
-        let is_in_history = |path: &PathBuf| locations.iter().any(|entry| path.starts_with(entry));
-
-        // A file such as `v1.proto` is its own source. A directory can hold copies of any others.
-        let mut sources = locations.to_vec();
-        if !locations.iter().all(|location| is_schema(location)) {
-            sources = self.finder.find(history)?.into_values().flatten().collect();
+    /// A file such as `v1.proto` is its own source. A directory or a set can hold copies of any others.
+    fn sources_of(&self, history: &AuditedHistory<'_>) -> Result<Vec<PathBuf>> {
+        if history.entries.iter().all(|entry| is_schema(entry)) {
+            return Ok(history.entries.iter().cloned().collect());
         }
-        let of_sources = self.owners_of(&sources);
-        let is_divided = !sources.iter().all(is_in_history);
+        let sources = self.finder.find(history.contents)?;
+        Ok(sources.into_values().flatten().collect())
+    }
 
-        let has_all = |(index, owner): &(usize, &Owner<'_>)| {
-            let has_source = of_sources.contains(index);
-            let baselines = owner.settings.against.iter().filter_map(place_of);
-            let mut baselines = baselines.filter_map(|path| absolute_path(&path));
-            let is_named = baselines.any(|path| contains_history(&path));
-            if is_divided {
-                return is_named && !has_source && self.has_own_baseline(owner);
-            }
-            is_named || has_source || owner.paths.iter().any(|path| contains_history(path))
+    /// Returns who audits a `history` that is no copy of other files: the owners of its place, or else nobody in particular.
+    fn owners_of_original(
+        &self,
+        history: &AuditedHistory<'_>,
+        sources: &[PathBuf],
+    ) -> Vec<Option<usize>> {
+        let is_owner = |owner: &Owner<'_>| {
+            sources.iter().any(|source| owner.owns(source))
+                || owner.paths.iter().any(|path| history.lies_in(path))
+                || history.is_baseline_of(owner)
         };
-        let owners = self.owners.iter().enumerate().filter(has_all);
-        Ok(Claims {
-            whole: owners.map(|(index, _)| index).collect(),
-            is_divided,
-        })
+        let owners = self
+            .owners
+            .iter()
+            .positions(is_owner)
+            .map(Some)
+            .collect_vec();
+        if owners.is_empty() {
+            vec![None]
+        } else {
+            owners
+        }
+    }
+
+    /// Returns the owners that name a `history` of copies as their baseline, but get no share of it by their `sources`.
+    fn owners_without_copies(
+        &self,
+        history: &AuditedHistory<'_>,
+        sources: &[PathBuf],
+    ) -> Vec<Option<usize>> {
+        let is_left_out = |owner: &Owner<'_>| {
+            history.is_baseline_of(owner)
+                && self.has_own_baseline(owner)
+                && !sources.iter().any(|source| owner.owns(source))
+        };
+        self.owners
+            .iter()
+            .positions(is_left_out)
+            .map(Some)
+            .collect()
     }
 
     /// A baseline that several subjects have can lack the files of a new one.

@@ -10,9 +10,11 @@ mod roots;
 mod sources;
 
 use std::collections::BTreeSet;
+use std::iter::zip;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use histories::AuditedHistory;
 use itertools::Itertools;
 use sources::{SourceFinder, Sources, import_root};
 
@@ -187,10 +189,19 @@ impl Divider<'_> {
             self.ensure_one_history(whole, &plan.subjects[0])?;
         }
         let versions = plan.subjects[0].contents(&whole.roots);
-        let are_histories =
-            !versions.is_empty() && versions.iter().all(|version| version.entry.is_some());
-        if are_histories && holder.is_none() && !self.owners.is_empty() {
-            return self.divide_histories(whole, &versions, orphans);
+        let entries = plan.subjects[0]
+            .jobs
+            .iter()
+            .map(|job| job.audited_entries());
+        if let Some(entries) = entries.collect::<Option<Vec<_>>>()
+            && !entries.is_empty()
+            && holder.is_none()
+            && !self.owners.is_empty()
+        {
+            let contents = versions.chunk_by(|_, next| !next.is_last);
+            let histories = zip(entries, contents)
+                .map(|(entries, contents)| AuditedHistory { entries, contents });
+            return self.divide_histories(whole, histories, orphans);
         }
         self.divide_versions(whole, &versions, mode, orphans)
     }

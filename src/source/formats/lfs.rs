@@ -2,9 +2,19 @@
 //!
 //! [pointer]: https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md#the-pointer
 
+use std::path::Path;
+
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::source::arguments::is_set_name;
+use crate::vfs::is_file_of_type;
 
 const POINTER_START: &[u8] = b"version https://git-lfs.github.com/spec/";
+
+/// Whether `bytes` stand for a descriptor set. A `.pb` or `.bin` file in Git LFS is more often a trained model.
+pub fn is_pointer_to_set(path: &Path, bytes: &[u8]) -> bool {
+    let is_ambiguous = is_file_of_type(path, ".pb") || is_file_of_type(path, ".bin");
+    is_set_name(path) && !is_ambiguous && bytes.starts_with(POINTER_START)
+}
 
 pub fn reject_pointer(bytes: &[u8], input: &Origin) -> Result<()> {
     if !bytes.starts_with(POINTER_START) {

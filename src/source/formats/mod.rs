@@ -9,6 +9,7 @@ mod reader;
 pub mod accept_file;
 
 pub use detect::is_saved_response;
+pub use lfs::is_pointer_to_set;
 pub use reader::Reader;
 
 pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};

@@ -192,11 +192,7 @@ impl Borrower<'_> {
             .flatten()
             .filter(|project| project.tree.is_disk_or_index())
         else {
-            self.take_missing_from(last, history.versions.last())?;
-            if let Some(place) = last.filter(|_| self.saved.is_in_history) {
-                self.find_types_beside(context, place)?;
-            }
-            return Ok(self.without_repository(context, job));
+            return self.without_repository(context, job, history);
         };
 
         // A library outside the repository, or one that git ignores, has no history and serves both sides.
@@ -312,32 +308,27 @@ impl Borrower<'_> {
         Ok(())
     }
 
-    /// Gives each Avro type that no version defines its file in the directory around both the history and the proposed `place`.
-    /// In `check orders --against history`, a type of `common/` would otherwise pass as a library's.
-    fn find_types_beside(&mut self, context: &LoadContext<'_>, place: &TreePath) -> Result<()> {
+    /// Gives each Avro type that no version defines the file in `directory` that does, unless that is in the `history`.
+    fn find_missing_types(
+        &mut self,
+        context: &LoadContext<'_>,
+        directory: &Path,
+        history: &Path,
+    ) -> Result<()> {
         let mut missing: HashMap<&str, Vec<_>> = HashMap::default();
         for Resolution { import, file, .. } in &mut self.borrowed {
             if let (Import::Type(name), None) = (&*import, &file) {
                 missing.entry(name).or_default().push(file);
             }
         }
-        let (proposed, saved) = (place.location(), &self.saved.location);
-        let project = absolute_path(&context.inputs.project_directory);
-        let around = proposed.ancestors().find(|outer| saved.starts_with(outer));
-        let (Some(around), Some(project)) = (around, project) else {
-            return Ok(());
-        };
-        if missing.is_empty() || !around.starts_with(project) {
+        if missing.is_empty() {
             return Ok(());
         }
 
         let disk = context.workspace().disk();
-        for listed in disk.files_below(around)? {
-            let path = around.join(&listed.name);
-            let is_saved = saved
-                .parent()
-                .is_some_and(|history| path.starts_with(history));
-            if is_saved || !Language::Avro.owns(&path) {
+        for listed in disk.files_below(directory)? {
+            let path = directory.join(&listed.name);
+            if path.starts_with(history) || !Language::Avro.owns(&path) {
                 continue;
             }
             let text = disk
@@ -354,21 +345,39 @@ impl Borrower<'_> {
 
     /// Reports a version in a history that shares one of the project's files with the proposed sources. Versions
     /// can share a file in their own directory on purpose, and two directories are compared as the user names them.
-    fn without_repository(&self, context: &LoadContext<'_>, job: &Job) -> Option<FileViolation> {
-        let history = self
-            .saved
-            .location
-            .parent()
-            .filter(|_| self.saved.is_in_history)?;
-        job.proposed()?;
-        let project = absolute_path(&context.inputs.project_directory)?;
-        let is_live = |file: &Path| file.starts_with(&project) && !file.starts_with(history);
+    fn without_repository(
+        &mut self,
+        context: &LoadContext<'_>,
+        job: &Job,
+        loaded: &History,
+    ) -> Result<Option<FileViolation>> {
+        let place = job.proposed().and_then(|proposed| proposed.source.place());
+        let project = absolute_path(&context.inputs.project_directory);
+        let history = self.saved.location.parent().map(Path::to_owned);
+        let (Some(project), Some(history)) = (project, history) else {
+            return Ok(None);
+        };
+        if !self.saved.is_in_history || job.proposed().is_none() {
+            return Ok(None);
+        }
+        self.take_missing_from(place, loaded.versions.last())?;
+        // In `check orders --against history`, a type of `common/` would pass as a library's.
+        let proposed = place.map(TreePath::location).unwrap_or_default();
+        if let Some(around) = proposed
+            .ancestors()
+            .find(|outer| history.starts_with(outer))
+            && around.starts_with(&project)
+        {
+            self.find_missing_types(context, around, &history)?;
+        }
+
+        let is_live = |file: &Path| file.starts_with(&project) && !file.starts_with(&history);
         let cause = "there is no repository to show how they were then";
         let help = format!(
             "move each version in `{}` to a directory of its own, and add these imports there as they were then",
-            origin_of(history)
+            origin_of(&history)
         );
-        self.gap(context, cause, help, is_live)
+        Ok(self.gap(context, cause, help, is_live))
     }
 
     /// Reports the borrowed files that match `filter`, apart from those that the user would not have checked.

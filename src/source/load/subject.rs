@@ -11,7 +11,7 @@ use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
 use crate::model::{
-    Diagnostics, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
+    Description, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
 };
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -124,7 +124,7 @@ fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<Input
     if history.versions.is_empty() {
         // A topic without a schema is not an error. The audit reports it as empty.
         let [only @ Source::Registry(_)] = &inputs.against[..] else {
-            return Err(why_no_versions(inputs, &history.notes.diagnostics));
+            return Err(why_no_versions(inputs, &history.notes));
         };
         history.versions.push(LoadedVersion::empty(only.origin()));
     }
@@ -133,12 +133,18 @@ fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<Input
 }
 
 /// Returns at least one error explaining why a history is empty.
-fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError> {
+fn why_no_versions(inputs: &Inputs, notes: &Notes) -> Vec<InputError> {
+    let diagnostics = &notes.diagnostics;
     if diagnostics.has_errors() {
         return diagnostics.errors().cloned().collect();
     }
 
     let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
+    if let Some(violation) = notes.violations.first() {
+        let Description { message, help, .. } = &violation.node.description;
+        let error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
+        return vec![error.help(help.first())];
+    }
     let message = "no versions to audit";
     let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
     error.help = diagnostics.notes().next();

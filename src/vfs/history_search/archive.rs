@@ -3,17 +3,13 @@
 //! A shallow or partial clone may be missing data, and a history may be too long to read. Neither
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
-use std::cmp::Reverse;
-use std::collections::BTreeMap;
-use std::rc::Rc;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, file_name,
-    shared_parts, with_slashes,
+    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
 };
 use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, Listing, LoggedCommit, Repository, Snapshot};
@@ -27,9 +23,6 @@ const MAX_LOGS: usize = 5_000;
 
 /// The maximum number of branches of one stack that are searched, newest first.
 const MAX_RELATED_BRANCHES: usize = 20;
-
-/// The maximum number of files with its name, and with others, among which the original of a copy is looked for.
-const MAX_ORIGINALS: usize = 20;
 
 /// The minimum number of bytes charged to the read budget for diffing two commits. This limits the
 /// number of diffs.
@@ -53,8 +46,6 @@ pub struct ArchivedText {
     pub bytes: Vec<u8>,
 }
 
-type FilesByName = BTreeMap<String, Vec<String>>;
-
 type IsBuilt = Box<dyn Fn(&str) -> bool>;
 
 /// Reads a repository's commits for one history search, and records why the search is incomplete, if it is.
@@ -72,8 +63,6 @@ pub struct Archive {
     has_reached_limit: bool,
     /// The IDs of the file versions that have been read.
     read_ids: HashSet<Arc<str>>,
-    /// By commit and extension.
-    listings: HashMap<(String, String), Rc<FilesByName>>,
     log_count: usize,
     version_bytes: usize,
     move_bytes: usize,
@@ -94,7 +83,6 @@ impl Archive {
             missing_from_clone: None,
             has_reached_limit: false,
             read_ids: HashSet::default(),
-            listings: HashMap::default(),
             log_count: 0,
             version_bytes: 0,
             move_bytes: 0,
@@ -157,9 +145,9 @@ impl Archive {
 
     /// Reads a file of a commit. Returns `None` if it is absent or unavailable.
     pub fn read_at(&mut self, commit: &str, path: &str) -> Result<Option<ArchivedText>> {
-        match self.if_available(self.repository.file_id(commit, path))? {
-            Some(Some(id)) => self.read(path, &id, ReadPurpose::Version),
-            _ => Ok(None),
+        match self.file_id(commit, path)? {
+            Some(id) => self.read(path, &id, ReadPurpose::Version),
+            None => Ok(None),
         }
     }
 
@@ -194,75 +182,31 @@ impl Archive {
         Ok(!is_own && !contains(release, &checked)?)
     }
 
-    /// Reads the files of a `commit` that the one at `path` may have been copied from to replace them: first those with its
-    /// name, and then the nearest.
-    ///
-    /// They are gone, or buf builds the copy instead. An original that lives on is a separate schema, like the previous step of
-    /// a tutorial. Few are originals, so the search is not incomplete if a partial clone lacks one.
-    pub fn read_possible_originals(
-        &mut self,
-        commit: &str,
-        path: &str,
-    ) -> Result<Vec<ArchivedText>> {
+    /// Runs a `search` whose gaps in a partial clone do not make the result incomplete.
+    pub(super) fn ignoring_missing<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
         let missing = self.missing_from_clone.clone();
-        let then = self.files_like(commit, path)?;
-        let in_baseline = self.files_like(&Arc::clone(&self.base), path)?;
-        let distance = |other: &&String| Reverse(shared_parts(other.as_ref(), path.as_ref()));
-
-        let mut originals = Vec::new();
-        let namesakes = then.get(file_name(path)).into_iter().flatten();
-        let namesakes = namesakes.filter(|other| *other != path);
-        for other in namesakes.sorted_by_key(distance).take(MAX_ORIGINALS) {
-            if self.is_replaced(other, path)? {
-                originals.push(other);
-            }
-        }
-        // A file whose name remains may only have moved.
-        let gone = then
-            .iter()
-            .filter(|(name, _)| !in_baseline.contains_key(*name));
-        let others = gone.filter(|(name, _)| *name != file_name(path));
-        let others = others.flat_map(|(_, paths)| paths);
-        originals.extend(others.sorted_by_key(distance).take(MAX_ORIGINALS));
-
-        let mut texts = Vec::new();
-        for other in originals {
-            texts.extend(self.read_at(commit, other)?);
-        }
+        let result = search(self);
         self.missing_from_clone = missing;
-        Ok(texts)
+        result
     }
 
-    /// Whether the baseline lacks an `original`, or buf only builds its `copy`.
-    fn is_replaced(&mut self, original: &str, copy: &str) -> Result<bool> {
-        if self.if_available(self.repository.file_id(&self.base, original))? == Some(None) {
-            return Ok(true);
-        }
-        let is_built = self.is_built_by_buf.as_ref();
-        Ok(is_built.is_some_and(|is_built| is_built(copy) && !is_built(original)))
-    }
-
-    /// Lists the files of a `commit` that have the extension of `path`.
-    fn files_like(&mut self, commit: &str, path: &str) -> Result<Rc<FilesByName>> {
-        let extension = path.rsplit('.').next().unwrap_or_default();
-        let key = (commit.to_owned(), format!(".{extension}"));
-        if let Some(files) = self.listings.get(&key) {
-            return Ok(Rc::clone(files));
-        }
+    pub(super) fn list(&mut self, commit: &str) -> Result<Option<Listing>> {
         let snapshot = self.repository.snapshot_named(commit, commit);
-        let listing = self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))?;
+        self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))
+    }
 
-        let mut files = FilesByName::new();
-        let paths = listing.iter().flat_map(Listing::paths);
-        for path in paths.filter(|path| path.ends_with(&key.1)) {
-            let namesakes = files.entry(file_name(path).to_owned()).or_default();
-            namesakes.push(path.to_owned());
+    pub(super) fn list_checked(&mut self) -> Result<Option<Listing>> {
+        match self.checked.clone() {
+            Some(commit) => self.list(&commit),
+            None => self.if_available(self.repository.work_tree_files()),
         }
-        // The walk only returns to the baseline, and to the commit that it is at.
-        self.listings.retain(|(known, _), _| **known == *self.base);
-        Ok(Rc::clone(
-            self.listings.entry(key).or_insert(Rc::new(files)),
-        ))
+    }
+
+    /// Returns the ID of a file's contents, or `None` if the file is absent or unavailable.
+    pub(super) fn file_id(&mut self, commit: &str, path: &str) -> Result<Option<Arc<str>>> {
+        Ok(self
+            .if_available(self.repository.file_id(commit, path))?
+            .flatten())
     }
 
     pub fn first_parent(&mut self, commit: &str) -> Result<Option<String>> {

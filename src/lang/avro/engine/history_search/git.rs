@@ -13,11 +13,11 @@ use crate::lang::avro::compare::changed_types::keeps_most_fields;
 use crate::lang::avro::compiler::{
     AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
 };
-use crate::lang::avro::load::{is_avro, may_hold_avro};
+use crate::lang::avro::load::{is_avro, may_hold_avro, scan_type_names};
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{
-    Archive, ArchivedText, BranchTip, ChangedFile, CommitRange, Followed, Presence, ReadPurpose,
-    Trace,
+    Archive, ArchivedText, BranchTip, ChangedFile, CommitRange, Followed, Originals, Presence,
+    ReadPurpose, Trace,
 };
 use crate::wording::simple_name;
 
@@ -30,6 +30,7 @@ pub(super) fn search(
 ) -> Result<Option<Incomplete>> {
     let mut past = Past {
         reused,
+        originals: Originals::new(|path| is_avro(path), scan_type_names),
         unmatched: BTreeMap::new(),
     };
     let mut followed = Vec::new();
@@ -47,6 +48,7 @@ pub(super) fn search(
 
 struct Past<'a> {
     reused: &'a mut ReusedNames,
+    originals: Originals,
     /// The records with the new fields that no commit has had so far, by their file and name in the baseline.
     unmatched: BTreeMap<(Origin, &'a str), Unmatched<'a>>,
 }
@@ -127,7 +129,7 @@ impl<'a> Past<'a> {
                     .all(|field| record.fields.contains(field))
             })
         };
-        let namesakes = archive.read_possible_originals(commits.old, &copy.path)?;
+        let namesakes = self.originals.read(archive, commits, &copy.path)?;
         if let Some(text) = namesakes.into_iter().find(has_original) {
             copy.path = Arc::clone(&text.path);
             self.check_version(&text, [copy], commits.new);

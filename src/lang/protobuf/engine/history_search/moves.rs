@@ -12,7 +12,6 @@ use itertools::Itertools;
 use memchr::memmem;
 
 use super::texts::{TrackedType, link_texts, may_declare};
-use crate::compiler::scan_type_names;
 use crate::compiler::schema::{Pool, Target};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::matching::{Member, Members};
@@ -84,8 +83,7 @@ pub(super) fn find(
 
 /// Searches the possible `originals` of a file for the type that `commit` copied to make `copy`.
 ///
-/// A directory is often moved in two steps, and the original is deleted once nothing builds it. Unrelated examples share
-/// names too, so the copy must have all members of the original.
+/// Unrelated examples share names too, so the copy must have all members of the original.
 pub(super) fn find_original(
     archive: &mut Archive,
     commit: &str,
@@ -94,7 +92,7 @@ pub(super) fn find_original(
 ) -> Result<MovedTypes> {
     let TypeAddress { file, name } = &copy.place;
     let may_have_type = |text: &&ArchivedText| may_declare(&text.bytes, simple_name(name));
-    let mut namesakes = originals
+    let namesakes = originals
         .iter()
         .filter(may_have_type)
         .cloned()
@@ -102,17 +100,7 @@ pub(super) fn find_original(
     if namesakes.is_empty() {
         return Ok(MovedTypes::default());
     }
-    let Some(text) = archive.read_at(commit, file)? else {
-        return Ok(MovedTypes::default());
-    };
-    // A file under another name can have served as a template, so the copy must have all of its types too.
-    let copied_types = scan_type_names(&text.bytes);
-    namesakes.retain(|original| {
-        let mut types = scan_type_names(&original.bytes).into_iter();
-        file_name(&original.path) == file_name(file)
-            || types.all(|name| copied_types.contains(&name))
-    });
-    let copied = link_texts(vec![text]);
+    let copied = link_texts(Vec::from_iter(archive.read_at(commit, file)?));
     let declared = copied.pool().types_by_address();
     let Some(copied) = declared
         .get(&copy.place)

@@ -12,12 +12,13 @@ use itertools::Itertools;
 
 use super::moves::{self, MovedTypes, SearchedCommit};
 use super::texts::{TrackedType, link_texts};
-use crate::compiler::scan_file;
 use crate::compiler::schema::{Pool, Target};
+use crate::compiler::{scan_file, scan_type_names};
 use crate::lang::found::TypeAddress;
+use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{FullName, OldNew, Result};
-use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Trace};
+use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Originals, Presence, Trace};
 use crate::wording::simple_name;
 
 /// Returns the versions of `types` before the baseline, newest first for each type.
@@ -26,7 +27,7 @@ pub(super) fn before_baseline(
     types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
     let base = Arc::clone(&archive.base);
-    let mut past = Past::default();
+    let mut past = Past::new(None);
     archive.walk(
         CommitRange::up_to(&base),
         &mut past,
@@ -43,10 +44,7 @@ pub(super) fn before_deletion(
     added: &[TrackedType],
     occasion: Option<Occasion>,
 ) -> Result<Vec<Earlier>> {
-    let mut past = Past {
-        occasion,
-        ..Past::default()
-    };
+    let mut past = Past::new(occasion);
     let followed = added
         .iter()
         .map(|tracked| follow(tracked).with_presence(Presence::Absent));
@@ -68,10 +66,7 @@ pub(super) fn within(
     types: &[TrackedType],
     occasion: &Occasion,
 ) -> Result<Vec<Earlier>> {
-    let mut past = Past {
-        occasion: Some(occasion.clone()),
-        ..Past::default()
-    };
+    let mut past = Past::new(Some(occasion.clone()));
     let mut followed = types.iter().map(follow).collect_vec();
     followed.sort_by(|left, right| left.path.cmp(&right.path));
     for in_file in followed.chunk_by_mut(|left, right| left.path == right.path) {
@@ -121,8 +116,8 @@ fn surviving_namesakes(
 /// `extend` blocks in the same file. Also the names of the declarations that use those types.
 pub(super) type TypeDigests = Vec<(FullName, u64)>;
 
-#[derive(Default)]
 struct Past {
+    originals: Originals,
     earlier: Vec<Earlier>,
     /// The occasion of all versions, unless they are before the baseline.
     occasion: Option<Occasion>,
@@ -163,7 +158,7 @@ impl Trace for Past {
         self.record(&moved.pool, &moved.counterparts, added, commits.new);
         let absent = added.iter_mut().filter(|followed| !followed.is_present());
         for (path, copies) in &absent.chunk_by(|followed| Arc::clone(&followed.path)) {
-            let originals = archive.read_possible_originals(commits.old, &path)?;
+            let originals = self.originals.read(archive, commits, &path)?;
             for copy in copies {
                 let MovedTypes { pool, counterparts } =
                     moves::find_original(archive, commits.new, &copy.declaration, &originals)?;
@@ -176,6 +171,16 @@ impl Trace for Past {
 }
 
 impl Past {
+    fn new(occasion: Option<Occasion>) -> Self {
+        Self {
+            originals: Originals::new(|path| is_proto(path), |_, text| scan_type_names(text)),
+            earlier: Vec::new(),
+            occasion,
+            searched: HashMap::default(),
+            last_seen: HashMap::default(),
+        }
+    }
+
     /// Parses a version of a file. Returns `None` if it has syntax errors or the followed types are
     /// unchanged.
     fn parse_if_changed(
