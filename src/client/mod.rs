@@ -26,7 +26,7 @@ pub use live::fetch;
 #[cfg(not(feature = "registries"))]
 pub use offline::fetch;
 pub use response::ALL_VERSIONS;
-pub use versions::read;
+pub use versions::{names_without_references, read};
 
 use crate::vfs::Environment;
 

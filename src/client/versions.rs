@@ -13,6 +13,7 @@ use serde_json::value::RawValue;
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::history::{Content, History, LoadedVersion, NewSchema};
+use crate::lang::Language;
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
 use crate::model::rules::not_compared;
@@ -74,6 +75,25 @@ pub fn read<'r>(
         history.notes.diagnostics.note(note);
     }
     Ok(history)
+}
+
+/// Returns the names that identify a file of saved responses whose references are missing: the types of its last schema or,
+/// for a union of references, its subject.
+pub fn names_without_references(json: &[u8], file: &Version) -> Option<(Language, Vec<String>)> {
+    let mut responses = parse_versions(&envelope::to_utf8(json), file)
+        .ok()?
+        .into_iter();
+    let last = responses.rfind(|response| !response.references.is_empty())?;
+    let language = match last.schema {
+        ResponseSchema::Avro { .. } => Language::Avro,
+        ResponseSchema::ProtobufSource => Language::Protobuf,
+        ResponseSchema::Stored(_) => return None,
+    };
+    let mut names = language.scan_type_names(file.origin.path().as_ref(), &last.text);
+    if names.is_empty() {
+        names.extend(last.subject);
+    }
+    Some((language, names))
 }
 
 /// Reads a topic's versions as listed by a live broker. Fails if the list is malformed.

@@ -2,6 +2,7 @@
 //!
 //! A version that cannot be read has no files here. Loading reports its errors.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -32,6 +33,14 @@ pub struct Contents {
 }
 
 impl SubjectPlan {
+    /// Returns the locations of each job's versions, if the plan audits the histories in a directory.
+    pub fn audited_histories(&self) -> Option<Vec<BTreeSet<PathBuf>>> {
+        if self.jobs.is_empty() {
+            return None;
+        }
+        self.jobs.iter().map(entries_of).collect()
+    }
+
     /// Lists the versions of each job, newest first. With `roots`, lists only the files that declare one.
     pub fn contents(&self, roots: &[String]) -> Vec<Contents> {
         let context = LoadContext::with_exclusions(&self.inputs, Arc::default());
@@ -50,6 +59,11 @@ impl SubjectPlan {
             }
         })
     }
+}
+
+fn entries_of(job: &Job) -> Option<BTreeSet<PathBuf>> {
+    let entries = job.versions.iter().map(|planned| entry_of(job, planned));
+    entries.map(|entry| Some(entry?.location())).collect()
 }
 
 fn entry_of(job: &Job, planned: &PlannedVersion) -> Option<TreePath> {

@@ -24,7 +24,7 @@ impl Child {
 pub type FileFilter = fn(&Path) -> bool;
 
 /// Extracts something from the path and the text of a source, without parsing it.
-type Scan<T> = fn(&Path, &[u8]) -> T;
+pub type Scan<T> = fn(&Path, &[u8]) -> T;
 
 /// The file types that the caller supports.
 #[derive(Clone, Copy, Debug)]

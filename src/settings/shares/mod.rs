@@ -189,12 +189,7 @@ impl Divider<'_> {
             self.ensure_one_history(whole, &plan.subjects[0])?;
         }
         let versions = plan.subjects[0].contents(&whole.roots);
-        let entries = plan.subjects[0]
-            .jobs
-            .iter()
-            .map(|job| job.audited_entries());
-        if let Some(entries) = entries.collect::<Option<Vec<_>>>()
-            && !entries.is_empty()
+        if let Some(entries) = plan.subjects[0].audited_histories()
             && holder.is_none()
             && !self.owners.is_empty()
         {

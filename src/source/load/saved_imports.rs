@@ -24,6 +24,9 @@ use crate::wording;
 /// Where a version from outside the repository goes in an overlay. Git has no such path.
 const OUTSIDE: &str = ".git-outside";
 
+/// Where builds unpack their libraries. Outside git, nothing else says that these are not the project's own files.
+const DOWNLOAD_DIRECTORIES: [&str; 3] = ["node_modules", "target", "build"];
+
 /// A saved version that lacks some of its imports.
 struct Borrower<'j> {
     saved: SavedVersion<'j>,
@@ -309,26 +312,32 @@ impl Borrower<'_> {
     }
 
     /// Gives each Avro type that no version defines the file in `directory` that does, unless that is in the `history`.
+    /// Returns whether it has found one.
     fn find_missing_types(
         &mut self,
         context: &LoadContext<'_>,
         directory: &Path,
         history: &Path,
-    ) -> Result<()> {
+    ) -> Result<bool> {
         let mut missing: HashMap<&str, Vec<_>> = HashMap::default();
         for Resolution { import, file, .. } in &mut self.borrowed {
             if let (Import::Type(name), None) = (&*import, &file) {
                 missing.entry(name).or_default().push(file);
             }
         }
-        if missing.is_empty() {
-            return Ok(());
+        let count = missing.len();
+        if count == 0 {
+            return Ok(false);
         }
 
         let disk = context.workspace().disk();
         for listed in disk.files_below(directory)? {
             let path = directory.join(&listed.name);
-            if path.starts_with(history) || !Language::Avro.owns(&path) {
+            let is_downloaded = listed
+                .name
+                .split('/')
+                .any(|name| DOWNLOAD_DIRECTORIES.contains(&name));
+            if is_downloaded || path.starts_with(history) || !Language::Avro.owns(&path) {
                 continue;
             }
             let text = disk
@@ -340,7 +349,7 @@ impl Borrower<'_> {
                 }
             }
         }
-        Ok(())
+        Ok(missing.len() < count)
     }
 
     /// Reports a version in a history that shares one of the project's files with the proposed sources. Versions
@@ -363,20 +372,23 @@ impl Borrower<'_> {
         self.take_missing_from(place, loaded.versions.last())?;
         // In `check orders --against history`, a type of `common/` would pass as a library's.
         let proposed = place.map(TreePath::location).unwrap_or_default();
-        if let Some(around) = proposed
+        let around = proposed
             .ancestors()
-            .find(|outer| history.starts_with(outer))
-            && around.starts_with(&project)
-        {
-            self.find_missing_types(context, around, &history)?;
-        }
+            .find(|outer| history.starts_with(outer));
+        let has_unread_types = match around.filter(|around| around.starts_with(&project)) {
+            Some(around) => self.find_missing_types(context, around, &history)?,
+            None => false,
+        };
 
         let is_live = |file: &Path| file.starts_with(&project) && !file.starts_with(&history);
         let cause = "there is no repository to show how they were then";
-        let help = format!(
+        let mut help = format!(
             "move each version in `{}` to a directory of its own, and add these imports there as they were then",
             origin_of(&history)
         );
+        if has_unread_types {
+            help += ", and pass today's directory with `-I DIR`";
+        }
         Ok(self.gap(context, cause, help, is_live))
     }
 

@@ -46,8 +46,11 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
             .files
             .extend(history.versions.iter().flat_map(LoadedVersion::paths));
         let history = match mode {
+            Mode::Check if history.versions.is_empty() => {
+                Err(why_no_versions(job, inputs, &history.notes))
+            }
             Mode::Check => Ok(history),
-            Mode::Audit => auditable(history, inputs),
+            Mode::Audit => auditable(history, job, inputs),
         };
         match history {
             Ok(history) => loaded.histories.extend(history.split_by_group()),
@@ -120,11 +123,11 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
 }
 
 /// Fails unless `history` has the versions of exactly one schema.
-fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<InputError>> {
+fn auditable(mut history: History, job: &Job, inputs: &Inputs) -> Result<History, Vec<InputError>> {
     if history.versions.is_empty() {
         // A topic without a schema is not an error. The audit reports it as empty.
         let [only @ Source::Registry(_)] = &inputs.against[..] else {
-            return Err(why_no_versions(inputs, &history.notes));
+            return Err(why_no_versions(job, inputs, &history.notes));
         };
         history.versions.push(LoadedVersion::empty(only.origin()));
     }
@@ -133,18 +136,18 @@ fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<Input
 }
 
 /// Returns at least one error explaining why a history is empty.
-fn why_no_versions(inputs: &Inputs, notes: &Notes) -> Vec<InputError> {
+fn why_no_versions(job: &Job, inputs: &Inputs, notes: &Notes) -> Vec<InputError> {
     let diagnostics = &notes.diagnostics;
     if diagnostics.has_errors() {
         return diagnostics.errors().cloned().collect();
     }
 
-    let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
-    if let Some(violation) = notes.violations.first() {
+    if let (Some(violation), Some(first)) = (notes.violations.first(), job.versions.first()) {
         let Description { message, help, .. } = &violation.node.description;
-        let error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
+        let error = InputError::new(ErrorKind::NothingToCompare, &first.version.origin, message);
         return vec![error.help(help.first())];
     }
+    let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
     let message = "no versions to audit";
     let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
     error.help = diagnostics.notes().next();

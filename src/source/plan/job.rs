@@ -267,15 +267,6 @@ pub enum SkipReason {
 }
 
 impl Job {
-    /// Returns the locations of the versions, if this audits one of the histories in a directory.
-    pub fn audited_entries(&self) -> Option<BTreeSet<PathBuf>> {
-        if self.ordered_by.is_none() || self.proposed().is_some() {
-            return None;
-        }
-        let places = self.versions.iter().map(|planned| planned.source.place());
-        places.map(|place| Some(place?.location())).collect()
-    }
-
     pub fn of(versions: Vec<PlannedVersion>) -> Self {
         Self {
             versions,

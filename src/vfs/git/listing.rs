@@ -90,6 +90,14 @@ impl Listing {
         self.files().map(|file| file.path)
     }
 
+    /// Returns each path with the ID of its contents, which an untracked file lacks.
+    pub fn blobs(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
+        self.files().map(|file| {
+            let mut words = file.details.split(' ').skip(1);
+            (file.path, words.find(|word| *word != "blob"))
+        })
+    }
+
     /// The paths at or below `ancestor`.
     pub fn below<'l>(&'l self, ancestor: &'l Path) -> impl Iterator<Item = &'l str> {
         // Prefilter with a string comparison, which is much faster than comparing paths. Only use

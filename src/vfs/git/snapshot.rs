@@ -187,7 +187,10 @@ impl Snapshot {
 
         let origin = || self.origin(path);
         let problem = match entry.kind {
-            EntryKind::File => return self.repository.read_object(&entry.id, origin, max_size),
+            EntryKind::File => {
+                let blob = self.repository.read_object(&entry.id, origin, max_size)?;
+                return self.repository.with_lfs_contents(blob, origin, max_size);
+            }
             EntryKind::Unmerged => "has merge conflicts",
             EntryKind::Directory | EntryKind::Symlink | EntryKind::Submodule => {
                 "is not a regular file"

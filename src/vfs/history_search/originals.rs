@@ -6,58 +6,80 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::archive::{Archive, ArchivedText, ReadPurpose};
 use crate::model::{OldNew, Result, file_name, shared_parts};
+use crate::vfs::file_names::Scan;
 use crate::vfs::git::Listing;
 
-/// The schemas of one language in one state of the repository, by their file names.
-#[derive(Default)]
-struct Files(BTreeMap<String, Vec<String>>);
+type TypeNames = Rc<BTreeSet<String>>;
 
-impl Files {
-    fn new(listing: Option<Listing>, is_schema: fn(&Path) -> bool) -> Self {
-        let mut files = Self::default();
-        let paths = listing.iter().flat_map(Listing::paths);
-        for path in paths.filter(|path| is_schema(path.as_ref())) {
-            let namesakes = files.0.entry(file_name(path).to_owned()).or_default();
-            namesakes.push(path.to_owned());
-        }
-        files
-    }
+/// The IDs of the files with one extension, by their paths.
+type Files = BTreeMap<String, Option<String>>;
 
-    fn named_like(&self, path: &str) -> &[String] {
-        self.0.get(file_name(path)).map_or(&[], Vec::as_slice)
-    }
+fn files_like(listing: Option<&Listing>, path: &str) -> Files {
+    let files = listing.into_iter().flat_map(Listing::blobs);
+    files
+        .filter(|(other, _)| extension(other) == extension(path))
+        .map(|(other, id)| (other.to_owned(), id.map(str::to_owned)))
+        .collect()
+}
 
-    fn contains(&self, path: &str) -> bool {
-        self.named_like(path).iter().any(|other| other == path)
+/// The files of the baseline that the branch keeps, in their place or elsewhere.
+struct Remaining {
+    paths: HashSet<String>,
+    names: HashSet<String>,
+}
+
+impl Remaining {
+    fn new(OldNew { old, new }: &OldNew<Files>) -> Self {
+        let added = || new.iter().filter(|(path, _)| !old.contains_key(*path));
+        let added_names: HashSet<_> = added().map(|(path, _)| file_name(path)).collect();
+        let added_ids: HashSet<_> = added().map(|(_, id)| id).collect();
+        let kept = old.iter().filter(|(path, id)| {
+            new.contains_key(*path)
+                || added_names.contains(file_name(path))
+                || added_ids.contains(id)
+        });
+        let paths: HashSet<_> = kept.map(|(path, _)| path.clone()).collect();
+        let names = paths
+            .iter()
+            .map(|path| file_name(path).to_owned())
+            .collect();
+        Self { paths, names }
     }
 }
 
-/// Searches for the originals of one language during one walk, which lists and scans everything only once.
+/// What the commit before a copy offers as its original.
+struct Candidates {
+    commit: String,
+    extension: String,
+    /// All paths, by their file names.
+    by_name: HashMap<String, Vec<String>>,
+    /// The files whose name is gone, with their types. A file whose name remains may only have moved.
+    gone: Vec<(String, TypeNames)>,
+}
+
+/// Searches for the originals of one language during one walk, which reads each candidate only once.
 pub struct Originals {
-    is_schema: fn(&Path) -> bool,
-    type_names: fn(&Path, &[u8]) -> Vec<String>,
-    /// The baseline and the checked files.
-    today: Option<Rc<OldNew<Files>>>,
-    /// The commit that the walk is at.
-    then: Option<(String, Rc<Files>)>,
-    types_by_blob: HashMap<Arc<str>, Rc<BTreeSet<String>>>,
+    type_names: Scan<Vec<String>>,
+    /// By extension.
+    remaining: HashMap<String, Rc<Remaining>>,
+    /// Those of the commit that the walk is at.
+    candidates: Option<Rc<Candidates>>,
+    types_by_blob: HashMap<Arc<str>, TypeNames>,
 }
 
 impl Originals {
-    pub fn new(is_schema: fn(&Path) -> bool, type_names: fn(&Path, &[u8]) -> Vec<String>) -> Self {
+    pub fn new(type_names: Scan<Vec<String>>) -> Self {
         Self {
-            is_schema,
             type_names,
-            today: None,
-            then: None,
+            remaining: HashMap::default(),
+            candidates: None,
             types_by_blob: HashMap::default(),
         }
     }
@@ -71,29 +93,7 @@ impl Originals {
         copy: &str,
     ) -> Result<Vec<ArchivedText>> {
         archive.ignoring_missing(|archive| {
-            let (then, today) = (
-                self.list_then(archive, commits.old)?,
-                self.list_today(archive)?,
-            );
-            let mut originals = Vec::new();
-            for namesake in then.named_like(copy) {
-                if namesake != copy && is_replaced(archive, &today, namesake, copy) {
-                    originals.push(namesake);
-                }
-            }
-            // A file whose name remains may only have moved.
-            let gone = then
-                .0
-                .iter()
-                .filter(|(name, _)| !today.new.0.contains_key(*name));
-            for other in gone.flat_map(|(_, paths)| paths) {
-                let paths = OldNew::from([other.as_str(), copy]);
-                if file_name(other) != file_name(copy)
-                    && self.keeps_all_types(archive, commits, paths)?
-                {
-                    originals.push(other);
-                }
-            }
+            let mut originals = self.find(archive, commits, copy)?;
             originals.sort_by_key(|original| {
                 let is_namesake = file_name(original) == file_name(copy);
                 Reverse((is_namesake, shared_parts(original.as_ref(), copy.as_ref())))
@@ -101,74 +101,136 @@ impl Originals {
 
             let mut texts = Vec::new();
             for original in originals {
-                texts.extend(archive.read_at(commits.old, original)?);
+                // Each missing file costs a git process, and the clone probably lacks the others too.
+                let Some(text) = archive.read_at(commits.old, &original)? else {
+                    break;
+                };
+                texts.push(text);
             }
             Ok(texts)
         })
     }
 
-    /// Whether the new file has all types of the old one. If `dog.proto` only took `Request` from `cat.proto`, that was a
-    /// template.
-    fn keeps_all_types(
+    fn find(
         &mut self,
         archive: &mut Archive,
         commits: OldNew<&str>,
-        paths: OldNew<&str>,
-    ) -> Result<bool> {
-        let old = self.types_in(archive, commits.old, paths.old)?;
-        let new = self.types_in(archive, commits.new, paths.new)?;
-        Ok(!old.is_empty() && old.is_subset(&new))
-    }
+        copy: &str,
+    ) -> Result<Vec<String>> {
+        let remaining = self.remaining(archive, copy)?;
+        let candidates = self.candidates(archive, commits.old, copy, &remaining)?;
 
-    fn types_in(
-        &mut self,
-        archive: &mut Archive,
-        commit: &str,
-        path: &str,
-    ) -> Result<Rc<BTreeSet<String>>> {
-        let Some(id) = archive.file_id(commit, path)? else {
-            return Ok(Rc::default());
+        let is_built = archive.is_built_by_buf.as_ref();
+        let is_replaced = |path: &String| {
+            !remaining.paths.contains(path)
+                || is_built.is_some_and(|is_built| is_built(copy) && !is_built(path))
         };
-        if !self.types_by_blob.contains_key(&id) {
-            let text = archive.read(path, &id, ReadPurpose::Move)?;
-            let names = text.map(|text| (self.type_names)(path.as_ref(), &text.bytes));
-            let names = names.into_iter().flatten().collect();
-            self.types_by_blob.insert(Arc::clone(&id), Rc::new(names));
-        }
-        Ok(Rc::clone(&self.types_by_blob[&id]))
-    }
+        let namesakes = candidates
+            .by_name
+            .get(file_name(copy))
+            .into_iter()
+            .flatten();
+        let mut originals: Vec<_> = namesakes
+            .filter(|path| *path != copy && is_replaced(path))
+            .cloned()
+            .collect();
 
-    fn list_then(&mut self, archive: &mut Archive, commit: &str) -> Result<Rc<Files>> {
-        if let Some((known, files)) = &self.then
-            && known == commit
+        // If `dog.proto` only took `Request` from `cat.proto`, that was a template.
+        if !candidates.gone.is_empty()
+            && let Some(id) = archive.file_id(commits.new, copy)?
+            && let Some(copied) = self.types_in(archive, copy, &id)?
         {
-            return Ok(Rc::clone(files));
+            for (path, types) in &candidates.gone {
+                if file_name(path) != file_name(copy) && types.is_subset(&copied) {
+                    originals.push(path.clone());
+                }
+            }
         }
-        let files = Rc::new(Files::new(archive.list(commit)?, self.is_schema));
-        self.then = Some((commit.to_owned(), Rc::clone(&files)));
-        Ok(files)
+        Ok(originals)
     }
 
-    fn list_today(&mut self, archive: &mut Archive) -> Result<Rc<OldNew<Files>>> {
-        if let Some(files) = &self.today {
-            return Ok(Rc::clone(files));
+    fn remaining(&mut self, archive: &mut Archive, copy: &str) -> Result<Rc<Remaining>> {
+        if let Some(remaining) = self.remaining.get(extension(copy)) {
+            return Ok(Rc::clone(remaining));
         }
         let listings = OldNew {
             old: archive.list(&Arc::clone(&archive.base))?,
             new: archive.list_checked()?,
         };
-        let files = listings.map(|listing| Files::new(listing, self.is_schema));
-        Ok(Rc::clone(self.today.insert(Rc::new(files))))
+        let files = listings.map(|listing| files_like(listing.as_ref(), copy));
+        let remaining = Rc::new(Remaining::new(&files));
+        self.remaining
+            .insert(extension(copy).to_owned(), Rc::clone(&remaining));
+        Ok(remaining)
+    }
+
+    fn candidates(
+        &mut self,
+        archive: &mut Archive,
+        commit: &str,
+        copy: &str,
+        remaining: &Remaining,
+    ) -> Result<Rc<Candidates>> {
+        if let Some(candidates) = &self.candidates
+            && candidates.commit == commit
+            && candidates.extension == extension(copy)
+        {
+            return Ok(Rc::clone(candidates));
+        }
+
+        let files = files_like(archive.list(commit)?.as_ref(), copy);
+        let mut gone = Vec::new();
+        for (path, id) in &files {
+            if let Some(id) = id
+                && !remaining.names.contains(file_name(path))
+            {
+                // As in `read`, one missing file ends the search.
+                let Some(types) = self.types_in(archive, path, id)? else {
+                    break;
+                };
+                if !types.is_empty() {
+                    gone.push((path.clone(), types));
+                }
+            }
+        }
+        let mut by_name: HashMap<_, Vec<_>> = HashMap::default();
+        for path in files.into_keys() {
+            by_name
+                .entry(file_name(&path).to_owned())
+                .or_default()
+                .push(path);
+        }
+
+        Ok(Rc::clone(self.candidates.insert(Rc::new(Candidates {
+            commit: commit.to_owned(),
+            extension: extension(copy).to_owned(),
+            by_name,
+            gone,
+        }))))
+    }
+
+    /// Returns `None` if the blob is unavailable.
+    fn types_in(
+        &mut self,
+        archive: &mut Archive,
+        path: &str,
+        id: &str,
+    ) -> Result<Option<TypeNames>> {
+        if let Some(types) = self.types_by_blob.get(id) {
+            return Ok(Some(Rc::clone(types)));
+        }
+        let Some(text) = archive.read(path, id, ReadPurpose::Move)? else {
+            return Ok(None);
+        };
+        let types = Rc::new(BTreeSet::from_iter((self.type_names)(
+            path.as_ref(),
+            &text.bytes,
+        )));
+        self.types_by_blob.insert(id.into(), Rc::clone(&types));
+        Ok(Some(types))
     }
 }
 
-/// Whether an `original` is gone, the branch deletes it without putting it elsewhere, or buf only builds its `copy`.
-fn is_replaced(archive: &Archive, today: &OldNew<Files>, original: &str, copy: &str) -> bool {
-    let OldNew { old, new } = today;
-    let is_deleted =
-        !new.contains(original) && new.named_like(original).len() < old.named_like(original).len();
-    let is_built = archive.is_built_by_buf.as_ref();
-    !old.contains(original)
-        || is_deleted
-        || is_built.is_some_and(|is_built| is_built(copy) && !is_built(original))
+fn extension(path: &str) -> &str {
+    path.rsplit('.').next().unwrap_or_default()
 }

@@ -30,7 +30,7 @@ pub(super) fn search(
 ) -> Result<Option<Incomplete>> {
     let mut past = Past {
         reused,
-        originals: Originals::new(|path| is_avro(path), scan_type_names),
+        originals: Originals::new(scan_type_names),
         unmatched: BTreeMap::new(),
     };
     let mut followed = Vec::new();

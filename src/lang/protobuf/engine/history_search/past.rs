@@ -15,7 +15,6 @@ use super::texts::{TrackedType, link_texts};
 use crate::compiler::schema::{Pool, Target};
 use crate::compiler::{scan_file, scan_type_names};
 use crate::lang::found::TypeAddress;
-use crate::lang::protobuf::load::is_proto;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{FullName, OldNew, Result};
 use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Originals, Presence, Trace};
@@ -173,7 +172,7 @@ impl Trace for Past {
 impl Past {
     fn new(occasion: Option<Occasion>) -> Self {
         Self {
-            originals: Originals::new(|path| is_proto(path), |_, text| scan_type_names(text)),
+            originals: Originals::new(|_, text| scan_type_names(text)),
             earlier: Vec::new(),
             occasion,
             searched: HashMap::default(),

@@ -6,11 +6,11 @@ use std::sync::{Arc, OnceLock};
 
 use itertools::Itertools;
 
-use crate::history::History;
+use crate::client;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
-use crate::source::formats::{Reader, is_pointer_to_set, is_saved_response, is_upload};
+use crate::source::formats::{Reader, is_pointer_to_set, is_upload};
 use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording::simple_name;
@@ -38,7 +38,7 @@ pub struct DeclaredTypes {
     pub has_copies: bool,
     /// Whether there is a source file, even an invalid one.
     pub has_sources: bool,
-    /// Whether this is a schema file that yields no name, because it is invalid, anonymous or incomplete.
+    /// Whether this is a schema file that yields no name, because it is invalid, anonymous or only a pointer of Git LFS.
     pub is_unnamed: bool,
 }
 
@@ -173,25 +173,9 @@ fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path
     match (Language::of(path), tree.read(path, context.inputs.max_size)) {
         (Some(language), Ok(text)) => language.may_be_unnamed_schema(path, &text),
         (Some(_), Err(_)) => true,
-        (None, Ok(bytes)) => {
-            is_pointer_to_set(path, &bytes) || is_response_without_references(context, tree, path)
-        }
+        (None, Ok(bytes)) => is_pointer_to_set(path, &bytes),
         (None, Err(_)) => false,
     }
-}
-
-fn is_response_without_references(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> bool {
-    is_saved_response(&tree.at(path), context.inputs)
-        && load(context, tree, path).is_ok_and(|history| !history.notes.violations.is_empty())
-}
-
-fn load(
-    context: &LoadContext<'_>,
-    tree: &FileTree,
-    path: &Path,
-) -> Result<History, Vec<InputError>> {
-    let version = Version::new(tree.origin(path), None).into();
-    Reader::new(context, tree.clone(), None, None).file(path, &version)
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {
@@ -223,8 +207,13 @@ fn load_names(
     tree: &FileTree,
     path: &Path,
 ) -> Result<Vec<TypeName>, Vec<InputError>> {
-    let Some(latest) = load(context, tree, path)?.versions.pop() else {
-        return Ok(Vec::new());
+    let version = Version::new(tree.origin(path), None).into();
+    let reader = Reader::new(context, tree.clone(), None, None);
+    let Some(latest) = reader.file(path, &version)?.versions.pop() else {
+        // A response without its references is still a version of its history, which must not pass uncompared.
+        let json = tree.read(path, context.inputs.max_size)?;
+        let names = client::names_without_references(&json, &version);
+        return Ok(names.map_or_else(Vec::new, |(language, names)| TypeName::all(language, names)));
     };
     Ok(match latest.protobuf_files() {
         Some(set) if !set.has_sources() => {

@@ -497,7 +497,7 @@ pub fn declare_same_name(entries: &[VersionEntry]) -> bool {
 /// Whether the entries are versions of one schema.
 fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
-        // Nothing but their names can relate sets in Git LFS, or responses without their references.
+        // Nothing but their names can relate sets of which the clone only has pointers.
         Intent::Discovered => entry.types.is_unnamed && !entry.types.has_sources,
         Intent::Named => entry.name.is_bare() && !entry.has_version_in_type(),
         // Source files and directories could together make up one version, but each descriptor set or

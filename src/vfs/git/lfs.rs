@@ -1,0 +1,48 @@
+//! Reads the file that a [pointer] of Git LFS stands for.
+//!
+//! Commits and the index only hold the pointer. The contents are in a store beside git's objects, if they were added
+//! or pulled in this clone. Nothing is downloaded.
+//!
+//! [pointer]: https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md#the-pointer
+
+use super::repository::Repository;
+use crate::model::{Origin, Result};
+use crate::vfs::disk;
+use crate::vfs::max_size::MaxSize;
+
+pub fn is_lfs_pointer(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"version https://git-lfs.github.com/spec/")
+}
+
+/// Returns the SHA-256 in a pointer. It becomes part of a path, so it must be nothing else.
+fn object_id(bytes: &[u8]) -> Option<&str> {
+    if !is_lfs_pointer(bytes) {
+        return None;
+    }
+    let mut lines = str::from_utf8(bytes).ok()?.lines();
+    let id = lines.find_map(|line| line.strip_prefix("oid sha256:"))?;
+    (id.len() == 64 && id.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(id)
+}
+
+impl Repository {
+    /// Returns the contents that `blob` points to. Returns `blob` itself if it is no pointer, or the clone lacks them.
+    pub(super) fn with_lfs_contents(
+        &self,
+        blob: Vec<u8>,
+        origin: impl Fn() -> Origin,
+        max_size: MaxSize,
+    ) -> Result<Vec<u8>> {
+        let Some(id) = object_id(&blob) else {
+            return Ok(blob);
+        };
+        // All working trees of a clone share one store.
+        let shared = self.output(&["rev-parse", "--git-common-dir"])?;
+        let store = self.directory().join(shared.trim_end()).join("lfs/objects");
+        let file = store.join(&id[..2]).join(&id[2..4]).join(id);
+        let Some(metadata) = disk::symlink_metadata(&file)? else {
+            return Ok(blob);
+        };
+        max_size.check(metadata.len(), &origin())?;
+        disk::read_with_metadata(&file, &metadata, max_size)
+    }
+}
