@@ -80,7 +80,10 @@ impl<'a> JobLoader<'a> {
             .as_ref()
             .map(|before| before.map(read_former));
         let Some(planned) = job.proposed() else {
-            let history = self.load_existing(job, &selection.old, None);
+            let mut history = self.load_existing(job, &selection.old, None);
+            if history.versions.is_empty() {
+                history.versions.extend(why_empty(job, &history));
+            }
             return History {
                 former_state,
                 ..history
@@ -408,6 +411,18 @@ impl<'a> JobLoader<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns an unreadable version for a `history` that has lost all of its own, as responses without their references do. A
+/// violation alone cannot be reported without a version.
+fn why_empty(job: &Job, history: &History) -> Option<LoadedVersion> {
+    let description = &history.notes.violations.first()?.node.description;
+    let origin = &job.versions.first()?.version.origin;
+    let error = InputError::new(ErrorKind::NothingToCompare, origin, &description.message);
+    Some(LoadedVersion::unreadable(
+        origin.clone(),
+        error.help(description.help.first()),
+    ))
 }
 
 /// Loads a single schema, or every version in a registry response. The result is never empty.

@@ -11,7 +11,7 @@ use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
 use crate::model::{
-    Description, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
+    Diagnostics, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
 };
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
@@ -46,11 +46,8 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
             .files
             .extend(history.versions.iter().flat_map(LoadedVersion::paths));
         let history = match mode {
-            Mode::Check if history.versions.is_empty() => {
-                Err(why_no_versions(job, inputs, &history.notes))
-            }
             Mode::Check => Ok(history),
-            Mode::Audit => auditable(history, job, inputs),
+            Mode::Audit => auditable(history, inputs),
         };
         match history {
             Ok(history) => loaded.histories.extend(history.split_by_group()),
@@ -123,11 +120,11 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
 }
 
 /// Fails unless `history` has the versions of exactly one schema.
-fn auditable(mut history: History, job: &Job, inputs: &Inputs) -> Result<History, Vec<InputError>> {
+fn auditable(mut history: History, inputs: &Inputs) -> Result<History, Vec<InputError>> {
     if history.versions.is_empty() {
         // A topic without a schema is not an error. The audit reports it as empty.
         let [only @ Source::Registry(_)] = &inputs.against[..] else {
-            return Err(why_no_versions(job, inputs, &history.notes));
+            return Err(why_no_versions(inputs, &history.notes.diagnostics));
         };
         history.versions.push(LoadedVersion::empty(only.origin()));
     }
@@ -136,17 +133,11 @@ fn auditable(mut history: History, job: &Job, inputs: &Inputs) -> Result<History
 }
 
 /// Returns at least one error explaining why a history is empty.
-fn why_no_versions(job: &Job, inputs: &Inputs, notes: &Notes) -> Vec<InputError> {
-    let diagnostics = &notes.diagnostics;
+fn why_no_versions(inputs: &Inputs, diagnostics: &Diagnostics) -> Vec<InputError> {
     if diagnostics.has_errors() {
         return diagnostics.errors().cloned().collect();
     }
 
-    if let (Some(violation), Some(first)) = (notes.violations.first(), job.versions.first()) {
-        let Description { message, help, .. } = &violation.node.description;
-        let error = InputError::new(ErrorKind::NothingToCompare, &first.version.origin, message);
-        return vec![error.help(help.first())];
-    }
     let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
     let message = "no versions to audit";
     let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);

@@ -14,6 +14,7 @@ use crate::lang::protobuf::FileSet;
 use crate::model::{OldNew, is_for_tests};
 use crate::source::arguments::is_set_name;
 use crate::source::context::LoadContext;
+use crate::source::formats::is_pointer_to_set;
 use crate::vfs::{FileChange, TreeDiff, TreePath, is_file_of_type};
 
 /// The other extensions that teams give to sets. Only the contents of such a file show that it is one.
@@ -53,6 +54,13 @@ pub(super) fn classify(
     }
     let roots = diff.roots.as_ref();
     let sets = roots.map(|root| read(context, &root.join(path)));
+    // Only its sources could show what changed in a set of which the clone has no version.
+    if sets.old.is_none() && sets.new.is_none() && change == FileChange::Edited {
+        let bytes = roots.new.join(path).read(context.inputs.max_size).ok()?;
+        let mut changed = diff.files.all();
+        let has_sources = changed.any(|(file, _)| Language::Protobuf.owns(file));
+        return (is_pointer_to_set(path, &bytes) && !has_sources).then_some(SetChange::Unreadable);
+    }
     let (set, root) = match &sets {
         OldNew { new: Some(new), .. } => (new, roots.new),
         OldNew { old, .. } => (old.as_ref()?, roots.old),

@@ -76,12 +76,15 @@ fn moved_schema(whole: &Job, diff: &TreeDiff, old: &Path, new: &Path) -> Job {
 fn unreadable_set(diff: &TreeDiff, path: &Path) -> FileViolation {
     let file = origin_of(&diff.roots.new.join(path).location());
     let message = format!(
-        "the descriptor set `{file}` was not compared, because one of its versions is damaged, lacks an import or is in Git LFS"
+        "the descriptor set `{file}` was not compared, because one of its versions is damaged, lacks an import or was not downloaded from Git LFS"
     );
     let exclude = CommandLine::option(
         "--exclude",
         format!("./{}", globset::escape(&with_slashes(path))),
     );
     let help = format!("review it by hand and accept this, or leave it out with `{exclude}`");
-    not_compared::change(Cause::InvalidBaseline, file.path(), message, help).in_file(&file)
+    let mut violation = not_compared::change(Cause::InvalidBaseline, file.path(), message, help);
+    let fetch = "or if it is in Git LFS, run `git lfs fetch --all && git lfs checkout`";
+    violation.node.description.help.extend([fetch.to_owned()]);
+    violation.in_file(&file)
 }

@@ -10,7 +10,7 @@ use crate::lang::avro::may_hold_avro;
 use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
-use crate::source::formats::{is_json_schema, is_upload};
+use crate::source::formats::{is_json_schema, is_pointer_to_set, is_upload};
 use crate::vfs::{ChangedPath, Repository, Workspace};
 
 /// The staged commit in the current repository.
@@ -132,10 +132,9 @@ impl<'a> NextCommit<'a> {
         // Treat an unreadable file as a schema. The check reports the error if it needs the file.
         (is_input_name(change.path.as_ref()) || may_hold_avro(change.path.as_ref()))
             && old.into_iter().chain(new).any(|id| {
-                self.repository
-                    .content(id)
-                    .ok()
-                    .is_none_or(|bytes| is_schema_data(&bytes))
+                self.repository.content(id).ok().is_none_or(|bytes| {
+                    is_schema_data(&bytes) || is_pointer_to_set(change.path.as_ref(), &bytes)
+                })
             })
     }
 }

@@ -37,7 +37,11 @@ impl Repository {
         };
         // All working trees of a clone share one store.
         let shared = self.output(&["rev-parse", "--git-common-dir"])?;
-        let store = self.directory().join(shared.trim_end()).join("lfs/objects");
+        let configured = self.query(&["config", "--type=path", "lfs.storage"])?;
+        let store = self.directory().join(shared.trim_end());
+        let store = store
+            .join(configured.as_deref().unwrap_or("lfs"))
+            .join("objects");
         let file = store.join(&id[..2]).join(&id[2..4]).join(id);
         let Some(metadata) = disk::symlink_metadata(&file)? else {
             return Ok(blob);

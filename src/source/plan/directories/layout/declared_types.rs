@@ -15,6 +15,9 @@ use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording::simple_name;
 
+/// Stands for the types of a set that Git LFS has not downloaded. Such sets form a history, which must not pass uncompared.
+const UNDOWNLOADED: &str = "(in Git LFS)";
+
 /// The full name of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TypeName {
@@ -38,7 +41,7 @@ pub struct DeclaredTypes {
     pub has_copies: bool,
     /// Whether there is a source file, even an invalid one.
     pub has_sources: bool,
-    /// Whether this is a schema file that yields no name, because it is invalid, anonymous or only a pointer of Git LFS.
+    /// Whether this is a schema file that yields no name, because it is invalid or anonymous.
     pub is_unnamed: bool,
 }
 
@@ -167,15 +170,11 @@ fn without_version(name: String, directory: &str) -> String {
 }
 
 fn may_be_unnamed_schema(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> bool {
-    if tree.is_pipe(path) {
-        return false;
-    }
-    match (Language::of(path), tree.read(path, context.inputs.max_size)) {
-        (Some(language), Ok(text)) => language.may_be_unnamed_schema(path, &text),
-        (Some(_), Err(_)) => true,
-        (None, Ok(bytes)) => is_pointer_to_set(path, &bytes),
-        (None, Err(_)) => false,
-    }
+    let is_unnamed = |language: Language| match tree.read(path, context.inputs.max_size) {
+        Ok(text) => language.may_be_unnamed_schema(path, &text),
+        Err(_) => true,
+    };
+    !tree.is_pipe(path) && Language::of(path).is_some_and(is_unnamed)
 }
 
 fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<Vec<TypeName>> {
@@ -209,7 +208,11 @@ fn load_names(
 ) -> Result<Vec<TypeName>, Vec<InputError>> {
     let version = Version::new(tree.origin(path), None).into();
     let reader = Reader::new(context, tree.clone(), None, None);
-    let Some(latest) = reader.file(path, &version)?.versions.pop() else {
+    let read = reader.file(path, &version);
+    if read.is_err() && is_pointer_to_set(path, &tree.read(path, context.inputs.max_size)?) {
+        return Ok(TypeName::all(Language::Protobuf, vec![UNDOWNLOADED]));
+    }
+    let Some(latest) = read?.versions.pop() else {
         // A response without its references is still a version of its history, which must not pass uncompared.
         let json = tree.read(path, context.inputs.max_size)?;
         let names = client::names_without_references(&json, &version);

@@ -341,7 +341,6 @@ fn only_schemas(mut entries: Vec<VersionEntry>, intent: Intent) -> Vec<VersionEn
         .collect();
     entries.retain(|entry| {
         entry.types.has_sources
-            || entry.types.is_unnamed
             || compiled_formats.contains(entry.extension())
             || (expects_versions && !entry.is_dir && entry.name.is_bare())
     });
@@ -497,8 +496,7 @@ pub fn declare_same_name(entries: &[VersionEntry]) -> bool {
 /// Whether the entries are versions of one schema.
 fn are_related(entries: &[VersionEntry], intent: Intent) -> bool {
     let is_evident = |entry: &VersionEntry| match intent {
-        // Nothing but their names can relate sets of which the clone only has pointers.
-        Intent::Discovered => entry.types.is_unnamed && !entry.types.has_sources,
+        Intent::Discovered => false,
         Intent::Named => entry.name.is_bare() && !entry.has_version_in_type(),
         // Source files and directories could together make up one version, but each descriptor set or
         // registry response is complete in itself.
