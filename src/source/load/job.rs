@@ -414,10 +414,14 @@ impl<'a> JobLoader<'a> {
 }
 
 /// Returns an unreadable version for a `history` that has lost all of its own, as responses without their references do. A
-/// violation alone cannot be reported without a version.
+/// violation alone cannot be reported without a version. The topic of a live registry can really be empty.
 fn why_empty(job: &Job, history: &History) -> Option<LoadedVersion> {
+    let first = job.versions.first()?;
+    if matches!(first.source, VersionSource::Registry(_)) {
+        return None;
+    }
     let description = &history.notes.violations.first()?.node.description;
-    let origin = &job.versions.first()?.version.origin;
+    let origin = &first.version.origin;
     let error = InputError::new(ErrorKind::NothingToCompare, origin, &description.message);
     Some(LoadedVersion::unreadable(
         origin.clone(),
