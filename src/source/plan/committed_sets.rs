@@ -54,12 +54,10 @@ pub(super) fn classify(
     }
     let roots = diff.roots.as_ref();
     let sets = roots.map(|root| read(context, &root.join(path)));
-    // Only its sources could show what changed in a set of which the clone has no version.
+    // Without any version of the set, nothing shows whether the repository has its sources.
     if sets.old.is_none() && sets.new.is_none() && change == FileChange::Edited {
         let bytes = roots.new.join(path).read(context.inputs.max_size).ok()?;
-        let mut changed = diff.files.all();
-        let has_sources = changed.any(|(file, _)| Language::Protobuf.owns(file));
-        return (is_pointer_to_set(path, &bytes) && !has_sources).then_some(SetChange::Unreadable);
+        return is_pointer_to_set(path, &bytes).then_some(SetChange::Unreadable);
     }
     let (set, root) = match &sets {
         OldNew { new: Some(new), .. } => (new, roots.new),
