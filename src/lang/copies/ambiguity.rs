@@ -25,7 +25,7 @@ const MIN_COST: usize = 2_500;
 const MAX_UNCERTAIN_RENAMES: usize = 200;
 
 /// Differing old and new copies of one name. The files do not say which of them programs use.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Ambiguity<D> {
     pub kind: AmbiguityKind,
     pub variants: OldNew<Vec<Variant<D>>>,
@@ -46,7 +46,7 @@ pub enum AmbiguityKind {
 }
 
 /// One definition that represents a group of `count` identical copies.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Variant<D> {
     pub definition: D,
     pub(super) digest: u64,

@@ -6,6 +6,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `plan` | pairs the types of two versions, and parses those that differ |
+//! | `distant` | selects the types that such a schema can be parsed without |
 //! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
 //! | `surroundings` | finds such schemas outside the checked path |
 //! | `compare` | compares one pair of schemas |
@@ -48,6 +49,7 @@ pub mod compare;
 mod compared;
 mod node;
 mod broken_defaults;
+mod distant;
 mod surroundings;
 mod plan;
 

@@ -12,6 +12,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::broken_defaults;
+use super::distant::DistantTypes;
 use super::node::{SchemaPair, TopLevelSchema};
 use super::surroundings::OutsideUsers;
 use crate::lang::avro::compare::budget::AvroBudget;
@@ -158,7 +159,7 @@ impl AvroPlanner<'_> {
         }
 
         let files = self.scan_files(file_sets);
-        if matches!(options.levels.profile, Profile::Pulsar | Profile::Confluent) {
+        if self.is_for_registry() {
             self.reject_byte_order_marks(&files)?;
         }
         let unions = self.union_files(&files);
@@ -172,7 +173,7 @@ impl AvroPlanner<'_> {
         }
         if let Some(pair) = pair_single_schemas(sets, &files, &types) {
             if pair.old.is_selected() || pair.new.is_selected() {
-                self.add_changed(pair);
+                self.add_changed(pair, &[]);
             }
             self.keep_successors(&types.old, &[pair]);
             return Ok(());
@@ -182,7 +183,7 @@ impl AvroPlanner<'_> {
         let changes = TypeChanges::new(&types, origin)?;
         self.keep_successors(&types.old, &changes.paired);
         self.plan.changes_union = changes_unshared_union(&files, &changes.paired);
-        self.add_types(changes, &types.old, &exclusive);
+        self.add_types(&changes, &types.old, &exclusive);
         if !self.proposes_one_schema() {
             let collections = pair_collections(&files, &options.exclusions);
             for pair in &collections.pairs {
@@ -245,10 +246,30 @@ impl AvroPlanner<'_> {
         let types = list_types(sets, &files, unions, &options.exclusions);
         self.excluded = excluded_names(&types.new);
         let origin = &options.versions[self.versions.new.index].origin;
-        for pair in TypeChanges::of_found(&types, followed, successors, origin)?.changed {
-            self.add_changed(pair);
-        }
+        let changes = TypeChanges::of_found(&types, followed, successors, origin)?;
+        self.add_all_changed(&changes, &self.distant_types(&changes));
         Ok(())
+    }
+
+    /// A registry judges each schema as a whole, and a confidential file is only parsed with all of its types.
+    fn distant_types<'c>(&self, changes: &'c TypeChanges<'c>) -> DistantTypes<'c> {
+        let sets = [self.versions.old.set, self.versions.new.set];
+        let indexes = sets.into_iter().filter_map(|set| Some(set?.files()?.index()));
+        let mut files = indexes.flat_map(|index| index.files.values());
+        if self.is_for_registry() || files.any(|file| file.is_confidential) {
+            return DistantTypes::default();
+        }
+        DistantTypes::new(changes)
+    }
+
+    fn is_for_registry(&self) -> bool {
+        matches!(self.options.levels.profile, Profile::Pulsar | Profile::Confluent)
+    }
+
+    fn add_all_changed(&mut self, changes: &TypeChanges<'_>, distant: &DistantTypes<'_>) {
+        for &pair in &changes.changed {
+            self.add_changed(pair, &distant.of(&[pair.old, pair.new]));
+        }
     }
 
     /// Lists and scans the files whose types are paired.
@@ -311,20 +332,19 @@ impl AvroPlanner<'_> {
 
     fn add_types(
         &mut self,
-        changes: TypeChanges<'_>,
+        changes: &TypeChanges<'_>,
         old_types: &[VersionedType<'_>],
         exclusive: &OldNew<HashSet<&str>>,
     ) {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
-        for pair in changes.changed {
-            self.add_changed(pair);
-        }
-        for pair in changes.with_affected_defaults {
+        let distant = self.distant_types(changes);
+        self.add_all_changed(changes, &distant);
+        for &pair in &changes.with_affected_defaults {
             self.add_if_default_broke(pair);
         }
-        for ambiguity in changes.ambiguities {
+        for ambiguity in changes.ambiguities.iter().cloned() {
             let parsed =
-                ambiguity.filter_map(self.versions, |version, copy| self.parse(*version, copy));
+                ambiguity.filter_map(self.versions, |version, copy| self.parse(*version, copy, &[]));
             self.plan.ambiguities.push(parsed);
         }
         for used in &changes.redirected {
@@ -341,12 +361,12 @@ impl AvroPlanner<'_> {
         // A broken file has no names to pair, so an added type may be its repair. Parsing reports its errors.
         if !changes.added.is_empty() {
             for unnamed in changes.removed.iter().filter(|old| old.name.is_none()) {
-                self.parse(self.versions.old, unnamed);
+                self.parse(self.versions.old, unnamed, &[]);
             }
         }
 
         let renamed = self.renamed_within_users(exclusive);
-        self.report_added(&changes.added, &exclusive.new, &renamed);
+        self.report_added(&changes.added, &exclusive.new, &renamed, &distant);
         if !self.proposes_one_schema() {
             self.report_removed(&changes.removed, old_types, &exclusive.old, &renamed);
         }
@@ -359,9 +379,10 @@ impl AvroPlanner<'_> {
         types: &[&VersionedType<'_>],
         new_names: &HashSet<&str>,
         renamed: &HashSet<String>,
+        distant: &DistantTypes<'_>,
     ) {
         for added in types {
-            let Some(new) = self.parse(self.versions.new, added) else {
+            let Some(new) = self.parse(self.versions.new, added, &distant.of(&[added])) else {
                 continue;
             };
             self.add_pair(None, new);
@@ -439,11 +460,11 @@ impl AvroPlanner<'_> {
         }));
     }
 
-    /// Parses both versions of a type and plans their comparison.
-    fn add_changed(&mut self, types: VersionedTypePair<'_>) {
+    /// Parses both versions of a type, without the types that are `left_out`, and plans their comparison.
+    fn add_changed(&mut self, types: VersionedTypePair<'_>, left_out: &[String]) {
         // The errors of both count: a rival import with which the old version does not compile is not the imported file.
-        let new = self.parse(self.versions.new, types.new);
-        let old = self.parse(self.versions.old, types.old);
+        let new = self.parse(self.versions.new, types.new, left_out);
+        let old = self.parse(self.versions.old, types.old, left_out);
         if let Some(new) = new {
             if let Some(old) = &old {
                 self.report_one_sided(OldNew { old, new: &new }, types.new);
@@ -472,12 +493,12 @@ impl AvroPlanner<'_> {
     fn add_if_default_broke(&mut self, types: VersionedTypePair<'_>) {
         let schemas = self.versions.zip(types).map(|(version, avro_type)| {
             let (files, file) = (version.set?.files()?, avro_type.definition?.file);
-            let document = self.parse_file(version, files, file, avro_type.name).ok()?;
+            let document = self.parse_file(version, files, file, avro_type.name, &[]).ok()?;
             TopLevelSchema::new(&document, Some(avro_type.to_source_file()))
         });
         if schemas.old.is_some() && schemas.new.is_none() {
             // This reports the error. In IDL, it can be the default that became invalid.
-            self.add_changed(types);
+            self.add_changed(types, &[]);
         } else if let Some(OldNew { old, new }) =
             schemas.both().and_then(broken_defaults::if_newly_invalid)
         {
@@ -554,7 +575,7 @@ impl AvroPlanner<'_> {
         if (!violations.is_empty() || statements_changed(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
-            && let Err(error) = self.parse_file(self.versions.new, files, new.file, None)
+            && let Err(error) = self.parse_file(self.versions.new, files, new.file, None, &[])
         {
             self.add_invalid(
                 self.versions.new.index,
@@ -595,6 +616,7 @@ impl AvroPlanner<'_> {
         &mut self,
         version: IndexedSet<'_>,
         avro_type: &VersionedType<'_>,
+        left_out: &[String],
     ) -> Option<TopLevelSchema> {
         let set = version.set?;
         let Some(definition) = avro_type.definition else {
@@ -606,7 +628,7 @@ impl AvroPlanner<'_> {
         };
 
         let file = avro_type.to_source_file();
-        match self.parse_file(version, set.files()?, definition.file, avro_type.name) {
+        match self.parse_file(version, set.files()?, definition.file, avro_type.name, left_out) {
             Ok(document) => TopLevelSchema::new(&document, Some(file)),
             Err(error) => {
                 self.add_invalid(version.index, avro_type.file_name(), &file, error);
@@ -615,16 +637,18 @@ impl AvroPlanner<'_> {
         }
     }
 
-    /// Like [`AvroFiles::parse`], but fails if the file has a newly unresolved name.
+    /// Like [`AvroFiles::parse_without`], but fails if the file has a newly unresolved name.
     fn parse_file(
         &self,
         version: IndexedSet<'_>,
         files: &AvroFiles,
         file: &Path,
         name: Option<&str>,
+        left_out: &[String],
     ) -> Result<Arc<AvroDocument>> {
-        self.check_unresolved(version, &*files.parse(file, None)?, Some(file))?;
-        files.parse(file, name)
+        let whole = files.parse_without(file, None, left_out)?;
+        self.check_unresolved(version, &whole, Some(file))?;
+        files.parse_without(file, name, left_out)
     }
 
     /// Fails if the new version introduces an unresolved type or import.

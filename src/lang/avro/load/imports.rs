@@ -23,7 +23,7 @@ use crate::vfs::{MaxSize, conceal};
 use crate::wording;
 
 /// The maximum number of imports per version. Each schema is parsed with its imports, so long
-/// chains take quadratic time.
+/// chains of IDL files take quadratic time.
 const MAX_IMPORTS: usize = 100_000;
 
 type LazyIndex = LazyLock<Arc<AvroIndex>, Box<dyn FnOnce() -> Arc<AvroIndex> + Send>>;
@@ -62,10 +62,16 @@ impl AvroImporter {
         })
     }
 
-    /// Parses an indexed file. Errors never quote a confidential file.
-    pub(super) fn parse(&self, file: &Path, version: &Version) -> Result<AvroDocument> {
+    /// Parses an indexed file, without the types that are `left_out`. Errors never quote a confidential file.
+    pub(super) fn parse(
+        &self,
+        file: &Path,
+        left_out: &[String],
+        version: &Version,
+    ) -> Result<AvroDocument> {
         let main = self.index.open(file)?;
-        let imports = self.needed_files(file, &self.index.outline(file).names, &version.origin);
+        let names = &self.index.outline(file).names;
+        let imports = self.needed_files(file, names, left_out, &version.origin);
         let parsed = imports.and_then(|imports| {
             let document = self.schemas.parse(AvroDocument::partial(main, imports));
             document.validate(version)?;
@@ -92,7 +98,7 @@ impl AvroImporter {
         names: &AvroNames,
         importer: &Origin,
     ) -> Result<AvroImports> {
-        let mut imports = self.needed_files(path, names, importer)?;
+        let mut imports = self.needed_files(path, names, &[], importer)?;
         let direct = names
             .missing
             .iter()
@@ -108,11 +114,12 @@ impl AvroImporter {
     /// Returns the transitive dependencies of the schema at `path`. Errors are attributed to
     /// `importer`.
     ///
-    /// Undefined types stay unresolved.
-    pub(super) fn needed_files(
+    /// Undefined types stay unresolved, and so do those that are `left_out`.
+    fn needed_files(
         &self,
         path: &Path,
         names: &AvroNames,
+        left_out: &[String],
         importer: &Origin,
     ) -> Result<AvroImports> {
         let mut needed = NeededAvroFiles {
@@ -138,7 +145,7 @@ impl AvroImporter {
         }
 
         while let Some(name) = needed.missing.pop() {
-            if needed.defined.contains(name) {
+            if needed.defined.contains(name) || left_out.contains(name) {
                 continue;
             }
             let mut indexes = std::iter::once(&self.index).chain(&self.import_paths);
@@ -156,6 +163,7 @@ impl AvroImporter {
                 }
             }
         }
+        needed.imports.left_out = left_out.to_vec();
         needed.imports.index = Some(self.index.clone());
         Ok(needed.imports)
     }

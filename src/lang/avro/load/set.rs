@@ -62,8 +62,13 @@ pub struct AvroFiles {
     extracted_size: AtomicUsize,
 }
 
-/// Identifies a cached document by file and type name. The name is `None` for the whole file.
-type DocumentKey = (PathBuf, Option<String>);
+/// The arguments of [`AvroFiles::parse_without`].
+#[derive(Debug, PartialEq, Eq, Hash)]
+struct DocumentKey {
+    file: PathBuf,
+    name: Option<String>,
+    left_out: Vec<String>,
+}
 
 /// A cache slot that ensures a document is parsed only once, even if several threads need it.
 type DocumentSlot = OnceLock<Result<Arc<AvroDocument>>>;
@@ -179,7 +184,7 @@ impl SetContents for AvroSet {
             return 0;
         };
         let documents = lock(&files.documents);
-        let entries = documents.keys().map(|(file, _)| &files.index().files[file]);
+        let entries = documents.keys().map(|key| &files.index().files[&key.file]);
         BYTES_PER_PARSED_BYTE * entries.map(|entry| entry.text.size()).sum::<u64>()
     }
 
@@ -258,23 +263,37 @@ impl AvroFiles {
 
     /// Parses a file. If `name` is given, returns that type as a standalone schema.
     pub fn parse(&self, file: &Path, name: Option<&str>) -> Result<Arc<AvroDocument>> {
-        let key = (file.to_owned(), name.map(str::to_owned));
+        self.parse_without(file, name, &[])
+    }
+
+    /// Like [`Self::parse`], but does not import the types that are `left_out`.
+    pub fn parse_without(
+        &self,
+        file: &Path,
+        name: Option<&str>,
+        left_out: &[String],
+    ) -> Result<Arc<AvroDocument>> {
+        let key = DocumentKey {
+            file: file.to_owned(),
+            name: name.map(str::to_owned),
+            left_out: left_out.to_vec(),
+        };
         let slot = Arc::clone(lock(&self.documents).entry(key).or_default());
 
         let document = slot.get_or_init(|| {
             if let Some(name) = name {
-                return self.extract(file, name);
+                return self.extract(file, name, left_out);
             }
             let version =
                 Version::new(self.index().files[file].origin.clone(), self.version.number);
-            self.importer.parse(file, &version).map(Arc::new)
+            self.importer.parse(file, left_out, &version).map(Arc::new)
         });
         document.clone()
     }
 
     /// Extracts a type and its dependencies from a file.
-    fn extract(&self, file: &Path, name: &str) -> Result<Arc<AvroDocument>> {
-        let whole = self.parse(file, None)?;
+    fn extract(&self, file: &Path, name: &str, left_out: &[String]) -> Result<Arc<AvroDocument>> {
+        let whole = self.parse_without(file, None, left_out)?;
         if whole.name() == Some(name) && !whole.is_collection() {
             return Ok(whole);
         }

@@ -29,7 +29,7 @@ pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
 pub use renames::{exclusive_names, keeps_most_fields};
 pub use types::{
-    PairedFile, UnionFiles, VersionedType, changes_unshared_union, list_types, paired_files,
+    AvroDefinition, PairedFile, UnionFiles, VersionedType, changes_unshared_union, list_types, paired_files,
 };
 
 use crate::lang::copies::{Ambiguity, Definition};
@@ -103,20 +103,22 @@ fn too_many_renames(origin: &Origin) -> InputError {
     .help("split the change into smaller ones")
 }
 
+/// Whether a change to a type is reported once, and not again for each type that uses it. Types in test and vendor
+/// directories are not independent: their users are compared too, to reveal whether production schemas are affected.
+pub fn is_independent(pair: &VersionedTypePair<'_>) -> bool {
+    !is_nested(pair) && !pair.new.to_source_file().is_test_or_third_party()
+}
+
+fn is_nested(pair: &VersionedTypePair<'_>) -> bool {
+    pair.old.is_nested() && pair.new.is_nested()
+}
+
 /// Selects the pairs whose outlines differ.
 fn changed_pairs<'a>(
     mut pairs: Vec<VersionedTypePair<'a>>,
     origin: &'a Origin,
 ) -> Result<TypeChanges<'a>> {
-    let is_nested = |pair: &VersionedTypePair<'_>| pair.old.is_nested() && pair.new.is_nested();
-
-    // A change to an independent type is reported once, and not again for each type that uses it. Types in
-    // test and vendor directories are not independent: their users are compared too, to reveal whether
-    // production schemas are affected.
-    let independent = pairs
-        .iter()
-        .copied()
-        .filter(|pair| !is_nested(pair) && !pair.new.to_source_file().is_test_or_third_party());
+    let independent = pairs.iter().copied().filter(is_independent);
     let mut outlines = AvroChanges::new(origin, independent);
 
     // A nested type is compared as part of its parent, unless it has moved out.

@@ -34,10 +34,13 @@ impl AvroSchema {
             .map(AvroType::label)
     }
 
-    /// Returns a copy without the definitions that are unresolved in `other`, or `None` if `other`
-    /// is fully resolved.
+    /// Returns a copy without the definitions that are unresolved in `other`, or `None` if it has no
+    /// such definition.
     pub fn unresolved_like(&self, other: &Self) -> Option<Self> {
-        let names: HashSet<_> = other.unresolved_names().collect();
+        let mut names: HashSet<_> = other.unresolved_names().collect();
+        for name in self.unresolved_names() {
+            names.remove(name);
+        }
         if names.is_empty() {
             return None;
         }

@@ -37,6 +37,8 @@ pub struct AvroDocument {
     has_ambiguous_import: bool,
     invalid_types: Arc<HashMap<String, Arc<InputError>>>,
     resolutions: Arc<[Resolution]>,
+    /// See [`AvroImports::left_out`].
+    left_out: Arc<[String]>,
     /// See [`AvroImports::index`].
     index: Option<Arc<dyn TypeIndex>>,
 }
@@ -59,6 +61,8 @@ pub struct AvroImports {
     pub is_ambiguous: bool,
     /// The types that only an invalid file defines, each with that file's error.
     pub invalid_types: HashMap<String, Arc<InputError>>,
+    /// The types whose files were left out on purpose. They do not count as unresolved.
+    pub left_out: Vec<String>,
 }
 
 /// An import statement that matches no file.
@@ -81,6 +85,7 @@ impl AvroDocument {
             has_ambiguous_import: false,
             invalid_types: Arc::default(),
             resolutions: Arc::default(),
+            left_out: Arc::default(),
             index: None,
         }
     }
@@ -102,6 +107,7 @@ impl AvroDocument {
             has_ambiguous_import: imports.is_ambiguous,
             invalid_types: imports.invalid_types.into(),
             resolutions: imports.resolutions.into(),
+            left_out: imports.left_out.into(),
             index: imports.index,
             ..complete
         }
@@ -154,6 +160,11 @@ impl AvroDocument {
         self.schema()
             .into_iter()
             .flat_map(|schema| schema.unresolved_names())
+            .filter(|name| !self.leaves_out(name))
+    }
+
+    fn leaves_out(&self, name: &str) -> bool {
+        self.left_out.iter().any(|left_out| left_out == name)
     }
 
     /// Fails if an import or a type is unresolved. A registry needs the whole schema.
@@ -179,12 +190,13 @@ impl AvroDocument {
         let Ok(schema) = self.schema() else {
             return Ok(());
         };
+        let is_external = |name: &str| self.leaves_out(name) || is_external(name);
         let mut undefined = schema.unresolved_names().filter(|name| !is_external(name));
         if let Some(error) = undefined.find_map(|name| self.invalid_types.get(name)) {
             return Err(InputError::clone(error));
         }
         schema
-            .reject_unresolved(&is_external)
+            .reject_unresolved(is_external)
             .map_err(|error| self.input_error(&error, version))
     }
 
