@@ -8,7 +8,11 @@ const DIRECTORY: &str = "google/protobuf/";
 /// Returns the source of the bundled file with this import path, such as
 /// `google/protobuf/any.proto`.
 pub fn bundled(path: &str) -> Option<&'static str> {
-    let name = path.strip_prefix(DIRECTORY)?;
+    bundled_by_name(path.strip_prefix(DIRECTORY)?)
+}
+
+/// Like [`bundled`], for a path without its directory, such as `any.proto`.
+pub fn bundled_by_name(name: &str) -> Option<&'static str> {
     let file = FILES.iter().find(|file| file.name == name)?;
     Some(file.text)
 }

@@ -55,6 +55,16 @@ impl ComparisonRequest<'_> {
         }
     }
 
+    /// Whether the comparison can leave out the changes that no reader objects to.
+    ///
+    /// The broker's checker walks the schemas by itself, and one of the `rules` that is not about reading can object to any change.
+    pub fn is_only_about_reading(&self, rules: &[&Rule]) -> bool {
+        let mut wanted = rules.iter().filter(|rule| self.is_wanted(rule));
+        self.focus == Focus::Violations
+            && !self.levels.profile.mirrors_broker()
+            && wanted.all(|rule| rule.class.is_about_reading())
+    }
+
     /// Builds the comparison result from violations in either direction.
     pub fn result(&self, violations: impl IntoIterator<Item = AnyViolation>) -> ComparisonResult {
         let (violations, opposite) = violations

@@ -99,6 +99,12 @@ impl Rollout {
     }
 }
 
+/// What the violations of a comparison depend on in its proposed version.
+pub trait Footprint: Send + Sync {
+    /// Whether the violations are the same for the version at `next`, given that they are for the one before it.
+    fn holds_for(&self, next: usize) -> bool;
+}
+
 /// The violations that were found between two versions.
 #[derive(Default)]
 pub struct ComparisonResult {
@@ -127,6 +133,8 @@ pub struct ComparisonResult {
     pub rollout: Rollout,
     /// Whether rules or options were skipped, so some changes may be unreported.
     pub skips_changes: bool,
+    /// Can only be set for [`Focus::Violations`](super::Focus::Violations). It needs versions that are single files, and so have one language.
+    pub footprint: Option<Box<dyn Footprint>>,
 }
 
 impl ComparisonResult {
@@ -171,6 +179,7 @@ impl ComparisonResult {
             violations: Vec::new(),
             opposite: Vec::new(),
             rollout: self.rollout.clone(),
+            footprint: None,
             ..*self
         })
     }

@@ -9,13 +9,14 @@
 //! A cell only shows the worst that happens. So once two versions refuse each other's data, the cells of later versions need
 //! no comparison for as long as the cause stays. An example is a `string` field that became a message.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::runs::{MANY_RUNS, SharedResults, can_share, pair_count};
+use super::runs::{MANY_RUNS, SharedResults, can_share, hold_for, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -74,6 +75,13 @@ fn work_for_all_pairs(context: &CheckContext<'_>, indices: impl Iterator<Item = 
     work
 }
 
+/// [Results](SharedResults) that give the cells of several pairs.
+struct SharedCells {
+    results: Vec<ComparisonResult>,
+    /// Whether the registry is known to reject none of those pairs. It accepts the changes that a footprint ignores.
+    is_accepted: bool,
+}
+
 /// A matrix that several threads fill in.
 pub struct MatrixBuilder<'a> {
     context: &'a CheckContext<'a>,
@@ -81,8 +89,10 @@ pub struct MatrixBuilder<'a> {
     runs: &'a [Range<usize>],
     /// The index of the oldest run that the reports show.
     first_shown_run: usize,
-    /// The result of [`undecided_after`] for each version.
-    undecided: Vec<Option<Cell>>,
+    /// The results of [`undecided_after`], by version.
+    undecided: BTreeMap<usize, Cell>,
+    /// For each version, whether it [is accepted](Self::is_accepted) after the one before it.
+    accepted_steps: Vec<OnceLock<bool>>,
     matrix: Mutex<Matrix>,
     /// For each direction that has a conflict so far, the newest version that conflicts with a later one.
     latest_conflicts: Mutex<HashMap<Direction, usize>>,
@@ -110,8 +120,9 @@ impl<'a> MatrixBuilder<'a> {
             runs,
             first_shown_run: runs.partition_point(|run| count - run.end >= shown_versions),
             undecided: (0..count)
-                .map(|index| undecided_after(context, index))
+                .filter_map(|index| Some((index, undecided_after(context, index)?)))
                 .collect(),
+            accepted_steps: vec![OnceLock::new(); count],
             matrix: Mutex::new(Matrix {
                 versions: context.options.versions.clone(),
                 cells,
@@ -186,38 +197,80 @@ impl<'a> MatrixBuilder<'a> {
     fn add_run(&self, index: usize, progress: &Progress) {
         let tasks = self.runs[index..].chunks(RUNS_PER_TASK).collect();
         parallel::map(tasks, MANY_TASKS, |later_runs: &[Range<usize>]| {
-            let mut shared: SharedResults = None;
+            let mut shared: Option<SharedCells> = None;
             for later in later_runs {
-                shared =
-                    shared.and_then(|results| self.lasting_refusals(results, index, later.start));
+                shared = shared.and_then(|shared| self.carry_over(shared, index, later.start));
                 let pairs = self.runs[index].clone().cartesian_product(later.clone());
                 for (old, new) in pairs.filter(|(old, new)| old + 1 < *new) {
-                    let indices = OldNew { old, new };
-                    let results = shared.take();
-                    let results =
-                        results.unwrap_or_else(|| compare_both_ways(self.context, indices));
-                    self.add(indices, &results);
-                    shared = can_share(self.context, indices, &results).then_some(results);
+                    shared = self.add_distant(OldNew { old, new }, shared);
                     progress.advance();
                 }
             }
         });
     }
 
-    /// Reduces the `results` of `old_run` to the violations that recur in `later_version`. Returns `None` unless
+    /// Adds a pair with the `shared` results, or else compares it. Returns what later pairs can share.
+    fn add_distant(
+        &self,
+        indices: OldNew<usize>,
+        shared: Option<SharedCells>,
+    ) -> Option<SharedCells> {
+        let Some(shared) = shared else {
+            let results = compare_both_ways(self.context, indices);
+            self.add(indices, &results);
+            return can_share(self.context, indices, &results).then(|| SharedCells {
+                is_accepted: results.iter().any(|result| result.footprint.is_some())
+                    && self.is_accepted(indices),
+                results,
+            });
+        };
+        if shared.is_accepted {
+            self.add_with_rejections(indices, &shared.results, &[]);
+        } else {
+            self.add(indices, &shared.results);
+        }
+        Some(shared)
+    }
+
+    /// Whether the registry would accept the new version after the old one, even if it did not have it yet.
+    fn is_accepted(&self, indices: OldNew<usize>) -> bool {
+        let context = self.context;
+        let rejections = context
+            .registry
+            .rejections(context.versions(), &request_for_cells(context, indices));
+        rejections.iter().all(ComparisonResult::is_unchanged)
+    }
+
+    /// Returns as much of the `shared` results of `old_run` as the cells of version `next` need, if they hold for it.
+    fn carry_over(&self, shared: SharedCells, old_run: usize, next: usize) -> Option<SharedCells> {
+        if self.is_explained(self.runs[old_run].end - 1) {
+            return None;
+        }
+        if hold_for(self.context, &shared.results, next) {
+            let accepts_step = || self.is_accepted([next - 1, next].into());
+            return Some(SharedCells {
+                is_accepted: shared.is_accepted
+                    && *self.accepted_steps[next].get_or_init(accepts_step),
+                ..shared
+            });
+        }
+        Some(SharedCells {
+            results: self.lasting_refusals(shared.results, next)?,
+            is_accepted: false,
+        })
+    }
+
+    /// Reduces `results` to the violations that recur in `later_version`. Returns `None` unless
     /// those give both cells the worst verdict and impact, which no other violation could then change.
     ///
     /// Such a cell may name another of its rules than a comparison would. Reports only show the rule of a version's first conflict.
     fn lasting_refusals(
         &self,
         mut results: Vec<ComparisonResult>,
-        old_run: usize,
         later_version: usize,
     ) -> SharedResults {
-        if self.is_explained(self.runs[old_run].end - 1) {
-            return None;
-        }
         for result in &mut results {
+            result.footprint = None;
             result.violations.retain(|violation| {
                 violation.impact == Some(Impact::Refused)
                     && violation.rule.class == RuleClass::Break
@@ -245,19 +298,26 @@ impl<'a> MatrixBuilder<'a> {
             }
             return;
         }
-
         let rejections = context
             .registry
             .rejections_between(context.versions(), indices);
+        self.add_with_rejections(indices, results, &rejections);
+    }
+
+    fn add_with_rejections(
+        &self,
+        indices: OldNew<usize>,
+        results: &[ComparisonResult],
+        rejections: &[ComparisonResult],
+    ) {
+        let context = self.context;
         // Two versions are not known to be compatible if a change between them, such as a submodule
         // update, could not be checked.
-        let undecided = self.undecided[indices.old..indices.new]
-            .iter()
-            .flatten()
-            .next();
+        let undecided = self.undecided.range(indices.old..indices.new).next();
+        let undecided = undecided.map(|(_, cell)| cell);
 
         for direction in Direction::BOTH {
-            let mut cell = combined_cell(context, results, &rejections, direction);
+            let mut cell = combined_cell(context, results, rejections, direction);
             if cell.verdict == Verdict::Compatible {
                 cell = undecided.copied().unwrap_or(cell);
             }
@@ -265,7 +325,7 @@ impl<'a> MatrixBuilder<'a> {
             if self.is_explained(indices.old) {
                 let pair = WriterReader::from_versions(indices, direction);
                 let causes =
-                    incompatibilities(context, results.iter().chain(&rejections), direction);
+                    incompatibilities(context, results.iter().chain(rejections), direction);
                 lock(&self.matrix).incompatibilities.insert(pair, causes);
             }
         }
@@ -296,13 +356,16 @@ fn compare_both_ways(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<
     if !context.are_usable(indices) {
         return Vec::new();
     }
-    let request = CheckRequest {
+    compare(context, &request_for_cells(context, indices)).results
+}
+
+fn request_for_cells(context: &CheckContext<'_>, indices: OldNew<usize>) -> CheckRequest {
+    CheckRequest {
         strategy: Strategy::Full,
         applies_edit_rules: false,
         focus: Focus::Violations,
         ..context.request(indices.new).only_against(indices.old)
-    };
-    compare(context, &request).results
+    }
 }
 
 /// Returns an undecided cell if a change between version `index` and the next version cannot be

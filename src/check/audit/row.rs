@@ -3,11 +3,12 @@
 
 use std::mem;
 use std::ops::Range;
+use std::sync::Arc;
 
 use foldhash::HashSet;
 
 use super::matrix::MatrixBuilder;
-use super::runs::{SharedResults, can_share};
+use super::runs::can_share;
 use crate::check::compare::{compare, comparisons_of};
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -22,7 +23,7 @@ pub struct AuditRow<'a> {
     /// The later versions for which the engines gave a result, even if it had nothing new.
     pub compared: Vec<usize>,
     /// The violations of the latest usable version that this row has compared so far.
-    known: HashSet<ViolationKey>,
+    known: Arc<HashSet<ViolationKey>>,
     /// The results selected by the strategy, with only newly introduced violations.
     pub results: Vec<ComparisonResult>,
     /// The verdicts of the results, which also count the violations that earlier versions introduced.
@@ -42,7 +43,7 @@ impl<'a> AuditRow<'a> {
         Self {
             existing,
             compared: Vec::new(),
-            known: HashSet::default(),
+            known: Arc::default(),
             results: Vec::new(),
             comparisons: Vec::new(),
             matrix,
@@ -55,7 +56,7 @@ impl<'a> AuditRow<'a> {
         &mut self,
         context: &CheckContext<'_>,
         run: Range<usize>,
-        shared: &mut SharedResults,
+        shared: &mut Option<Verdicts>,
     ) {
         for proposed in run.start.max(self.existing + 1)..run.end {
             let indices = OldNew {
@@ -64,9 +65,9 @@ impl<'a> AuditRow<'a> {
             };
             if proposed == self.existing + 1 {
                 // More rules apply to adjacent versions, so their results do not hold for other pairs.
-                self.compare_pair(context, indices, &mut None);
+                self.report(context, indices, compare_whole(context, indices));
             } else if context.options.strategy.is_transitive() {
-                self.compare_pair(context, indices, shared);
+                self.compare_distant(context, indices, shared);
             } else {
                 return;
             }
@@ -74,65 +75,78 @@ impl<'a> AuditRow<'a> {
         }
     }
 
-    fn compare_pair(
+    /// Compares two versions as far as the report needs. Most distant pairs only repeat known violations, and so only
+    /// supply their verdicts.
+    fn compare_distant(
         &mut self,
         context: &CheckContext<'_>,
         indices: OldNew<usize>,
-        shared: &mut SharedResults,
+        shared: &mut Option<Verdicts>,
     ) {
-        // A new violation is reported, so it needs a real comparison that locates it in this pair.
-        let results = match shared.take_if(|results| !self.has_news(context, results)) {
-            Some(results) => relabel(results, indices),
-            None => self.compare(context, indices),
-        };
-        if !results.is_empty() {
-            self.compared.push(indices.new);
-        }
-        if let Some(matrix) = self.matrix {
-            matrix.add_selected(indices, &results);
-        }
-        for result in &results {
-            self.comparisons.extend(comparisons_of(context, result));
-        }
+        let is_located = shared.is_none();
+        let mut verdicts = shared
+            .take()
+            .unwrap_or_else(|| Verdicts::new(context, indices));
+        let is_shareable = !is_located || can_share(context, indices, &verdicts.results);
+        let has_news = verdicts.results.iter().any(|result| result.is_incomplete)
+            || !(Arc::ptr_eq(&verdicts.keys, &self.known) || verdicts.keys.is_subset(&self.known));
 
-        // Keep `known` unchanged across an unusable version, so that its changes are not
-        // reported again afterwards.
-        let made_earlier = if context.are_usable(indices) {
-            mem::replace(&mut self.known, keys_of(context.levels(), &results))
+        if !has_news {
+            relabel(&mut verdicts.results, indices);
+            self.record(
+                context,
+                indices,
+                &verdicts.results,
+                Arc::clone(&verdicts.keys),
+            );
+        } else if is_located && !verdicts.results.iter().any(|result| result.skips_changes) {
+            return self.report(context, indices, verdicts.results);
         } else {
-            HashSet::default()
-        };
-        if self.known.is_subset(&made_earlier) && can_share(context, indices, &results) {
-            *shared = Some(results);
-            return;
+            // A new violation is reported, so it needs a whole comparison that locates it in this pair.
+            self.report(context, indices, compare_whole(context, indices));
         }
+        *shared = is_shareable.then_some(verdicts);
+    }
+
+    /// Records the `results` of a pair, and keeps the violations that are new.
+    fn report(
+        &mut self,
+        context: &CheckContext<'_>,
+        indices: OldNew<usize>,
+        results: Vec<ComparisonResult>,
+    ) {
+        let keys = Arc::new(keys_of(context.levels(), &results));
+        let made_earlier = self.record(context, indices, &results, keys);
         for result in results {
             self.add(context, result, &made_earlier);
         }
     }
 
-    /// Compares two versions as far as the report needs. Most distant pairs only repeat known violations, and so only
-    /// supply their verdicts.
-    fn compare(&self, context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
-        let request = context.request(indices.new).only_against(indices.old);
-        if indices.old + 1 < indices.new {
-            let for_verdicts = CheckRequest {
-                focus: Focus::Violations,
-                ..request.clone()
-            };
-            let results = compare(context, &for_verdicts).results;
-            let is_whole = !results.iter().any(|result| result.skips_changes);
-            if is_whole || !self.has_news(context, &results) {
-                return results;
-            }
+    /// Records the verdicts of a pair, and the `keys` of its violations. Returns those of the pair before it.
+    fn record(
+        &mut self,
+        context: &CheckContext<'_>,
+        indices: OldNew<usize>,
+        results: &[ComparisonResult],
+        keys: Arc<HashSet<ViolationKey>>,
+    ) -> Arc<HashSet<ViolationKey>> {
+        if !results.is_empty() {
+            self.compared.push(indices.new);
         }
-        compare(context, &request).results
-    }
+        if let Some(matrix) = self.matrix {
+            matrix.add_selected(indices, results);
+        }
+        for result in results {
+            self.comparisons.extend(comparisons_of(context, result));
+        }
 
-    /// Whether the report shows more of `results` than their verdicts.
-    fn has_news(&self, context: &CheckContext<'_>, results: &[ComparisonResult]) -> bool {
-        results.iter().any(|result| result.is_incomplete)
-            || !keys_of(context.levels(), results).is_subset(&self.known)
+        // Keep `known` unchanged across an unusable version, so that its changes are not
+        // reported again afterwards.
+        if context.are_usable(indices) {
+            mem::replace(&mut self.known, keys)
+        } else {
+            Arc::default()
+        }
     }
 
     /// Adds a result, dropping the violations introduced by earlier versions.
@@ -154,17 +168,45 @@ impl<'a> AuditRow<'a> {
         if !violations.is_empty() || result.is_incomplete || result.is_latest() {
             self.results.push(ComparisonResult {
                 violations,
+                footprint: None,
                 ..result
             });
         }
     }
 }
 
+/// The violations between two distant versions. They can be [shared](super::runs::SharedResults) with other pairs.
+pub struct Verdicts {
+    pub results: Vec<ComparisonResult>,
+    keys: Arc<HashSet<ViolationKey>>,
+}
+
+impl Verdicts {
+    fn new(context: &CheckContext<'_>, indices: OldNew<usize>) -> Self {
+        let request = CheckRequest {
+            focus: Focus::Violations,
+            ..context.request(indices.new).only_against(indices.old)
+        };
+        let results = compare(context, &request).results;
+        Self {
+            keys: Arc::new(keys_of(context.levels(), &results)),
+            results,
+        }
+    }
+}
+
+fn compare_whole(context: &CheckContext<'_>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
+    compare(
+        context,
+        &context.request(indices.new).only_against(indices.old),
+    )
+    .results
+}
+
 /// Attributes shared results to another pair of versions.
-fn relabel(mut results: Vec<ComparisonResult>, indices: OldNew<usize>) -> Vec<ComparisonResult> {
-    for result in &mut results {
+fn relabel(results: &mut [ComparisonResult], indices: OldNew<usize>) {
+    for result in results {
         result.existing = result.existing.and(Some(indices.old));
         result.proposed = indices.new;
     }
-    results
 }

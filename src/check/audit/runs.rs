@@ -1,7 +1,8 @@
 //! Groups identical versions, so that their pairs can share comparisons.
 //!
 //! The number of pairs is quadratic, but most releases change no schema. So the history is split into
-//! *runs* of identical versions, and one comparison serves all pairs from two runs.
+//! *runs* of identical versions, and one comparison serves all pairs from two runs. If its result has a
+//! [footprint](ComparisonResult::footprint), it also serves the later runs that leave that alone.
 
 use std::ops::Range;
 
@@ -50,6 +51,15 @@ pub fn can_share(
             .iter()
             .any(|result| result.is_incomplete || result.is_latest())
         && !violations.any(|violation| names.contains(&violation.element))
+}
+
+/// Whether the `results` for the version before `next` also hold for `next`, which starts another run.
+pub fn hold_for(context: &CheckContext<'_>, results: &[ComparisonResult], next: usize) -> bool {
+    let [result] = results else {
+        return false;
+    };
+    let footprint = result.footprint.as_ref();
+    context.is_usable(next) && footprint.is_some_and(|footprint| footprint.holds_for(next))
 }
 
 /// Returns the number of pairs among `count` versions.

@@ -12,7 +12,7 @@ use ecow::EcoString;
 use super::error::LinkError;
 use super::ids::{FileId, MessageId, Target};
 use super::reserved::Reserved;
-use crate::compiler::bundled::bundled;
+use crate::compiler::bundled::bundled_by_name;
 use crate::compiler::descriptor::defaults::DefaultValue;
 use crate::compiler::descriptor::features::Unsupported;
 use crate::compiler::descriptor::options::{Behaviors, WrittenOptions};
@@ -71,7 +71,7 @@ impl File {
         if package == "google.protobuf" {
             // A copy can be in any directory, but a project can also put its own file into this package.
             let name = self.name.rsplit('/').next().unwrap_or_default();
-            return bundled(&format!("google/protobuf/{name}")).is_some();
+            return bundled_by_name(name).is_some();
         }
         let is_related_package = package == "pb" || package.starts_with("google.protobuf.");
         is_related_package && self.is_in_protobuf_directory()

@@ -2,6 +2,7 @@
 
 mod audit;
 mod avro_sharing;
+mod avro_shortcuts;
 mod edits;
 mod file;
 mod formats;

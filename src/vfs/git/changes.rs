@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::listing::Listing;
 use super::objects::EntryKind;
 use super::repository::Repository;
 use super::snapshot::Snapshot;
@@ -60,6 +61,30 @@ impl ChangedPath {
     }
 }
 
+/// Compares the listings of two commits.
+fn changes_between(listings: OldNew<&Listing>) -> Vec<ChangedPath> {
+    let OldNew { old, new } = listings.map(|listing| listing.records().sorted());
+    let mut changes = Vec::new();
+    for records in old.merge_join_by(new, |(old, _), (new, _)| old.cmp(new)) {
+        let (old, new) = records.left_and_right();
+        if old != new
+            && let Some((path, details)) = new.or(old)
+        {
+            // `100644 blob 8ab686e…`
+            let id_length = details.rsplit(' ').next().map_or(0, str::len);
+            let words = OldNew { old, new }.map(|record| record?.1.split(' ').collect_array());
+            changes.push(ChangedPath {
+                path: path.to_owned(),
+                kinds: words.map(|words| words.and_then(|[mode, _, _]| kind_if_present(mode))),
+                ids: words.map(|words| {
+                    words.map_or_else(|| "0".repeat(id_length), |[_, _, id]| id.to_owned())
+                }),
+            });
+        }
+    }
+    changes
+}
+
 fn kind_if_present(mode: &str) -> Option<EntryKind> {
     if mode == ABSENT_MODE {
         return None;
@@ -74,13 +99,17 @@ pub struct RenamedFile {
 }
 
 impl Snapshot {
-    /// Runs `git diff` between this snapshot and `new` (the working tree if `None`).
+    /// Lists the paths that differ between this snapshot and `new` (the working tree if `None`).
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
         // A malicious tree can contain billions of files, and `git diff` prints nothing until it
         // has compared them all. Listing the files first hits the output limit early.
-        self.all_files()?;
+        let old_files = self.all_files()?;
         if let Some(new) = new {
-            new.all_files()?;
+            let new_files = new.all_files()?;
+            // An audit compares hundreds of commits, and starting git takes longer than this.
+            if !self.is_index() && !new.is_index() {
+                return Ok(changes_between([&old_files, &new_files].into()));
+            }
         }
 
         let mut args = Vec::from_iter(self.tree_id());

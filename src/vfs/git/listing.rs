@@ -90,6 +90,11 @@ impl Listing {
         self.files().map(|file| file.path)
     }
 
+    /// Returns each path with the text before it, which starts with the file mode.
+    pub(super) fn records(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.files().map(|file| (file.path, file.details))
+    }
+
     /// Returns each path with the ID of its contents, which an untracked file lacks.
     pub fn blobs(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
         self.files().map(|file| {

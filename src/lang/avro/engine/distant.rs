@@ -47,7 +47,11 @@ impl<'a> DistantTypes<'a> {
         let in_all = distant.reduce(|one, other| &one & &other);
 
         let mut names = in_all.unwrap_or_default();
-        names.retain(|name| self.separate.get_or_init(|| separate(changes)).contains(name));
+        names.retain(|name| {
+            self.separate
+                .get_or_init(|| separate(changes))
+                .contains(name)
+        });
         names.into_iter().map(str::to_owned).collect()
     }
 }

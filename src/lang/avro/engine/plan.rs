@@ -254,7 +254,9 @@ impl AvroPlanner<'_> {
     /// A registry judges each schema as a whole, and a confidential file is only parsed with all of its types.
     fn distant_types<'c>(&self, changes: &'c TypeChanges<'c>) -> DistantTypes<'c> {
         let sets = [self.versions.old.set, self.versions.new.set];
-        let indexes = sets.into_iter().filter_map(|set| Some(set?.files()?.index()));
+        let indexes = sets
+            .into_iter()
+            .filter_map(|set| Some(set?.files()?.index()));
         let mut files = indexes.flat_map(|index| index.files.values());
         if self.is_for_registry() || files.any(|file| file.is_confidential) {
             return DistantTypes::default();
@@ -263,7 +265,10 @@ impl AvroPlanner<'_> {
     }
 
     fn is_for_registry(&self) -> bool {
-        matches!(self.options.levels.profile, Profile::Pulsar | Profile::Confluent)
+        matches!(
+            self.options.levels.profile,
+            Profile::Pulsar | Profile::Confluent
+        )
     }
 
     fn add_all_changed(&mut self, changes: &TypeChanges<'_>, distant: &DistantTypes<'_>) {
@@ -343,8 +348,9 @@ impl AvroPlanner<'_> {
             self.add_if_default_broke(pair);
         }
         for ambiguity in changes.ambiguities.iter().cloned() {
-            let parsed =
-                ambiguity.filter_map(self.versions, |version, copy| self.parse(*version, copy, &[]));
+            let parsed = ambiguity.filter_map(self.versions, |version, copy| {
+                self.parse(*version, copy, &[])
+            });
             self.plan.ambiguities.push(parsed);
         }
         for used in &changes.redirected {
@@ -493,7 +499,9 @@ impl AvroPlanner<'_> {
     fn add_if_default_broke(&mut self, types: VersionedTypePair<'_>) {
         let schemas = self.versions.zip(types).map(|(version, avro_type)| {
             let (files, file) = (version.set?.files()?, avro_type.definition?.file);
-            let document = self.parse_file(version, files, file, avro_type.name, &[]).ok()?;
+            let document = self
+                .parse_file(version, files, file, avro_type.name, &[])
+                .ok()?;
             TopLevelSchema::new(&document, Some(avro_type.to_source_file()))
         });
         if schemas.old.is_some() && schemas.new.is_none() {
@@ -628,7 +636,13 @@ impl AvroPlanner<'_> {
         };
 
         let file = avro_type.to_source_file();
-        match self.parse_file(version, set.files()?, definition.file, avro_type.name, left_out) {
+        match self.parse_file(
+            version,
+            set.files()?,
+            definition.file,
+            avro_type.name,
+            left_out,
+        ) {
             Ok(document) => TopLevelSchema::new(&document, Some(file)),
             Err(error) => {
                 self.add_invalid(version.index, avro_type.file_name(), &file, error);

@@ -1,4 +1,4 @@
-//! Selects the declarations to diff if a comparison only needs [its violations](Focus::Violations).
+//! Selects the declarations to diff if a comparison only needs [its violations](crate::lang::Focus::Violations).
 //!
 //! Two distant releases differ in hundreds of ways, nearly all of them new types, new fields and new annotations. Listing
 //! and judging those takes most of a comparison, although no rule about reading objects to them.
@@ -16,7 +16,7 @@ use crate::lang::protobuf::compare::diff::Diff;
 use crate::lang::protobuf::compare::matching::Matching;
 use crate::lang::protobuf::rules::json_enum_value_renamed::custom_name;
 use crate::lang::protobuf::rules::{RULES, json_form_changed};
-use crate::lang::request::{ComparisonRequest, Focus};
+use crate::lang::request::ComparisonRequest;
 use crate::model::{Direction, OldNew, WriterReader};
 
 /// Returns the part of the diff that the `request` asks for, or `None` if it needs all of it.
@@ -24,12 +24,7 @@ pub(super) fn partial_diff<'a>(
     request: &ComparisonRequest<'_>,
     matching: &'a Matching<'a>,
 ) -> Option<Diff<'a>> {
-    // The broker's checker walks the schemas by itself, and a rule that is not about reading can object to any change.
-    let mut wanted = RULES.iter().filter(|rule| request.is_wanted(rule));
-    if request.focus == Focus::Everything
-        || request.levels.profile.mirrors_broker()
-        || wanted.any(|rule| !rule.class.is_about_reading())
-    {
+    if !request.is_only_about_reading(RULES) {
         return None;
     }
     let sieve = Sieve::new(matching);

@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use ecow::EcoString;
+use foldhash::fast::RandomState;
 use foldhash::{HashMap, HashSet};
+use indexmap::IndexMap;
 use itertools::Itertools;
 
 use super::commit::{CommitChanges, uses_by_member};
@@ -23,10 +25,13 @@ pub type FileStates = BTreeMap<RepoPath, Option<ScannedFile>>;
 /// A declaration, and one of its [members](crate::model::TypeUse::member).
 pub type MemberId = (DeclarationId, u64);
 
+type ByNamespace = IndexMap<Arc<str>, Vec<Declaration>, RandomState>;
+
 #[derive(Default)]
 pub struct RepositoryTypes {
     files: HashMap<RepoPath, ScannedFile>,
-    by_simple_name: HashMap<EcoString, Vec<Declaration>>,
+    /// Hundreds of packages can each have a `Status`, so these are also grouped by namespace.
+    by_simple_name: HashMap<EcoString, ByNamespace>,
     /// The files that have extensions.
     extending: BTreeSet<RepoPath>,
     /// The names of the types in this commit and in all later ones.
@@ -67,15 +72,18 @@ impl RepositoryTypes {
         }
 
         for new in &declarations.new {
-            if let Some(entries) = self.by_simple_name.get_mut(&new.name().simple) {
-                entries.retain(|other| other.file != new.file);
-            }
+            self.copies_mut(new.name())
+                .retain(|other| other.file != new.file);
         }
         for old in &declarations.old {
-            let entries = self.by_simple_name.entry(old.name().simple.clone());
-            entries.or_default().push(old.clone());
+            self.copies_mut(old.name()).push(old.clone());
         }
         declarations
+    }
+
+    fn copies_mut(&mut self, name: &FullName) -> &mut Vec<Declaration> {
+        let namesakes = self.by_simple_name.entry(name.simple.clone()).or_default();
+        namesakes.entry(Arc::clone(&name.namespace)).or_default()
     }
 
     fn remember_names(&mut self, declarations: &[Declaration]) {
@@ -135,8 +143,9 @@ impl RepositoryTypes {
 
     /// Returns all copies of a type, that is, its declarations in different files.
     pub fn named(&self, name: &FullName) -> impl Iterator<Item = &Declaration> {
-        let entries = self.by_simple_name.get(&name.simple).into_iter().flatten();
-        entries.filter(move |declaration| declaration.name() == name)
+        let namesakes = self.by_simple_name.get(&name.simple);
+        let copies = namesakes.and_then(|namesakes| namesakes.get(&name.namespace));
+        copies.into_iter().flatten()
     }
 
     /// Whether `written` names a type that this commit lacks, but a later one has. Only a name with a
@@ -170,12 +179,12 @@ impl RepositoryTypes {
         let mut start = 0;
         for part in written.split('.') {
             let qualifier = written[..start].trim_end_matches('.');
-            let is_in_scope = |declaration: &&Declaration| {
-                let omitted = strip_last_parts(&declaration.name().namespace, qualifier);
-                omitted.is_some_and(|omitted| is_within(scope, omitted))
-            };
-            let entries = self.by_simple_name.get(part).into_iter().flatten();
-            found.extend(entries.filter(is_in_scope));
+            for (namespace, copies) in self.by_simple_name.get(part).into_iter().flatten() {
+                let omitted = strip_last_parts(namespace, qualifier);
+                if omitted.is_some_and(|omitted| is_within(scope, omitted)) {
+                    found.extend(copies);
+                }
+            }
             start += part.len() + 1;
         }
 

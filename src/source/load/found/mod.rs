@@ -179,7 +179,8 @@ impl Search<'_> {
         suffixes: &[&str],
     ) -> Result<Option<HistoryGap>> {
         let repository = &self.base.repository;
-        let log = repository.log_of_suffixes(self.base_id(), suffixes)?;
+        let read_log = || repository.log_of_suffixes(self.base_id(), suffixes);
+        let log = self.scans.log(self.base_id(), suffixes, read_log)?;
 
         let states = watch.states(self.extent);
         self.compared
@@ -265,9 +266,9 @@ impl Search<'_> {
             scan => scan?,
         };
         self.scanned_bytes += scan.bytes;
-        let origin = self.base.origin(path.as_ref());
-        max_size.check(self.scanned_bytes / SCANS_PER_INPUT, &origin)?;
-
+        if self.scanned_bytes / SCANS_PER_INPUT > max_size.bytes() {
+            return Err(max_size.exceeded(&self.base.origin(path.as_ref())));
+        }
         Ok(scan.file)
     }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::lang::Language;
 use crate::model::{Result, ScannedFile};
 use crate::source::context::LoadContext;
-use crate::vfs::{Cache, TreePath, cached};
+use crate::vfs::{Cache, LoggedCommit, TreePath, cached};
 
 #[derive(Clone)]
 pub struct Scan {
@@ -25,7 +25,14 @@ struct FileKey {
 }
 
 /// The scans of the files in one tree, and in the commits before it.
-pub struct Scans(Option<Arc<Cache<FileKey, Scan>>>);
+pub struct Scans(Option<Arc<SharedScans>>);
+
+#[derive(Default)]
+struct SharedScans {
+    files: Cache<FileKey, Scan>,
+    /// The keys are a commit, and the suffixes of the listed files.
+    logs: Cache<(String, Vec<String>), Arc<[LoggedCommit]>>,
+}
 
 impl Scans {
     /// Without subjects, there is usually one walk. It scans no file twice, so keeping its scans would only take memory.
@@ -34,7 +41,7 @@ impl Scans {
             context
                 .inputs
                 .has_subjects
-                .then(|| top.fact(Cache::default)),
+                .then(|| top.fact(SharedScans::default)),
         )
     }
 
@@ -52,13 +59,28 @@ impl Scans {
                 bytes: text.len() as u64,
             })
         };
-        let Some(cache) = &self.0 else {
+        let Some(shared) = &self.0 else {
             return scan();
         };
         let key = FileKey {
             path: path.to_owned(),
             earlier_blob: earlier_blob.map(str::to_owned),
         };
-        cached(cache, &key, scan)
+        cached(&shared.files, &key, scan)
+    }
+
+    /// Returns the log that `read` returns for the commit `start`, unless another subject has read it.
+    pub fn log(
+        &self,
+        start: &str,
+        suffixes: &[&str],
+        read: impl FnOnce() -> Result<Vec<LoggedCommit>>,
+    ) -> Result<Arc<[LoggedCommit]>> {
+        let read = || Ok(read()?.into());
+        let Some(shared) = &self.0 else {
+            return read();
+        };
+        let suffixes = suffixes.iter().map(ToString::to_string).collect();
+        cached(&shared.logs, &(start.to_owned(), suffixes), read)
     }
 }

@@ -29,7 +29,8 @@ pub use pairs::VersionedTypePair;
 pub use protocol::header_violations;
 pub use renames::{exclusive_names, keeps_most_fields};
 pub use types::{
-    AvroDefinition, PairedFile, UnionFiles, VersionedType, changes_unshared_union, list_types, paired_files,
+    AvroDefinition, PairedFile, UnionFiles, VersionedType, changes_unshared_union, list_types,
+    paired_files,
 };
 
 use crate::lang::copies::{Ambiguity, Definition};

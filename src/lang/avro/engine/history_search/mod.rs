@@ -17,6 +17,7 @@ use super::plan::AvroPlan;
 use super::{AvroEngine, Versions};
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::load::AvroSet;
+use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::model::Diagnostics;
@@ -108,6 +109,12 @@ fn search_loaded_versions<'a>(
         let Some(schema) = loaded_schema(engine, index, pair) else {
             continue;
         };
+        // Only a search of git goes on with the records, so an audit can skip a version without the names.
+        if engine.options.mode == Mode::Audit
+            && !records.iter().any(|record| record.may_be_in(&schema))
+        {
+            continue;
+        }
         let earlier = EarlierSchema::new(
             &schema,
             format!("in {}", engine.options.versions[index].name()),

@@ -73,6 +73,12 @@ impl<'a> TrackedRecord<'a> {
         !self.pending.is_empty()
     }
 
+    /// Whether any record of `schema` has a field of a pending name.
+    pub fn may_be_in(&self, schema: &AvroSchema) -> bool {
+        let mut fields = schema.types.iter().flat_map(|owner| owner.kind.fields());
+        fields.any(|field| self.pending.contains_key(&*field.name))
+    }
+
     pub fn has_pending_field_in(&self, earlier: &EarlierSchema<'_>) -> bool {
         let mut fields = earlier
             .find(&self.name)

@@ -130,10 +130,12 @@ impl FileSet {
         let by_name = other
             .messages
             .iter()
-            .map(|message| (&*message.name, message));
+            .map(|message| ((&*message.name, &*other[message.file].name), message));
         let by_name: HashMap<_, _> = by_name.collect();
         for message in &mut pool.messages {
-            let Some(&namesake) = by_name.get(&*message.name) else {
+            let Some(&namesake) =
+                by_name.get(&(&*message.name, &*pool.files[message.file.index()].name))
+            else {
                 continue;
             };
             if namesake == message {
