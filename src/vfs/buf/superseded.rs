@@ -52,7 +52,12 @@ impl<'f> SwitchedFile<'f> {
 /// one, their copies that git does not list as added. `indexes` list the files of both.
 pub fn switched_files(diff: &TreeDiff, indexes: OldNew<&FileIndex>) -> OldNew<BTreeSet<PathBuf>> {
     let mut switched = OldNew::<BTreeSet<_>>::default();
-    let is_buf_file = |file: &Path| BUF_FILES.iter().any(|name| file.ends_with(name));
+    // Each subject asks this several times about all changed files, and splitting their paths is slow.
+    let is_buf_file = |file: &Path| {
+        let bytes = file.as_os_str().as_encoded_bytes();
+        let is_named = |name: &&str| bytes.ends_with(name.as_bytes()) && file.ends_with(name);
+        BUF_FILES.iter().any(is_named)
+    };
     if !diff.files.all().any(|(file, _)| is_buf_file(file)) {
         return switched;
     }

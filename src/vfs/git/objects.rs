@@ -126,7 +126,7 @@ impl EntryKind {
 
 /// Parses a tree object with `id_length`-byte IDs. Returns `None` if it is truncated.
 pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory> {
-    let mut directory = Directory::new();
+    let mut entries = Vec::new();
     while !bytes.is_empty() {
         // `100644 order.proto\0`, followed by the binary ID.
         let mode = take_until(&mut bytes, b' ')?;
@@ -137,9 +137,9 @@ pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Directory
             kind: EntryKind::from_mode(mode),
             id: to_hex(id).into(),
         };
-        directory.insert(String::from_utf8_lossy(name).into_owned(), entry);
+        entries.push((String::from_utf8_lossy(name).into_owned(), entry));
     }
-    Some(directory)
+    Some(Directory::from_iter(entries))
 }
 
 /// Returns the bytes before the first `separator` and advances past it. Returns `None` if there is
@@ -151,11 +151,10 @@ fn take_until<'b>(bytes: &mut &'b [u8], separator: u8) -> Option<&'b [u8]> {
 }
 
 fn to_hex(bytes: &[u8]) -> String {
-    bytes
-        .iter()
-        .flat_map(|byte| [byte >> 4, byte & 0xf])
-        .filter_map(|digit| char::from_digit(digit.into(), 16))
-        .collect()
+    let mut hex = String::with_capacity(2 * bytes.len());
+    let digits = bytes.iter().flat_map(|byte| [byte >> 4, byte & 0xf]);
+    hex.extend(digits.filter_map(|digit| char::from_digit(digit.into(), 16)));
+    hex
 }
 
 /// Parses `git ls-files --stage -z` output into directories keyed by ID.

@@ -191,7 +191,7 @@ impl Archive {
     }
 
     pub(super) fn list(&mut self, commit: &str) -> Result<Option<Listing>> {
-        let snapshot = self.repository.snapshot_named(commit, commit);
+        let snapshot = self.repository.snapshot_of_id(commit, commit);
         self.if_available(snapshot.and_then(|snapshot| snapshot.all_files()))
     }
 

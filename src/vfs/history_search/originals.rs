@@ -19,13 +19,12 @@ use crate::vfs::git::Listing;
 type TypeNames = Rc<BTreeSet<String>>;
 
 /// The IDs of the files with one extension, by their paths.
-type Files = BTreeMap<String, Option<String>>;
+type Files<'l> = BTreeMap<&'l str, Option<&'l str>>;
 
-fn files_like(listing: Option<&Listing>, path: &str) -> Files {
+fn files_like<'l>(listing: Option<&'l Listing>, path: &str) -> Files<'l> {
     let files = listing.into_iter().flat_map(Listing::blobs);
     files
         .filter(|(other, _)| extension(other) == extension(path))
-        .map(|(other, id)| (other.to_owned(), id.map(str::to_owned)))
         .collect()
 }
 
@@ -36,7 +35,7 @@ struct Remaining {
 }
 
 impl Remaining {
-    fn new(OldNew { old, new }: &OldNew<Files>) -> Self {
+    fn new(OldNew { old, new }: &OldNew<Files<'_>>) -> Self {
         let added = || new.iter().filter(|(path, _)| !old.contains_key(*path));
         let added_names: HashSet<_> = added().map(|(path, _)| file_name(path)).collect();
         let added_ids: HashSet<_> = added().map(|(_, id)| id).collect();
@@ -45,7 +44,7 @@ impl Remaining {
                 || added_names.contains(file_name(path))
                 || added_ids.contains(id)
         });
-        let paths: HashSet<_> = kept.map(|(path, _)| path.clone()).collect();
+        let paths: HashSet<_> = kept.map(|(&path, _)| path.to_owned()).collect();
         let names = paths
             .iter()
             .map(|path| file_name(path).to_owned())
@@ -157,7 +156,9 @@ impl Originals {
             old: archive.list(&Arc::clone(&archive.base))?,
             new: archive.list_checked()?,
         };
-        let files = listings.map(|listing| files_like(listing.as_ref(), copy));
+        let files = listings
+            .as_ref()
+            .map(|listing| files_like(listing.as_ref(), copy));
         let remaining = Rc::new(Remaining::new(&files));
         self.remaining
             .insert(extension(copy).to_owned(), Rc::clone(&remaining));
@@ -178,9 +179,10 @@ impl Originals {
             return Ok(Rc::clone(candidates));
         }
 
-        let files = files_like(archive.list(commit)?.as_ref(), copy);
+        let listing = archive.list(commit)?;
+        let files = files_like(listing.as_ref(), copy);
         let mut gone = Vec::new();
-        for (path, id) in &files {
+        for (&path, id) in &files {
             if let Some(id) = id
                 && !remaining.names.contains(file_name(path))
             {
@@ -189,16 +191,16 @@ impl Originals {
                     break;
                 };
                 if !types.is_empty() {
-                    gone.push((path.clone(), types));
+                    gone.push((path.to_owned(), types));
                 }
             }
         }
         let mut by_name: HashMap<_, Vec<_>> = HashMap::default();
         for path in files.into_keys() {
             by_name
-                .entry(file_name(&path).to_owned())
+                .entry(file_name(path).to_owned())
                 .or_default()
-                .push(path);
+                .push(path.to_owned());
         }
 
         Ok(Rc::clone(self.candidates.insert(Rc::new(Candidates {

@@ -113,7 +113,7 @@ fn first_distant(start: AvroDefinition<'_>) -> BTreeSet<&str> {
 /// Returns the types that the defaults of a file depend on, directly or through its inner types.
 fn used_by_defaults(outline: &AvroOutline) -> HashSet<&String> {
     let shapes = outline.types.values();
-    let mut pending = Vec::from_iter(shapes.flat_map(|shape| &shape.used_by_defaults));
+    let mut pending: Vec<_> = shapes.flat_map(|shape| &shape.used_by_defaults).collect();
     let mut used = HashSet::default();
     while let Some(name) = pending.pop() {
         if used.insert(name)

@@ -1,19 +1,33 @@
 //! Tells whether two distant versions of a single schema stay compatible with the next version.
 //!
 //! The versions of a subject all differ, so no pair of them comes up twice. But most of them only add or remove fields with
-//! defaults, which an old version that never had such a field ignores, and whose readers do without it.
+//! defaults, and an old version that never had such a field is not affected: its readers ignore the field, and the
+//! new ones use the default.
 
 use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::AvroEngine;
 use crate::lang::avro::compiler::json::JsonValue;
 use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, AvroType, DefaultChecker, DefaultCriterion,
 };
-use crate::lang::result::Footprint;
-use crate::model::OldNew;
+use crate::lang::avro::load::AvroSet;
+use crate::lang::avro::rules::avro_values_affected;
+use crate::lang::request::ComparisonRequest;
+use crate::lang::result::{ComparisonResult, Footprint};
+use crate::model::rules::{added, field_removed, generated_code_changed};
+use crate::model::{OldNew, Rule};
+
+/// The rules that are not about reading, and that a new optional field can trigger or silence.
+static RULES_FOR_FIELDS: [&Rule; 4] = [
+    &added::RULE,
+    &field_removed::RULE,
+    &generated_code_changed::RULE,
+    &avro_values_affected::RULE,
+];
 
 /// For each version, the result of [`optional_fields`] for its schema and the one before it.
 pub(super) type Deltas = Arc<[Option<Vec<Arc<str>>>]>;
@@ -24,9 +38,43 @@ pub(super) struct AvroFootprint {
     deltas: Deltas,
 }
 
+impl AvroEngine {
+    /// Takes the footprint of a `result` in which nothing was found, if both versions are single schemas.
+    pub(super) fn footprint(
+        &self,
+        request: &ComparisonRequest<'_>,
+        result: &ComparisonResult,
+    ) -> Option<AvroFootprint> {
+        if !result.is_unchanged()
+            || result.is_identical
+            || !request.is_only_about_reading(&RULES_FOR_FIELDS)
+        {
+            return None;
+        }
+        let schemas =
+            |indices: OldNew<usize>| indices.map(|index| self.single_schema(index)).both();
+        let deltas = self.deltas.get_or_init(|| {
+            let delta = |new: usize| optional_fields(schemas([new.checked_sub(1)?, new].into())?);
+            (0..self.options.versions.len()).map(delta).collect()
+        });
+        AvroFootprint::new(schemas(request.indices)?, deltas)
+    }
+
+    /// Returns a version that is one valid schema, with all of its types.
+    fn single_schema(&self, index: usize) -> Option<&AvroSchema> {
+        let AvroSet::Schema(document) = self.set(index)? else {
+            return None;
+        };
+        let is_whole =
+            document.unresolved_names().next().is_none() && document.missing_imports().is_empty();
+        let schema = document.schema().ok()?;
+        is_whole.then_some(schema)
+    }
+}
+
 impl AvroFootprint {
     /// Returns `None` if a type was added, removed or renamed. Fields can decide which record such a type is read as.
-    pub(super) fn new(schemas: OldNew<&AvroSchema>, deltas: &Deltas) -> Option<Self> {
+    fn new(schemas: OldNew<&AvroSchema>, deltas: &Deltas) -> Option<Self> {
         let types = schemas.map(|schema| schema.types.iter().filter_map(AvroType::full_name));
         let known = fields(schemas.old).flat_map(|field| {
             let aliases = field.aliases.iter().map(ToString::to_string);
@@ -48,7 +96,7 @@ impl Footprint for AvroFootprint {
 
 /// Returns the names of the fields that only one of two schemas has, if they differ in nothing else, and if each of those
 /// fields has a default that all readers accept, no alias, and no named type.
-pub(super) fn optional_fields(schemas: OldNew<&AvroSchema>) -> Option<Vec<Arc<str>>> {
+fn optional_fields(schemas: OldNew<&AvroSchema>) -> Option<Vec<Arc<str>>> {
     let names = schemas.map(|schema| {
         fields(schema)
             .map(|field| &field.name)

@@ -20,7 +20,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 
 use compared::ComparedPairs;
 use foldhash::HashMap;
-use footprint::{AvroFootprint, Deltas, optional_fields};
+use footprint::Deltas;
 use itertools::Itertools;
 use node::SchemaPair;
 pub use node::TopLevelSchema;
@@ -31,7 +31,6 @@ use super::compare::changed_types::paired_files;
 use super::compiler::{AvroSchema, namespace_of};
 use super::engine::compare::{AvroOptions, compare};
 use super::load::AvroSet;
-use super::rules::avro_values_affected;
 use super::rules::violation::AvroNode;
 use crate::lang::copies::CopyComparer;
 use crate::lang::engine::{Engine, EngineOptions, Mode, Validation};
@@ -40,11 +39,9 @@ use crate::lang::request::ComparisonRequest;
 use crate::lang::result::{ComparisonResult, Removals, Rollout};
 use crate::lang::schemas::Schemas;
 use crate::model::rules::copy_conflict::CopySite;
-use crate::model::rules::{
-    added, field_removed, generated_code_changed, schema_reconstruction_failed,
-};
+use crate::model::rules::{added, schema_reconstruction_failed};
 use crate::model::{
-    BrokerFacts, Diagnostic, Direction, ErrorKind, InputError, OldNew, Profile, Rule, SavedCopy,
+    BrokerFacts, Diagnostic, Direction, ErrorKind, InputError, OldNew, Profile, SavedCopy,
     SchemaSize, SourceFile, Version, Violation,
 };
 use crate::parallel::lock;
@@ -60,14 +57,6 @@ mod surroundings;
 mod plan;
 
 mod history_search;
-
-/// The rules that are not about reading, and that a new optional field can trigger or silence.
-static RULES_FOR_FIELDS: [&Rule; 4] = [
-    &added::RULE,
-    &field_removed::RULE,
-    &generated_code_changed::RULE,
-    &avro_values_affected::RULE,
-];
 
 /// Returns a version's schema as stored by a registry, if it is valid Avro.
 pub type StoredVersions = Box<dyn Fn(usize) -> Option<TopLevelSchema> + Send + Sync>;
@@ -90,6 +79,7 @@ pub struct AvroEngine {
     plans: Mutex<HashMap<usize, Arc<AvroPlan>>>,
     /// `None` if there are only two versions, so that no pair comes up twice.
     compared: Option<ComparedPairs>,
+    /// Only an audit of single schemas needs these.
     deltas: OnceLock<Deltas>,
 }
 
@@ -210,37 +200,6 @@ impl AvroEngine {
             result.diagnostics.note(wording::NO_JSON_RULES_FOR_AVRO);
         }
         result
-    }
-
-    /// Takes the footprint of a `result` in which nothing was found, if both versions are single schemas.
-    fn footprint(
-        &self,
-        request: &ComparisonRequest<'_>,
-        result: &ComparisonResult,
-    ) -> Option<AvroFootprint> {
-        if !result.is_unchanged()
-            || result.is_identical
-            || !request.is_only_about_reading(&RULES_FOR_FIELDS)
-        {
-            return None;
-        }
-        let schemas =
-            |indices: OldNew<usize>| indices.map(|index| self.single_schema(index)).both();
-        let deltas = self.deltas.get_or_init(|| {
-            let delta = |new: usize| optional_fields(schemas([new.checked_sub(1)?, new].into())?);
-            (0..self.options.versions.len()).map(delta).collect()
-        });
-        AvroFootprint::new(schemas(request.indices)?, deltas)
-    }
-
-    /// Returns a version that is one valid schema, with all of its types.
-    fn single_schema(&self, index: usize) -> Option<&AvroSchema> {
-        let AvroSet::Schema(document) = self.set(index)? else {
-            return None;
-        };
-        let is_whole =
-            document.unresolved_names().next().is_none() && document.missing_imports().is_empty();
-        Some(&**document.schema().ok()?).filter(|_| is_whole)
     }
 
     /// Collects the errors from planning the comparisons with all `existing` versions.

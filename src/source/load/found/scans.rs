@@ -24,14 +24,20 @@ struct FileKey {
     earlier_blob: Option<String>,
 }
 
+/// The commits before `start` that changed a file with one of the `suffixes`.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct LogKey {
+    start: String,
+    suffixes: Vec<String>,
+}
+
 /// The scans of the files in one tree, and in the commits before it.
 pub struct Scans(Option<Arc<SharedScans>>);
 
 #[derive(Default)]
 struct SharedScans {
     files: Cache<FileKey, Scan>,
-    /// The keys are a commit, and the suffixes of the listed files.
-    logs: Cache<(String, Vec<String>), Arc<[LoggedCommit]>>,
+    logs: Cache<LogKey, Arc<[LoggedCommit]>>,
 }
 
 impl Scans {
@@ -80,7 +86,10 @@ impl Scans {
         let Some(shared) = &self.0 else {
             return read();
         };
-        let suffixes = suffixes.iter().map(ToString::to_string).collect();
-        cached(&shared.logs, &(start.to_owned(), suffixes), read)
+        let key = LogKey {
+            start: start.to_owned(),
+            suffixes: suffixes.iter().map(ToString::to_string).collect(),
+        };
+        cached(&shared.logs, &key, read)
     }
 }
