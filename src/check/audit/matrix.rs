@@ -16,7 +16,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::runs::{MANY_RUNS, SharedResults, can_share, hold_for, pair_count};
+use super::runs::{MANY_RUNS, can_share, hold_for, pair_count};
 use crate::check::compare::compare;
 use crate::check::context::CheckContext;
 use crate::check::progress::Progress;
@@ -75,7 +75,7 @@ fn work_for_all_pairs(context: &CheckContext<'_>, indices: impl Iterator<Item = 
     work
 }
 
-/// [Results](SharedResults) that give the cells of several pairs.
+/// Results that [give the cells of several pairs](can_share).
 struct SharedCells {
     results: Vec<ComparisonResult>,
     /// Whether the registry is known to reject none of those pairs. It accepts the changes that a footprint ignores.
@@ -268,7 +268,7 @@ impl<'a> MatrixBuilder<'a> {
         &self,
         mut results: Vec<ComparisonResult>,
         later_version: usize,
-    ) -> SharedResults {
+    ) -> Option<Vec<ComparisonResult>> {
         for result in &mut results {
             result.footprint = None;
             result.violations.retain(|violation| {

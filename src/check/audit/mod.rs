@@ -19,7 +19,7 @@ use std::ops::Range;
 pub use conclusions::{accept_command, rejected_clients};
 use matrix::MatrixBuilder;
 pub use rejections::ReportedRejections;
-use row::{AuditRow, Verdicts};
+use row::{AuditRow, DistantResults};
 use runs::{MANY_RUNS, hold_for, pair_count, split_into_runs};
 
 use super::context::CheckContext;
@@ -102,7 +102,7 @@ fn compare_selected_pairs<'a>(
     let rows_by_run = parallel::map((0..runs.len()).collect(), MANY_RUNS, |index: usize| {
         let new_row = |existing| AuditRow::new(existing, matrix, progress);
         let mut rows: Vec<AuditRow<'_>> = runs[index].clone().map(new_row).collect();
-        let mut shared: Option<Verdicts> = None;
+        let mut shared: Option<DistantResults> = None;
         for run in runs[index..].iter().take(reach) {
             shared = shared.filter(|shared| hold_for(context, &shared.results, run.start));
             for row in &mut rows {

@@ -56,7 +56,7 @@ impl<'a> AuditRow<'a> {
         &mut self,
         context: &CheckContext<'_>,
         run: Range<usize>,
-        shared: &mut Option<Verdicts>,
+        shared: &mut Option<DistantResults>,
     ) {
         for proposed in run.start.max(self.existing + 1)..run.end {
             let indices = OldNew {
@@ -81,31 +81,43 @@ impl<'a> AuditRow<'a> {
         &mut self,
         context: &CheckContext<'_>,
         indices: OldNew<usize>,
-        shared: &mut Option<Verdicts>,
+        shared: &mut Option<DistantResults>,
     ) {
-        let is_located = shared.is_none();
-        let mut verdicts = shared
+        let distant = shared
             .take()
-            .unwrap_or_else(|| Verdicts::new(context, indices));
-        let is_shareable = !is_located || can_share(context, indices, &verdicts.results);
-        let has_news = verdicts.results.iter().any(|result| result.is_incomplete)
-            || !(Arc::ptr_eq(&verdicts.keys, &self.known) || verdicts.keys.is_subset(&self.known));
+            .unwrap_or_else(|| DistantResults::new(context, indices));
+        *shared = self
+            .add_distant(context, indices, distant)
+            .filter(|distant| distant.can_share);
+    }
 
-        if !has_news {
-            relabel(&mut verdicts.results, indices);
-            self.record(
-                context,
-                indices,
-                &verdicts.results,
-                Arc::clone(&verdicts.keys),
-            );
-        } else if is_located && !verdicts.results.iter().any(|result| result.skips_changes) {
-            return self.report(context, indices, verdicts.results);
-        } else {
-            // A new violation is reported, so it needs a whole comparison that locates it in this pair.
-            self.report(context, indices, compare_whole(context, indices));
+    /// Adds a pair with the `distant` results, which can be those of another one. Returns them unless the row keeps them.
+    fn add_distant(
+        &mut self,
+        context: &CheckContext<'_>,
+        indices: OldNew<usize>,
+        mut distant: DistantResults,
+    ) -> Option<DistantResults> {
+        let DistantResults {
+            results,
+            keys,
+            compared,
+            ..
+        } = &mut distant;
+        let is_known = Arc::ptr_eq(keys, &self.known) || keys.is_subset(&self.known);
+        if is_known && !results.iter().any(|result| result.is_incomplete) {
+            relabel(results, indices);
+            self.record(context, indices, results, Arc::clone(keys));
+            return Some(distant);
         }
-        *shared = is_shareable.then_some(verdicts);
+
+        // A new violation is reported, so it needs a whole comparison that locates it in this pair.
+        if *compared == indices && !results.iter().any(|result| result.skips_changes) {
+            self.report(context, indices, distant.results);
+            return None;
+        }
+        self.report(context, indices, compare_whole(context, indices));
+        Some(distant)
     }
 
     /// Records the `results` of a pair, and keeps the violations that are new.
@@ -175,13 +187,17 @@ impl<'a> AuditRow<'a> {
     }
 }
 
-/// The violations between two distant versions. They can be [shared](super::runs::SharedResults) with other pairs.
-pub struct Verdicts {
+/// The violations between two distant versions, without the harmless changes.
+pub struct DistantResults {
     pub results: Vec<ComparisonResult>,
     keys: Arc<HashSet<ViolationKey>>,
+    /// The pair in which the violations are located.
+    compared: OldNew<usize>,
+    /// See [`can_share`].
+    can_share: bool,
 }
 
-impl Verdicts {
+impl DistantResults {
     fn new(context: &CheckContext<'_>, indices: OldNew<usize>) -> Self {
         let request = CheckRequest {
             focus: Focus::Violations,
@@ -190,6 +206,8 @@ impl Verdicts {
         let results = compare(context, &request).results;
         Self {
             keys: Arc::new(keys_of(context.levels(), &results)),
+            compared: indices,
+            can_share: can_share(context, indices, &results),
             results,
         }
     }

@@ -14,12 +14,6 @@ use crate::model::OldNew;
 /// Minimum number of runs to compare in parallel.
 pub const MANY_RUNS: usize = 3;
 
-/// Results that hold for all pairs of versions from two runs.
-///
-/// The locations of their violations are in the one pair that was really compared. For other pairs, they
-/// can therefore supply verdicts, but not findings.
-pub type SharedResults = Option<Vec<ComparisonResult>>;
-
 /// Splits the history into runs of identical versions.
 pub fn split_into_runs(context: &CheckContext<'_>) -> Vec<Range<usize>> {
     let mut runs: Vec<Range<usize>> = Vec::new();
@@ -34,7 +28,9 @@ pub fn split_into_runs(context: &CheckContext<'_>) -> Vec<Range<usize>> {
 
 /// Whether the results of one pair also hold for other pairs with the same schemas.
 ///
-/// The results of adjacent versions do not, because more rules apply to them. Incomplete results are not
+/// The locations of their violations stay in that one pair, so they can supply verdicts to the others, but not findings.
+///
+/// The results of adjacent versions do not hold, because more rules apply to them. Incomplete results are not
 /// shared either, since each pair must report its own diagnostics.
 pub fn can_share(
     context: &CheckContext<'_>,

@@ -1,4 +1,4 @@
-//! Avro's shortcuts change no result: the footprints of single schemas, and the distant types that a schema leaves out.
+//! Avro's shortcuts change no verdict: the footprints of single schemas, and the deep types that a schema leaves out.
 
 use std::collections::BTreeSet;
 
@@ -153,7 +153,7 @@ fn in_one_file(name: &str, chain: &Chain) -> Source {
 }
 
 #[test]
-fn distant_types_hide_no_finding() {
+fn deep_types_hide_no_finding() {
     let mut levels = BTreeSet::new();
     repeat(sample(150), |random| {
         let old = edited(random_chain(random), random, 20);
@@ -178,4 +178,74 @@ fn distant_types_hide_no_finding() {
         is_small_sample() || levels.contains(&Level::Error),
         "{levels:?}"
     );
+}
+
+/// Returns a chain in which each record has the `fields` for its index, and an optional link.
+fn chain_with(length: usize, fields: impl Fn(usize) -> Vec<Value>) -> Chain {
+    let linked = |index: usize| {
+        let used = index
+            .checked_sub(1)
+            .map_or("int".to_owned(), |index| format!("R{index}"));
+        let link = json!({"name": "link", "type": ["null", used], "default": null});
+        [vec![link], fields(index)].concat()
+    };
+    (0..length).map(linked).collect()
+}
+
+fn failing_rules(versions: &[Chain]) -> Vec<&'static str> {
+    let sources = versions.iter().enumerate();
+    let mut sources = sources
+        .map(|(index, chain)| in_separate_files(&format!("v{index}"), chain))
+        .collect_vec();
+    let report = check(&Subject::new(sources.pop().expect("a version"), sources));
+    assert_ne!(report.verdict(), Verdict::Invalid);
+    let errors = report
+        .findings()
+        .filter(|finding| finding.level == Level::Error);
+    errors.map(|finding| finding.rule.id).collect()
+}
+
+/// With all of their types, these schemas would exceed the limit on imports.
+#[test]
+fn a_long_chain_can_gain_optional_fields() {
+    let extra = json!({"name": "extra", "type": "int", "default": 0});
+    let versions = [
+        chain_with(460, |_| Vec::new()),
+        chain_with(460, |_| vec![extra.clone()]),
+    ];
+    assert_eq!(failing_rules(&versions), [""; 0]);
+}
+
+#[test]
+fn a_reused_name_is_compared_at_any_depth() {
+    let version = |deepest: &str, has_field: bool| {
+        chain_with(12, |index| match index {
+            0 => vec![json!({"name": "count", "type": deepest})],
+            11 if has_field => {
+                vec![json!({"name": "back", "type": ["null", "R10"], "default": null})]
+            }
+            _ => Vec::new(),
+        })
+    };
+    let versions = [
+        version("int", true),
+        version("string", false),
+        version("string", true),
+    ];
+    assert_eq!(failing_rules(&versions), ["NAME_REUSED"]);
+}
+
+#[test]
+fn a_new_schema_cannot_redefine_a_deep_type() {
+    let kind = |symbol| {
+        vec![json!({"name": "kind", "type": {"type": "enum", "name": "Kind", "symbols": [symbol]}})]
+    };
+    let chain = chain_with(12, |index| match index {
+        0 => kind("FLOUR"),
+        11 => kind("GRAIN"),
+        _ => Vec::new(),
+    });
+    let old = in_separate_files("old", &chain[..11].to_vec());
+    let report = check(&Subject::new(in_separate_files("new", &chain), vec![old]));
+    assert_eq!(report.verdict(), Verdict::Invalid);
 }

@@ -63,22 +63,19 @@ impl ChangedPath {
 
 /// Compares the listings of two commits.
 fn changes_between(listings: OldNew<&Listing>) -> Vec<ChangedPath> {
-    let OldNew { old, new } = listings.map(|listing| listing.records().sorted());
+    let OldNew { old, new } = listings.map(Listing::entries_of_commit);
     let mut changes = Vec::new();
-    for records in old.merge_join_by(new, |(old, _), (new, _)| old.cmp(new)) {
-        let (old, new) = records.left_and_right();
+    for entries in old.merge_join_by(new, |old, new| old.path.cmp(new.path)) {
+        let (old, new) = entries.left_and_right();
         if old != new
-            && let Some((path, details)) = new.or(old)
+            && let Some(present) = new.or(old)
         {
-            // `100644 blob 8ab686e…`
-            let id_length = details.rsplit(' ').next().map_or(0, str::len);
-            let words = OldNew { old, new }.map(|record| record?.1.split(' ').collect_array());
+            let entries = OldNew { old, new };
+            let absent_id = || "0".repeat(present.id.len());
             changes.push(ChangedPath {
-                path: path.to_owned(),
-                kinds: words.map(|words| words.and_then(|[mode, _, _]| kind_if_present(mode))),
-                ids: words.map(|words| {
-                    words.map_or_else(|| "0".repeat(id_length), |[_, _, id]| id.to_owned())
-                }),
+                path: present.path.to_owned(),
+                kinds: entries.map(|entry| kind_if_present(entry?.mode)),
+                ids: entries.map(|entry| entry.map_or_else(absent_id, |entry| entry.id.to_owned())),
             });
         }
     }

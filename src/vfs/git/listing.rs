@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::{Snapshot, SymlinkSource};
@@ -53,6 +54,14 @@ pub struct Listing {
     text: Arc<str>,
 }
 
+/// A file, symlink or submodule in a commit.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct CommitEntry<'l> {
+    pub(super) path: &'l str,
+    pub(super) mode: &'l str,
+    pub(super) id: &'l str,
+}
+
 /// One record of a [`Listing`].
 struct ListedFile<'l> {
     /// The status letter, which only files in the working tree have.
@@ -90,9 +99,13 @@ impl Listing {
         self.files().map(|file| file.path)
     }
 
-    /// Returns each path with the text before it, which starts with the file mode.
-    pub(super) fn records(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.files().map(|file| (file.path, file.details))
+    /// Returns the entries of a commit, sorted by path.
+    pub(super) fn entries_of_commit(&self) -> impl Iterator<Item = CommitEntry<'_>> {
+        let entries = self.files().filter_map(|ListedFile { path, details, .. }| {
+            let [mode, _, id] = details.split(' ').collect_array()?;
+            Some(CommitEntry { path, mode, id })
+        });
+        entries.sorted_by_key(|entry| entry.path)
     }
 
     /// Returns each path with the ID of its contents, which an untracked file lacks.

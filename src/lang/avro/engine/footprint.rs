@@ -9,11 +9,8 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::AvroEngine;
-use crate::lang::avro::compiler::json::JsonValue;
-use crate::lang::avro::compiler::{
-    AvroField, AvroKind, AvroSchema, AvroType, DefaultChecker, DefaultCriterion,
-};
+use super::{AvroEngine, optional_fields};
+use crate::lang::avro::compiler::{AvroSchema, AvroType};
 use crate::lang::avro::load::AvroSet;
 use crate::lang::avro::rules::avro_values_affected;
 use crate::lang::request::ComparisonRequest;
@@ -29,13 +26,13 @@ static RULES_FOR_FIELDS: [&Rule; 4] = [
     &avro_values_affected::RULE,
 ];
 
-/// For each version, the result of [`optional_fields`] for its schema and the one before it.
-pub(super) type Deltas = Arc<[Option<Vec<Arc<str>>>]>;
+/// For each version, the names of the fields that it adds or removes, if they are [optional](optional_fields).
+pub(super) type TouchedFields = Arc<[Option<Vec<Arc<str>>>]>;
 
 /// The footprint of a comparison that found nothing: the names and aliases of all fields in its old version.
 pub(super) struct AvroFootprint {
     known: HashSet<String>,
-    deltas: Deltas,
+    touched: TouchedFields,
 }
 
 impl AvroEngine {
@@ -53,11 +50,16 @@ impl AvroEngine {
         }
         let schemas =
             |indices: OldNew<usize>| indices.map(|index| self.single_schema(index)).both();
-        let deltas = self.deltas.get_or_init(|| {
-            let delta = |new: usize| optional_fields(schemas([new.checked_sub(1)?, new].into())?);
-            (0..self.options.versions.len()).map(delta).collect()
-        });
-        AvroFootprint::new(schemas(request.indices)?, deltas)
+        let touched_in = |new: usize| {
+            let step = schemas([new.checked_sub(1)?, new].into())?;
+            let OldNew { old, new } = optional_fields::between(step)?;
+            Some([old, new].concat())
+        };
+        let versions = 0..self.options.versions.len();
+        let touched = self
+            .touched_fields
+            .get_or_init(|| versions.map(touched_in).collect());
+        AvroFootprint::new(schemas(request.indices)?, touched)
     }
 
     /// Returns a version that is one valid schema, with all of its types.
@@ -74,89 +76,27 @@ impl AvroEngine {
 
 impl AvroFootprint {
     /// Returns `None` if a type was added, removed or renamed. Fields can decide which record such a type is read as.
-    fn new(schemas: OldNew<&AvroSchema>, deltas: &Deltas) -> Option<Self> {
+    fn new(schemas: OldNew<&AvroSchema>, touched: &TouchedFields) -> Option<Self> {
         let types = schemas.map(|schema| schema.types.iter().filter_map(AvroType::full_name));
-        let known = fields(schemas.old).flat_map(|field| {
+        let fields = schemas
+            .old
+            .types
+            .iter()
+            .flat_map(|owner| owner.kind.fields());
+        let known = fields.flat_map(|field| {
             let aliases = field.aliases.iter().map(ToString::to_string);
             aliases.chain([field.name.to_string()])
         });
         types.old.sorted().eq(types.new.sorted()).then(|| Self {
             known: known.collect(),
-            deltas: Arc::clone(deltas),
+            touched: Arc::clone(touched),
         })
     }
 }
 
 impl Footprint for AvroFootprint {
     fn holds_for(&self, next: usize) -> bool {
-        let names = self.deltas[next].as_ref();
+        let names = self.touched[next].as_ref();
         names.is_some_and(|names| !names.iter().any(|name| self.known.contains(&**name)))
     }
-}
-
-/// Returns the names of the fields that only one of two schemas has, if they differ in nothing else, and if each of those
-/// fields has a default that all readers accept, no alias, and no named type.
-fn optional_fields(schemas: OldNew<&AvroSchema>) -> Option<Vec<Arc<str>>> {
-    let names = schemas.map(|schema| {
-        fields(schema)
-            .map(|field| &field.name)
-            .collect::<HashSet<_>>()
-    });
-    let touched: HashSet<_> = names
-        .old
-        .symmetric_difference(&names.new)
-        .copied()
-        .collect();
-
-    let rest = schemas.map(|schema| {
-        let mut defaults = DefaultChecker::new(schema, DefaultCriterion::Portable);
-        let is_optional = |field: &AvroField| {
-            if !touched.contains(&field.name) {
-                // An alias can claim a touched field, and the default of a record can name or omit one.
-                return !field
-                    .aliases
-                    .iter()
-                    .any(|alias| touched.contains(&Arc::from(&**alias)))
-                    && !has_record_as_default(schema, field);
-            }
-            field.default.is_some()
-                && !defaults.has_invalid_default(field)
-                && field.aliases.is_empty()
-                && schema.named_types_in(field.type_id).is_empty()
-        };
-        fields(schema)
-            .all(is_optional)
-            .then(|| without_fields(schema, &touched).to_json())
-    });
-    let OldNew { old, new } = rest.both()?;
-    (old == new).then(|| touched.into_iter().cloned().collect())
-}
-
-fn fields(schema: &AvroSchema) -> impl Iterator<Item = &AvroField> {
-    schema.types.iter().flat_map(|owner| owner.kind.fields())
-}
-
-fn has_record_as_default(schema: &AvroSchema, field: &AvroField) -> bool {
-    let has_contents = match field.default.as_ref().map(|default| &default.value) {
-        Some(JsonValue::Object(_)) => true,
-        Some(JsonValue::Array(items)) => !items.is_empty(),
-        _ => false,
-    };
-    let is_record = |id: usize| schema.types[id].kind.is_record();
-    has_contents
-        && schema
-            .named_types_in(field.type_id)
-            .into_iter()
-            .any(is_record)
-}
-
-fn without_fields(schema: &AvroSchema, names: &HashSet<&Arc<str>>) -> AvroSchema {
-    let mut schema = schema.clone();
-    for owner in &mut schema.types {
-        if let AvroKind::Record(fields) = &mut owner.kind {
-            let kept = fields.iter().filter(|field| !names.contains(&field.name));
-            *fields = kept.cloned().collect();
-        }
-    }
-    schema
 }

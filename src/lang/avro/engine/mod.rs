@@ -6,12 +6,13 @@
 //! | module | purpose |
 //! |---|---|
 //! | `plan` | pairs the types of two versions, and parses those that differ |
-//! | `distant` | selects the types that such a schema can be parsed without |
+//! | `deep_types` | selects the types that such a schema can be parsed without |
 //! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
 //! | `surroundings` | finds such schemas outside the checked path |
 //! | `compare` | compares one pair of schemas |
 //! | `compared` | shares that result among the pairs of versions in a history |
 //! | `footprint` | shares a result with later versions that only differ in optional fields |
+//! | `optional_fields` | recognizes the edits that allow `deep_types` and `footprint` |
 //! | `history_search` | finds new fields that reuse the name of a removed field |
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
@@ -20,7 +21,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 
 use compared::ComparedPairs;
 use foldhash::HashMap;
-use footprint::Deltas;
+use footprint::TouchedFields;
 use itertools::Itertools;
 use node::SchemaPair;
 pub use node::TopLevelSchema;
@@ -52,7 +53,8 @@ mod compared;
 mod footprint;
 mod node;
 mod broken_defaults;
-mod distant;
+mod deep_types;
+mod optional_fields;
 mod surroundings;
 mod plan;
 
@@ -80,7 +82,7 @@ pub struct AvroEngine {
     /// `None` if there are only two versions, so that no pair comes up twice.
     compared: Option<ComparedPairs>,
     /// Only an audit of single schemas needs these.
-    deltas: OnceLock<Deltas>,
+    touched_fields: OnceLock<TouchedFields>,
 }
 
 impl AvroEngine {
@@ -98,7 +100,7 @@ impl AvroEngine {
             versions,
             plans: Mutex::default(),
             compared: (options.versions.len() > 2).then(ComparedPairs::default),
-            deltas: OnceLock::new(),
+            touched_fields: OnceLock::new(),
         }
     }
 

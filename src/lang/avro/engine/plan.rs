@@ -12,7 +12,7 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::broken_defaults;
-use super::distant::DistantTypes;
+use super::deep_types::DeepTypes;
 use super::node::{SchemaPair, TopLevelSchema};
 use super::surroundings::OutsideUsers;
 use crate::lang::avro::compare::budget::AvroBudget;
@@ -38,6 +38,9 @@ use crate::model::{
     Profile, Property, Result, Rule, SourceFile, with_slashes,
 };
 use crate::wording;
+
+/// Leaves out none of the types that a schema uses.
+const WHOLE: &[String] = &[];
 
 /// The differences between two sets of schemas, before any schema is compared.
 #[derive(Default)]
@@ -143,7 +146,7 @@ fn excluded_names(types: &[VersionedType<'_>]) -> Arc<HashSet<String>> {
     Arc::new(excluded.map(VersionedType::element).collect())
 }
 
-impl AvroPlanner<'_> {
+impl<'a> AvroPlanner<'a> {
     fn run(&mut self) -> Result<()> {
         let options = self.options;
         let sets = self.versions.map(|version| version.set);
@@ -173,7 +176,7 @@ impl AvroPlanner<'_> {
         }
         if let Some(pair) = pair_single_schemas(sets, &files, &types) {
             if pair.old.is_selected() || pair.new.is_selected() {
-                self.add_changed(pair, &[]);
+                self.add_changed(pair, WHOLE);
             }
             self.keep_successors(&types.old, &[pair]);
             return Ok(());
@@ -247,21 +250,19 @@ impl AvroPlanner<'_> {
         self.excluded = excluded_names(&types.new);
         let origin = &options.versions[self.versions.new.index].origin;
         let changes = TypeChanges::of_found(&types, followed, successors, origin)?;
-        self.add_all_changed(&changes, &self.distant_types(&changes));
+        self.add_all_changed(&changes, &self.deep_types(&changes));
         Ok(())
     }
 
-    /// A registry judges each schema as a whole, and a confidential file is only parsed with all of its types.
-    fn distant_types<'c>(&self, changes: &'c TypeChanges<'c>) -> DistantTypes<'c> {
-        let sets = [self.versions.old.set, self.versions.new.set];
-        let indexes = sets
-            .into_iter()
-            .filter_map(|set| Some(set?.files()?.index()));
-        let mut files = indexes.flat_map(|index| index.files.values());
-        if self.is_for_registry() || files.any(|file| file.is_confidential) {
-            return DistantTypes::default();
+    fn deep_types<'c>(&self, changes: &'c TypeChanges<'c>) -> DeepTypes<'c>
+    where
+        'a: 'c,
+    {
+        // A registry judges each schema as a whole.
+        if self.is_for_registry() {
+            return DeepTypes::new(changes, OldNew::default());
         }
-        DistantTypes::new(changes)
+        DeepTypes::new(changes, self.versions.map(|version| version.set?.files()))
     }
 
     fn is_for_registry(&self) -> bool {
@@ -271,9 +272,9 @@ impl AvroPlanner<'_> {
         )
     }
 
-    fn add_all_changed(&mut self, changes: &TypeChanges<'_>, distant: &DistantTypes<'_>) {
+    fn add_all_changed(&mut self, changes: &TypeChanges<'_>, deep: &DeepTypes<'_>) {
         for &pair in &changes.changed {
-            self.add_changed(pair, &distant.of(&[pair.old, pair.new]));
+            self.add_changed(pair, &deep.of_changed(pair).unwrap_or_default());
         }
     }
 
@@ -342,14 +343,14 @@ impl AvroPlanner<'_> {
         exclusive: &OldNew<HashSet<&str>>,
     ) {
         self.plan.lacks_counterpart = self.proposes_one_schema() && !changes.added.is_empty();
-        let distant = self.distant_types(changes);
-        self.add_all_changed(changes, &distant);
+        let deep = self.deep_types(changes);
+        self.add_all_changed(changes, &deep);
         for &pair in &changes.with_affected_defaults {
             self.add_if_default_broke(pair);
         }
         for ambiguity in changes.ambiguities.iter().cloned() {
             let parsed = ambiguity.filter_map(self.versions, |version, copy| {
-                self.parse(*version, copy, &[])
+                self.parse(*version, copy, WHOLE)
             });
             self.plan.ambiguities.push(parsed);
         }
@@ -367,12 +368,12 @@ impl AvroPlanner<'_> {
         // A broken file has no names to pair, so an added type may be its repair. Parsing reports its errors.
         if !changes.added.is_empty() {
             for unnamed in changes.removed.iter().filter(|old| old.name.is_none()) {
-                self.parse(self.versions.old, unnamed, &[]);
+                self.parse(self.versions.old, unnamed, WHOLE);
             }
         }
 
         let renamed = self.renamed_within_users(exclusive);
-        self.report_added(&changes.added, &exclusive.new, &renamed, &distant);
+        self.report_added(&changes.added, &exclusive.new, &renamed, &deep);
         if !self.proposes_one_schema() {
             self.report_removed(&changes.removed, old_types, &exclusive.old, &renamed);
         }
@@ -385,10 +386,11 @@ impl AvroPlanner<'_> {
         types: &[&VersionedType<'_>],
         new_names: &HashSet<&str>,
         renamed: &HashSet<String>,
-        distant: &DistantTypes<'_>,
+        deep: &DeepTypes<'_>,
     ) {
         for added in types {
-            let Some(new) = self.parse(self.versions.new, added, &distant.of(&[added])) else {
+            let left_out = deep.of_added(added).unwrap_or_default();
+            let Some(new) = self.parse(self.versions.new, added, &left_out) else {
                 continue;
             };
             self.add_pair(None, new);
@@ -500,13 +502,13 @@ impl AvroPlanner<'_> {
         let schemas = self.versions.zip(types).map(|(version, avro_type)| {
             let (files, file) = (version.set?.files()?, avro_type.definition?.file);
             let document = self
-                .parse_file(version, files, file, avro_type.name, &[])
+                .parse_file(version, files, file, avro_type.name, WHOLE)
                 .ok()?;
             TopLevelSchema::new(&document, Some(avro_type.to_source_file()))
         });
         if schemas.old.is_some() && schemas.new.is_none() {
             // This reports the error. In IDL, it can be the default that became invalid.
-            self.add_changed(types, &[]);
+            self.add_changed(types, WHOLE);
         } else if let Some(OldNew { old, new }) =
             schemas.both().and_then(broken_defaults::if_newly_invalid)
         {
@@ -583,7 +585,7 @@ impl AvroPlanner<'_> {
         if (!violations.is_empty() || statements_changed(pair))
             && let Some(new) = pair.new
             && let Some(files) = self.versions.new.set.and_then(AvroSet::files)
-            && let Err(error) = self.parse_file(self.versions.new, files, new.file, None, &[])
+            && let Err(error) = self.parse_file(self.versions.new, files, new.file, None, WHOLE)
         {
             self.add_invalid(
                 self.versions.new.index,

@@ -22,8 +22,8 @@ use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::vfs::{MaxSize, conceal};
 use crate::wording;
 
-/// The maximum number of imports per version. Each schema is parsed with its imports, so long
-/// chains of IDL files take quadratic time.
+/// The maximum number of imports per version. A schema is usually parsed with all of its imports, so long
+/// chains can take quadratic time.
 const MAX_IMPORTS: usize = 100_000;
 
 type LazyIndex = LazyLock<Arc<AvroIndex>, Box<dyn FnOnce() -> Arc<AvroIndex> + Send>>;

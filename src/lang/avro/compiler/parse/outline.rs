@@ -38,6 +38,8 @@ pub struct AvroOutline {
     pub is_named: bool,
     /// Whether the top level is a union, even one with a single member.
     pub is_union: bool,
+    /// See [`AvroSchema::has_aliases`].
+    pub has_aliases: bool,
     /// The shape of the top level. For a collection, the digest also covers the imports.
     pub whole: AvroShape,
     /// All named types defined in the file, including nested types, keyed by full name.
@@ -118,6 +120,7 @@ impl AvroOutline {
             form,
             is_named: has_only_named_types_at_top(&unlinked, &names),
             is_union: schema.is_union(),
+            has_aliases: schema.has_aliases(),
             whole: AvroShape::of_top_level(schema, &unlinked.imports),
             types,
             names,
@@ -163,6 +166,7 @@ impl AvroOutline {
             names: AvroNames::default(),
             is_named: false,
             is_union: false,
+            has_aliases: false,
             whole: AvroShape {
                 digest,
                 uses: Vec::new(),

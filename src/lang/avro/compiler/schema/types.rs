@@ -51,6 +51,15 @@ impl AvroSchema {
         self.types[self.root].full_name()
     }
 
+    /// Returns whether any type or field has an alias.
+    pub fn has_aliases(&self) -> bool {
+        self.types.iter().any(|declared| {
+            let of_type = declared.name.iter().map(|name| &name.aliases);
+            let of_fields = declared.kind.fields().iter().map(|field| &field.aliases);
+            of_type.chain(of_fields).any(|aliases| !aliases.is_empty())
+        })
+    }
+
     pub fn find_type(&self, full_name: &str) -> Option<&AvroType> {
         let mut types = self.types.iter();
         types.find(|avro_type| avro_type.full_name() == Some(full_name))

@@ -109,7 +109,7 @@ fn search_loaded_versions<'a>(
         let Some(schema) = loaded_schema(engine, index, pair) else {
             continue;
         };
-        // Only a search of git goes on with the records, so an audit can skip a version without the names.
+        // Every version also updates the fields by which the search of git recognizes a record. An audit has no such search.
         if engine.options.mode == Mode::Audit
             && !records.iter().any(|record| record.may_be_in(&schema))
         {
