@@ -50,11 +50,11 @@ use crate::wording;
 
 pub mod compare;
 mod compared;
+mod optional_fields;
 mod footprint;
 mod node;
 mod broken_defaults;
 mod deep_types;
-mod optional_fields;
 mod surroundings;
 mod plan;
 
