@@ -249,3 +249,16 @@ fn a_new_schema_cannot_redefine_a_deep_type() {
     let report = check(&Subject::new(in_separate_files("new", &chain), vec![old]));
     assert_eq!(report.verdict(), Verdict::Invalid);
 }
+
+#[test]
+fn a_record_that_contains_itself_is_found_at_any_depth() {
+    let version = |extra: &[Value]| -> Chain {
+        let link = |index: usize| json!({"name": "link", "type": format!("R{}", (index + 1) % 12)});
+        (0..12)
+            .map(|index| [&[link(index)], extra].concat())
+            .collect()
+    };
+    let extra = json!({"name": "extra", "type": "int", "default": 0});
+    let rules = failing_rules(&[version(&[]), version(&[extra])]);
+    assert!(rules.contains(&"AVRO_TYPE_NOT_READABLE"), "{rules:?}");
+}

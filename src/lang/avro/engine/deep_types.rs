@@ -16,12 +16,13 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::optional_fields;
-use crate::lang::avro::AvroOutline;
 use crate::lang::avro::compare::changed_types::{
     AvroDefinition, TypeChanges, VersionedType, VersionedTypePair, is_independent,
 };
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::load::AvroFiles;
+use crate::lang::avro::readability::leads_to_cycle;
+use crate::lang::avro::{AvroOutline, AvroShape};
 use crate::model::OldNew;
 
 /// The number of files that a schema follows in a row. Few real schemas are this deep.
@@ -104,14 +105,27 @@ fn parse_without(
     document.ok()?.schema().ok().cloned()
 }
 
-/// Whether no two files interact in a schema that uses both. They would if they defined one name differently. And an alias in
-/// one makes Avro for Java validate the defaults in the other.
+/// Whether no file can invalidate a schema just by being part of it. That takes a name with two definitions, a record that
+/// contains itself, or an alias, which makes Avro for Java validate all defaults.
 fn has_independent_files(files: &AvroFiles) -> bool {
     let outlines = files.index().files.values().map(|file| file.text.outline());
-    !outlines.clone().any(|outline| outline.has_aliases)
-        && outlines
-            .flat_map(|outline| outline.types.keys())
-            .all_unique()
+    let types = outlines
+        .clone()
+        .flat_map(|outline| &outline.types)
+        .collect_vec();
+    let positions: HashMap<_, _> = types.iter().map(|(name, _)| *name).zip(0..).collect();
+    let used = |shape: &AvroShape| {
+        shape
+            .uses
+            .iter()
+            .filter_map(|name| positions.get(name).copied())
+            .collect()
+    };
+    let graph = types.iter().map(|(_, shape)| used(shape)).collect_vec();
+
+    positions.len() == types.len()
+        && !leads_to_cycle(&graph).contains(&true)
+        && !outlines.clone().any(|outline| outline.has_aliases)
 }
 
 /// Returns the types that are just beyond [`MAX_DEPTH`] from a plain schema. IDL imports whole files, so it has none.

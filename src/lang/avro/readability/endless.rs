@@ -56,7 +56,7 @@ fn records_in_fields(schema: &AvroSchema, avro_type: &AvroType) -> Vec<TypeId> {
 }
 
 /// Flags each node from which a cycle is reachable.
-pub(super) fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
+pub fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
     let predecessors = predecessors(graph);
 
     // Repeatedly remove nodes with no successors. Every node that remains can reach a cycle.

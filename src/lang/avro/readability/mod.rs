@@ -21,6 +21,7 @@ mod reading;
 mod plan;
 
 pub(super) use aliases::refuses_default;
+pub use endless::leads_to_cycle;
 pub(super) use plan::ReadPlan;
 pub(super) use problem::{ChangeKey, Problem, ProblemKind, ResolutionFailure};
 pub use reading::AvroEncoding;
