@@ -133,7 +133,8 @@ pub struct ComparisonResult {
     pub rollout: Rollout,
     /// Whether rules or options were skipped, so some changes may be unreported.
     pub skips_changes: bool,
-    /// Can only be set for [`Focus::Violations`](super::Focus::Violations). It needs versions that are single files, and so have one language.
+    /// Lets an audit reuse this result for later versions. Only set for [`Focus::Violations`](super::Focus::Violations), and
+    /// for versions that are single schemas, so [`Self::join`] never has two.
     pub footprint: Option<Box<dyn Footprint>>,
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The number of pairs is quadratic, but most releases change no schema. So the history is split into
 //! *runs* of identical versions, and one comparison serves all pairs from two runs. If its result has a
-//! [footprint](ComparisonResult::footprint), it also serves the later runs that leave that alone.
+//! [footprint](ComparisonResult::footprint), it also serves later runs, until one changes what it depends on.
 
 use std::ops::Range;
 

@@ -46,7 +46,7 @@ impl<'a> DeepTypes<'a> {
         }
     }
 
-    /// Returns the sorted names that both versions of a type can leave out.
+    /// Returns the sorted names that both versions of a type can leave out, or `None` if they must be whole.
     pub(super) fn of_changed(&self, types: VersionedTypePair<'_>) -> Option<Vec<String>> {
         let OldNew { old, new } = types
             .map(|version| version.definition.map(first_too_deep))
@@ -77,7 +77,7 @@ impl<'a> DeepTypes<'a> {
 
     fn find_separate(&self) -> HashSet<&'a str> {
         let mut versions = self.files.old.into_iter().chain(self.files.new);
-        if !versions.all(has_independent_files) {
+        if !versions.all(is_valid_in_parts) {
             return HashSet::default();
         }
         let kept = self
@@ -105,9 +105,9 @@ fn parse_without(
     document.ok()?.schema().ok().cloned()
 }
 
-/// Whether no file can invalidate a schema just by being part of it. That takes a name with two definitions, a record that
-/// contains itself, or an alias, which makes Avro for Java validate all defaults.
-fn has_independent_files(files: &AvroFiles) -> bool {
+/// Whether a schema of `files` is valid if its parts are. That is not certain if a name has two definitions, if a type is
+/// recursive, or if there is an alias, which makes Avro for Java validate all defaults.
+fn is_valid_in_parts(files: &AvroFiles) -> bool {
     let outlines = files.index().files.values().map(|file| file.text.outline());
     let types = outlines
         .clone()
