@@ -16,7 +16,7 @@ use super::layout::{
     is_named_like_version, schemas_below,
 };
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use super::{shared_types, successors};
+use super::{namesakes, shared_types, successors};
 use crate::history::{Evidence, FormerState, HistoryKind};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
@@ -127,6 +127,9 @@ impl<'a> HistoryPlanner<'a> {
             .filter(|job| is_plain(job) && job.proposed().is_none());
         let compared: HashSet<_> = compared.map(target).collect();
         rivals.retain(|Rival { job, .. }| !is_plain(job) || !compared.contains(&target(job)));
+
+        let namesakes = namesakes::find(self.context, scope, &self.planned)?;
+        self.planned.rivals.extend(namesakes);
         Ok(self.planned)
     }
 

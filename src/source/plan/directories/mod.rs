@@ -4,14 +4,15 @@
 //! `layout` recognizes these directories, and `baseline_directory` expands one that is passed to
 //! `--against`. For a checked path, `version_changes` finds the versions that a branch adds, edits or
 //! deletes, and `histories` plans their comparisons. `shared_types` finds the types in new versions that
-//! must also be compared with git. `successors` and `namesakes` find what else a new entry or file may succeed.
-//! `entries` has the helpers that checks and audits share.
+//! must also be compared with git. `successors` and `namesakes` find what else a new entry or file may succeed, the
+//! latter in a `type_index`. `entries` has the helpers that checks and audits share.
 
 pub mod layout;
 pub mod entries;
 pub mod baseline_directory;
 pub mod version_changes;
 mod shared_types;
+mod type_index;
 mod namesakes;
 mod successors;
 pub mod histories;

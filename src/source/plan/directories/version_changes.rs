@@ -56,10 +56,10 @@ impl<'h> HistoryVersion<'h> {
     /// its types.
     fn identities(&self) -> impl Iterator<Item = (&'h [u64], &'h TypeName)> + use<'h> {
         let VersionEntry { name, types, .. } = self.entry();
-        // `v2` can be renamed to `v2.0`.
-        let length = name.version.iter().rposition(|&number| number > 0);
-        let version = &name.version[..length.map_or(0, |last| last + 1)];
-        types.names.iter().map(move |declared| (version, declared))
+        types
+            .names
+            .iter()
+            .map(|declared| (name.numbers(), declared))
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use itertools::Itertools;
 
+use super::version_name::VersionName;
 use crate::client;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
@@ -124,6 +125,13 @@ impl DeclaredTypes {
     pub fn shares_simple_name(&self, other: &Self) -> bool {
         let ours: BTreeSet<_> = self.simple_names().collect();
         other.simple_names().any(|name| ours.contains(name))
+    }
+
+    /// Whether a package that `old` lacks has this `version`, so that the types are a separate API.
+    pub fn adds_package_of(&self, version: &VersionName, old: &Self) -> bool {
+        let mut packages = self.namespaces().dedup();
+        packages
+            .any(|package| version.is_in_package(package) && !old.namespaces().contains(package))
     }
 
     pub fn count_shared(&self, other: &Self) -> usize {

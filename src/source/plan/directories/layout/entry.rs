@@ -215,23 +215,6 @@ impl VersionEntry {
         }
     }
 
-    /// Whether one of the `packages` has the entry's major version anywhere in its name, as `shop_v2` and `shopv2pb` do
-    /// for `v2/`. Inside a word, as in `b2b`, a number needs the `v`.
-    pub fn has_versioned_package<'p>(&self, packages: impl Iterator<Item = &'p str>) -> bool {
-        let words = packages.flat_map(|package| package.split(['.', '_']));
-        let mut numbers = words.flat_map(|word| {
-            let last = word.rsplit(|c: char| !c.is_ascii_digit()).next();
-            numbers_after_v(word).chain(last)
-        });
-        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
-    }
-
-    /// Whether the entry has [such a package](Self::has_versioned_package) that `old` lacks.
-    pub fn adds_versioned_package(&self, old: &DeclaredTypes) -> bool {
-        let packages = self.types.namespaces().dedup();
-        self.has_versioned_package(packages.filter(|package| !old.namespaces().contains(package)))
-    }
-
     /// Whether the text after the version is the name of a type, as in `003_user_created` for `UserCreated`.
     pub fn is_named_after_type(&self) -> bool {
         let suffix = self.name.suffix.replace(['_', '-'], "");
@@ -241,8 +224,8 @@ impl VersionEntry {
 
     /// Whether a type has the entry's major version, as `OrderV2` does for `v2/`. It needs the `V`: `Sha2` is no version.
     pub fn has_version_in_type(&self) -> bool {
-        let mut numbers = self.types.simple_names().flat_map(numbers_after_v);
-        numbers.any(|digits| digits.parse().ok().as_ref() == self.name.version.first())
+        let mut names = self.types.simple_names();
+        names.any(|name| self.name.follows_v_in(name))
     }
 
     /// Whether a package contains the entry's major version, as `shop.v2` and `tfplugin2` do for 2.1.
@@ -254,11 +237,6 @@ impl VersionEntry {
             !word.is_empty() && VersionName::parse(rest).is_some_and(has_same_major)
         })
     }
-}
-
-fn numbers_after_v(name: &str) -> impl Iterator<Item = &str> {
-    let after_v = name.split(['V', 'v']).skip(1);
-    after_v.filter_map(|rest| rest.split(|c: char| !c.is_ascii_digit()).next())
 }
 
 /// Whether the names of the `entries` determine their order.

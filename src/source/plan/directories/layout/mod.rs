@@ -22,9 +22,9 @@ pub use entry::{VersionEntry, are_ordered, is_hidden_or_document, is_packed, sch
 pub use searches::Intent;
 pub use series::{
     NAMING_HELP, Series, declare_same_name, entries_of, forms_of, holds_histories, is_within,
-    naming_error,
+    naming_error, possible_versions,
 };
-pub use version_name::{VersionName, is_named_like_latest, words_of};
+pub use version_name::{VersionName, is_lesson, words_of};
 
 /// Whether the last part of `path` has a version number, as `v2` and `order-1.4.proto` do.
 pub fn is_named_like_version(path: &Path) -> bool {

@@ -232,7 +232,7 @@ impl Series {
 }
 
 /// Lists the files below a `directory` that can be versions. Its index has no YAML images, and in git only sources.
-fn possible_versions(TreePath { tree, path }: &TreePath) -> Result<Vec<String>> {
+pub fn possible_versions(TreePath { tree, path }: &TreePath) -> Result<Vec<String>> {
     let may_be_version = |file: &Path| is_input_name(file) || is_file_of_type(file, ".yaml");
     let (Some(tracked), Some(_)) = (tree.track(path)?, tree.index(path)?.path_in_git) else {
         return walk_files(tree, path, may_be_version);

@@ -13,6 +13,12 @@ use crate::vfs::{VersionOrder, is_release_stage};
 /// The words that take the place of a version, as in `order-latest.avsc`.
 const LATEST: [&str; 2] = ["latest", "current"];
 
+/// The words for a tutorial, which changes its schema freely from one part to the next.
+const TUTORIALS: [&str; 6] = ["chapter", "demo", "example", "exercise", "lesson", "sample"];
+
+/// The words that only suggest such a part if the number counts them: `lab7/` is one, but `lab-results-7/` is not.
+const LESSONS: [&str; 8] = ["ch", "chap", "day", "ex", "lab", "part", "section", "step"];
+
 /// A file stem or directory name with a version.
 #[derive(Clone, Debug)]
 pub struct VersionName {
@@ -70,6 +76,31 @@ impl VersionName {
         words(&self.prefix)
     }
 
+    /// Whether `word` has the major version after a `v`, as `OrderV2` and `shopv2pb` do for 2.1.
+    pub(super) fn follows_v_in(&self, word: &str) -> bool {
+        let after_v = word.split(['V', 'v']).skip(1);
+        let mut numbers = after_v.filter_map(|rest| rest.split(|c| !is_digit(c)).next());
+        numbers.any(|digits| self.has_major(digits))
+    }
+
+    /// Whether a `package` has the major version, as `shop_2` does. Inside a word, as in `b2b`, a number needs the `v`.
+    pub(super) fn is_in_package(&self, package: &str) -> bool {
+        package.split(['.', '_']).any(|word| {
+            let last = word.rsplit(|c| !is_digit(c)).next();
+            self.follows_v_in(word) || last.is_some_and(|digits| self.has_major(digits))
+        })
+    }
+
+    fn has_major(&self, digits: &str) -> bool {
+        digits.parse().ok().as_ref() == self.version.first()
+    }
+
+    /// Returns the version without trailing zeros, because `v2` can be renamed to `v2.0`.
+    pub fn numbers(&self) -> &[u64] {
+        let last = self.version.iter().rposition(|&number| number > 0);
+        &self.version[..last.map_or(0, |last| last + 1)]
+    }
+
     pub fn order(&self) -> VersionOrder {
         VersionOrder::of_file(&self.version, &self.suffix)
     }
@@ -86,8 +117,18 @@ pub fn words_of(path: &Path) -> Vec<String> {
     words
 }
 
-pub fn is_named_like_latest(directory: &Path) -> bool {
-    LATEST.iter().any(|word| directory.ends_with(word))
+/// Whether a `path` that ends in this `name` is a directory like `ch08/` or `examples/hello2/`.
+pub fn is_lesson(path: &Path, name: &VersionName) -> bool {
+    if !name.is_ordinal || is_input_name(path) {
+        return false;
+    }
+    let family = name.family();
+    let words = [family.clone(), words_of(&path.with_file_name(""))].concat();
+    let is_tutorial = |word: &String| TUTORIALS.contains(&word.trim_end_matches('s'));
+    family
+        .last()
+        .is_some_and(|word| LESSONS.contains(&word.as_str()))
+        || words.iter().any(is_tutorial)
 }
 
 fn words(text: &str) -> Vec<String> {
