@@ -5,7 +5,8 @@ use itertools::Itertools;
 
 use crate::history::{Evidence, History, LoadedVersion, Premise, Reading};
 use crate::lang::ComparisonResult;
-use crate::model::rules::not_compared;
+use crate::lang::protobuf::rules::{enum_removed, service_removed};
+use crate::model::rules::{message_removed, not_compared};
 use crate::model::{
     Cause, ChangeKind, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError,
     Level, OldNew, Origin, SubjectResult, file_name,
@@ -57,7 +58,10 @@ impl OtherBreaks {
                 let error = errors.iter().find(|error| !shows_unrelated(error));
                 self.violations
                     .extend(error.map(|error| unusable_layout(versions, error)));
-                if *evidence == Evidence::Weak {
+                if *evidence == Evidence::SharedTypes {
+                    findings.retain(|finding| !removes_type(finding));
+                }
+                if *evidence != Evidence::Strong {
                     findings.retain(Finding::fails);
                     self.violations
                         .extend(ambiguous_layout(versions, &findings));
@@ -142,6 +146,15 @@ impl OtherBreaks {
         findings.splice(end..end, breaks);
         fails
     }
+}
+
+fn removes_type(finding: &Finding) -> bool {
+    let rules = [
+        &message_removed::RULE,
+        &enum_removed::RULE,
+        &service_removed::RULE,
+    ];
+    rules.iter().any(|rule| rule.id == finding.rule.id)
 }
 
 /// Reports the `breaks` that two paths have if they are versions of one schema.

@@ -73,6 +73,9 @@ pub enum Evidence {
     Strong,
     /// They can as well be unrelated, so a break leaves the check undecided.
     Weak,
+    /// Like `Weak`, for files with different names. The new one may only continue a part of the old one, so the
+    /// declarations that it lacks are not removed.
+    SharedTypes,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

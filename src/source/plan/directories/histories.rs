@@ -16,7 +16,7 @@ use super::layout::{
     is_named_like_version, schemas_below,
 };
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use super::{namesakes, shared_types, successors};
+use super::{new_files, shared_types, successors};
 use crate::history::{Evidence, FormerState, HistoryKind};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
@@ -121,14 +121,13 @@ impl<'a> HistoryPlanner<'a> {
 
         // A named directory can have made a job of the same comparison.
         let Parts { jobs, rivals, .. } = &mut self.planned;
-        let is_plain = |job: &Job| !matches!(job.former_state, Some(FormerState::Unedited(_)));
-        let compared = jobs
-            .iter()
-            .filter(|job| is_plain(job) && job.proposed().is_none());
+        let compared = jobs.iter().filter(|job| {
+            !matches!(job.former_state, Some(FormerState::Unedited(_))) && job.proposed().is_none()
+        });
         let compared: HashSet<_> = compared.map(target).collect();
-        rivals.retain(|Rival { job, .. }| !is_plain(job) || !compared.contains(&target(job)));
+        rivals.retain(|rival| !compared.contains(&target(&rival.job)));
 
-        let namesakes = namesakes::find(self.context, scope, &self.planned)?;
+        let namesakes = new_files::find(self.context, scope, &self.planned)?;
         self.planned.rivals.extend(namesakes);
         Ok(self.planned)
     }

@@ -4,8 +4,8 @@
 //! `layout` recognizes these directories, and `baseline_directory` expands one that is passed to
 //! `--against`. For a checked path, `version_changes` finds the versions that a branch adds, edits or
 //! deletes, and `histories` plans their comparisons. `shared_types` finds the types in new versions that
-//! must also be compared with git. `successors` and `namesakes` find what else a new entry or file may succeed, the
-//! latter in a `type_index`. `entries` has the helpers that checks and audits share.
+//! must also be compared with git. `successors` and `new_files` find what else a new entry or file may succeed: `type_index`
+//! lists the candidates for a file, and `namesake` judges each. `entries` has the helpers that checks and audits share.
 
 pub mod layout;
 pub mod entries;
@@ -13,6 +13,7 @@ pub mod baseline_directory;
 pub mod version_changes;
 mod shared_types;
 mod type_index;
-mod namesakes;
+mod namesake;
+mod new_files;
 mod successors;
 pub mod histories;

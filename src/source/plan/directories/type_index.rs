@@ -6,13 +6,17 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::layout::{DeclaredTypes, VersionName, is_lesson, possible_versions, words_of};
+use super::layout::{
+    DeclaredTypes, TypeName, VersionName, is_lesson, is_named_like_version, possible_versions,
+    words_of,
+};
+use crate::lang::avro::is_json_avro;
 use crate::lang::{is_archived, is_schema};
 use crate::model::Result;
 use crate::parallel;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
-use crate::vfs::{Cache, TreePath, VersionOrder, cached};
+use crate::vfs::{Cache, TreePath, VersionOrder, cached, memoized};
 
 /// The number of files per parallel scan task.
 const FILES_PER_TASK: usize = 32;
@@ -22,11 +26,11 @@ pub(super) struct ScannedFile {
     /// Relative to the roots of the diff.
     pub(super) path: PathBuf,
     /// An error, as for a file that a partial clone lacks, only matters if the file may be a namesake.
-    types: Result<DeclaredTypes>,
+    pub(super) types: Result<DeclaredTypes>,
     /// Outermost first.
     pub(super) versions: Vec<PathVersion>,
-    /// See [`stem_of`].
-    pub(super) stem: String,
+    /// See [`title_of`].
+    pub(super) title: String,
 }
 
 /// A name in a path that has a version.
@@ -35,153 +39,162 @@ pub(super) struct PathVersion {
     pub(super) depth: usize,
     pub(super) name: VersionName,
     pub(super) order: VersionOrder,
-    /// Whether it is a directory like `v1/` for the package `shop.v1`.
-    pub(super) is_in_package: bool,
+    /// Whether it is a directory that usually has its number for another reason: `s3/`, or `v1/` for `shop.v1`.
+    pub(super) is_doubtful: bool,
 }
 
 impl ScannedFile {
     pub(super) fn new(context: &LoadContext<'_>, root: &TreePath, path: PathBuf) -> Self {
         let types = DeclaredTypes::scan(context, &root.join(&path));
-        let namespaces = types.iter().flat_map(DeclaredTypes::namespaces).dedup();
-        let parts = namespaces.flat_map(|name| name.split('.')).collect_vec();
+        let packages = types.iter().flat_map(DeclaredTypes::namespaces).dedup();
+        let parts = packages.flat_map(|name| name.split('.')).collect_vec();
         let mut versions = Vec::new();
-        for outer in path.ancestors() {
-            if let Some(name) = VersionName::of_path(outer)
-                && !is_lesson(outer, &name)
-            {
+        for (depth, label) in path.iter().enumerate() {
+            let Some(name) = VersionName::of_path(label.as_ref()) else {
+                continue;
+            };
+            let outer: PathBuf = path.iter().take(depth + 1).collect();
+            if !is_lesson(&outer, &name) {
+                let is_package = parts.iter().any(|part| label == *part);
                 versions.push(PathVersion {
-                    depth: outer.iter().count() - 1,
-                    is_in_package: parts.iter().any(|part| outer.ends_with(part)),
+                    depth,
+                    is_doubtful: is_package || (name.is_ordinal && outer != path),
                     order: name.order(),
                     name,
                 });
             }
         }
-        versions.reverse();
         Self {
-            stem: stem_of(&path),
+            title: title_of(&path),
             path,
             types,
             versions,
         }
     }
-
-    pub(super) fn types(&self) -> Result<&DeclaredTypes> {
-        self.types.as_ref().map_err(Clone::clone)
-    }
 }
 
 /// Joins the [words](words_of) of a file's name, so that `OrderPlaced` equals `order_placed`. `order/v2.avsc` is named
 /// after its directory.
-fn stem_of(file: &Path) -> String {
-    let mut stems = file.ancestors().map(|path| words_of(path).concat());
-    stems.find(|stem| !stem.is_empty()).unwrap_or_default()
+fn title_of(file: &Path) -> String {
+    let mut titles = file.ancestors().map(|path| words_of(path).concat());
+    titles.find(|title| !title.is_empty()).unwrap_or_default()
 }
 
-/// What is known about the directories below the root of a baseline. This is a [fact](TreePath::fact) about that root, so
-/// that hundreds of subjects share one scan.
+/// The files below the `root` of a baseline, which are scanned on demand.
+pub(super) struct TypeIndex<'a> {
+    context: &'a LoadContext<'a>,
+    root: &'a TreePath,
+    shared: Arc<SharedScans>,
+    /// The inputs that are no sources. Their types depend on the exclusions of the subject.
+    others: Cache<PathBuf, Arc<ScannedFile>>,
+}
+
+/// This is a [fact](TreePath::fact) about the root, so that hundreds of subjects share one scan.
 #[derive(Default)]
-pub(super) struct TypeIndex {
+struct SharedScans {
     has_versions: Cache<PathBuf, bool>,
     by_directory: Cache<PathBuf, Arc<DirectoryIndex>>,
 }
 
 #[derive(Default)]
 struct DirectoryIndex {
-    /// By the simple names of their types, or by their stem if those are unknown.
-    sources: HashMap<String, Vec<Arc<ScannedFile>>>,
-    /// The other inputs, by their stem. Most `.json` files are no schemas, so they are not worth a scan.
+    by_type: HashMap<TypeName, Vec<Arc<ScannedFile>>>,
+    by_title: HashMap<String, Vec<Arc<ScannedFile>>>,
+    /// The inputs that are no sources, by their title. Most `.json` files are no schemas, so they are not worth a scan.
     others: HashMap<String, Vec<PathBuf>>,
 }
 
-impl TypeIndex {
-    /// Returns the files below `root` that may be earlier versions of `new`: the sources with one of its simple names, and
-    /// the other inputs with its stem and extension.
+impl<'a> TypeIndex<'a> {
+    pub(super) fn new(context: &'a LoadContext<'a>, root: &'a TreePath) -> Self {
+        Self {
+            context,
+            root,
+            shared: root.fact(SharedScans::default),
+            others: Cache::default(),
+        }
+    }
+
+    /// Returns the files that may be earlier versions of `new`: the sources with one of its `types`, and the inputs with
+    /// its title.
     pub(super) fn candidates(
         &self,
-        context: &LoadContext<'_>,
-        root: &TreePath,
         new: &ScannedFile,
+        types: &DeclaredTypes,
     ) -> Result<Vec<Arc<ScannedFile>>> {
-        let Some(directory) = self.search_directory(root, new)? else {
+        let Some(directory) = self.search_directory(new)? else {
             return Ok(Vec::new());
         };
-        let scan = || DirectoryIndex::new(context, root, directory).map(Arc::new);
-        let index = cached(&self.by_directory, directory, scan)?;
+        let scan = || self.scan(directory).map(Arc::new);
+        let index = cached(&self.shared.by_directory, directory, scan)?;
 
-        let names = new.types()?.simple_names().chain([&*new.stem]);
-        let sources = names.filter_map(|name| index.sources.get(name)).flatten();
-        let mut files = sources
-            .unique_by(|file| Arc::as_ptr(file))
-            .cloned()
-            .collect_vec();
-        for path in index.others.get(&new.stem).into_iter().flatten() {
-            if path.extension() == new.path.extension() {
-                files.push(Arc::new(ScannedFile::new(context, root, path.clone())));
+        let by_type = types.names.iter().flat_map(|name| index.by_type.get(name));
+        let sources = by_type.chain(index.by_title.get(&new.title)).flatten();
+        let distinct = sources.unique_by(|file| Arc::as_ptr(file));
+        let mut files = distinct.cloned().collect_vec();
+        for path in index.others.get(&new.title).into_iter().flatten() {
+            // A set also has the imports of a source file, which would all seem removed.
+            if path.extension() == new.path.extension()
+                || is_json_avro(&self.root.join(path), self.context.inputs.max_size)
+            {
+                let scan = || Arc::new(ScannedFile::new(self.context, self.root, path.clone()));
+                files.push(memoized(&self.others, path.clone(), scan));
             }
         }
         Ok(files)
     }
 
-    /// Most new files have no version but that of their package. Their earlier version is then at most as far away as
-    /// the outermost numbered entry or archive on their way, which saves a scan of the whole repository.
-    fn search_directory<'f>(
-        &self,
-        root: &TreePath,
-        new: &'f ScannedFile,
-    ) -> Result<Option<&'f Path>> {
-        if new.versions.iter().any(|version| !version.is_in_package) {
+    /// Most new files have no version, or only a doubtful one. Their earlier version is then at most as far away as the
+    /// outermost numbered entry or archive on their way, which saves a scan of the whole repository.
+    fn search_directory<'f>(&self, new: &'f ScannedFile) -> Result<Option<&'f Path>> {
+        if new.versions.iter().any(|version| !version.is_doubtful) {
             return Ok(Some(Path::new("")));
         }
         let outermost_first = new.path.ancestors().skip(1).collect_vec().into_iter().rev();
         for (depth, directory) in outermost_first.enumerate() {
-            let place = root.join(directory);
+            let place = self.root.join(directory);
             if !place.is_dir()? {
                 break;
             }
             if new.versions.iter().any(|version| version.depth == depth)
-                || cached(&self.has_versions, directory, || has_versions(&place))?
+                || cached(&self.shared.has_versions, directory, || {
+                    has_versions(&place)
+                })?
             {
                 return Ok(Some(directory));
             }
         }
         Ok(None)
     }
+
+    fn scan(&self, directory: &Path) -> Result<DirectoryIndex> {
+        let listed = possible_versions(&self.root.join(directory))?.into_iter();
+        let (sources, others): (Vec<_>, Vec<_>) = listed
+            .map(|name| directory.join(name))
+            .partition(|path| is_schema(path));
+        let root = self.root.for_reading(sources.len())?;
+        let sources = parallel::map(sources, FILES_PER_TASK, |path| {
+            Arc::new(ScannedFile::new(self.context, &root, path))
+        });
+
+        let mut index = DirectoryIndex::default();
+        for file in sources {
+            for name in file.types.iter().flat_map(|types| &*types.names) {
+                let files = index.by_type.entry(name.clone()).or_default();
+                files.push(Arc::clone(&file));
+            }
+            let title = file.title.clone();
+            index.by_title.entry(title).or_default().push(file);
+        }
+        for path in others {
+            index.others.entry(title_of(&path)).or_default().push(path);
+        }
+        Ok(index)
+    }
 }
 
 fn has_versions(directory: &TreePath) -> Result<bool> {
     Ok(directory.tree.list(&directory.path)?.iter().any(|child| {
         let name = Path::new(&child.name);
-        (child.is_dir || is_input_name(name))
-            && (is_archived(name) || VersionName::of_path(name).is_some())
+        (child.is_dir || is_input_name(name)) && (is_archived(name) || is_named_like_version(name))
     }))
-}
-
-impl DirectoryIndex {
-    fn new(context: &LoadContext<'_>, root: &TreePath, directory: &Path) -> Result<Self> {
-        let listed = possible_versions(&root.join(directory))?.into_iter();
-        let (sources, others): (Vec<_>, Vec<_>) = listed
-            .map(|name| directory.join(name))
-            .partition(|path| is_schema(path));
-        let root = root.for_reading(sources.len())?;
-        let sources = parallel::map(sources, FILES_PER_TASK, |path| {
-            Arc::new(ScannedFile::new(context, &root, path))
-        });
-
-        let mut index = Self::default();
-        for file in &sources {
-            let names = match &file.types {
-                Ok(types) => types.simple_names().collect(),
-                Err(_) => vec![&*file.stem],
-            };
-            for name in names {
-                let files = index.sources.entry(name.to_owned()).or_default();
-                files.push(Arc::clone(file));
-            }
-        }
-        for path in others {
-            index.others.entry(stem_of(&path)).or_default().push(path);
-        }
-        Ok(index)
-    }
 }

@@ -27,6 +27,10 @@ pub struct TypeName {
 }
 
 impl TypeName {
+    pub fn simple(&self) -> &str {
+        simple_name(&self.name)
+    }
+
     fn all(language: Language, names: Vec<impl Into<String>>) -> Vec<Self> {
         let names = names.into_iter().map(Into::into);
         names.map(|name| Self { language, name }).collect()
@@ -152,9 +156,7 @@ impl DeclaredTypes {
     }
 
     pub fn simple_names(&self) -> impl Iterator<Item = &str> {
-        self.names
-            .iter()
-            .map(|declared| simple_name(&declared.name))
+        self.names.iter().map(TypeName::simple)
     }
 
     /// Returns the package or namespace of each type.
