@@ -14,7 +14,7 @@
 //! |---|---|---|
 //! | a new `v2` is a new schema | `v1` with `v2` | fail if they share a simple name, and are otherwise undecided |
 //! | a new `order-7/`, `v1-hotfix` or `01-03-25` is a separate copy | it with `order-6/`, `v1` or each other date | are undecided |
-//! | a new `v3/order.avsc` or `order.avsc` is a separate copy | it with the latest file that has its types in another version, such as `v1/order.avsc` | are undecided |
+//! | a new `v3/order.avsc` or `order.avsc` is a separate copy | it with a file that has its types in an earlier version, such as `v1/order.avsc` | are undecided |
 //! | an edited `v1` is out of use | `v1` with `v2` | fail if the edit adds them |
 //! | `--against DIR` is a history | the sources beside that history | are undecided |
 //! | `--against DIR` has the sources of a set | the version that the set continues | fail |

@@ -76,7 +76,8 @@ impl<'f> Namesake<'f> {
         }
         if self.have_same_title() {
             // Far apart, `users/service.proto` and `files/v2/service.proto` also need more than a `Request`.
-            if self.is_near() || shared == types.old.names.len() {
+            let has_package = types.old.namespaces().any(|package| !package.is_empty());
+            if self.is_near() || (has_package && shared == types.old.names.len()) {
                 return true;
             }
         } else if self.are_only_counted() {
@@ -84,13 +85,14 @@ impl<'f> Namesake<'f> {
             return false;
         }
 
-        // Either file can be named after a shared type, or both can add to its name: `user_with_email`, `users`.
+        // Either file can be named after a shared type, or two versions can add to its name, as `user_with_email_v2` does.
         let OldNew { old, new } = self.files.map(|file| &*file.title);
         let mut names = types.old.names.intersection(&types.new.names);
         names.any(|name| {
             let title = words_of(name.simple().as_ref()).concat();
             let is_prefix = old.starts_with(&title) && new.starts_with(&title);
-            !title.is_empty() && (old == title || new == title || is_prefix)
+            let is_described = is_prefix && self.numbering().is_some();
+            !title.is_empty() && (old == title || new == title || is_described)
         })
     }
 
@@ -147,8 +149,8 @@ impl<'f> Namesake<'f> {
         let OldNew { old, new } = self.orders();
         match (old.last(), new.last()) {
             (None, last) => last.is_some(),
-            // Further away, as in `history/v2/`, the old file is more likely a release of the new one's sources.
-            (Some(_), None) => self.is_entry.old,
+            // Far from `api/v2/order.proto`, a new `sdk/proto/order.proto` is a client's copy.
+            (Some(_), None) => self.is_near(),
             // The year of `archive/2024/order.avsc` is no later than a `v2`, nor is the release in `3.1/order_v1.avsc`.
             (Some(old_last), Some(new_last)) => {
                 self.numbering() != self.new_version().map(numbering_of)

@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::layout::{
     DeclaredTypes, TypeName, VersionName, is_lesson, is_named_like_version, possible_versions,
-    words_of,
+    schemas_below, words_of,
 };
 use crate::lang::avro::is_json_avro;
 use crate::lang::{is_archived, is_schema};
@@ -93,6 +93,7 @@ pub(super) struct TypeIndex<'a> {
 #[derive(Default)]
 struct SharedScans {
     has_versions: Cache<PathBuf, bool>,
+    has_versions_below: Cache<PathBuf, bool>,
     by_directory: Cache<PathBuf, Arc<DirectoryIndex>>,
 }
 
@@ -144,7 +145,8 @@ impl<'a> TypeIndex<'a> {
     }
 
     /// Most new files have no version, or only a doubtful one. Their earlier version is then at most as far away as the
-    /// outermost numbered entry or archive on their way, which saves a scan of the whole repository.
+    /// outermost numbered entry or archive on their way, or below their own directory. That saves a scan of the whole
+    /// repository.
     fn search_directory<'f>(&self, new: &'f ScannedFile) -> Result<Option<&'f Path>> {
         if new.versions.iter().any(|version| !version.is_doubtful) {
             return Ok(Some(Path::new("")));
@@ -153,7 +155,7 @@ impl<'a> TypeIndex<'a> {
         for (depth, directory) in outermost_first.enumerate() {
             let place = self.root.join(directory);
             if !place.is_dir()? {
-                break;
+                return Ok(None);
             }
             if new.versions.iter().any(|version| version.depth == depth)
                 || cached(&self.shared.has_versions, directory, || {
@@ -163,7 +165,9 @@ impl<'a> TypeIndex<'a> {
                 return Ok(Some(directory));
             }
         }
-        Ok(None)
+        let own = new.path.parent().unwrap_or(&new.path);
+        let search = || has_versions_below(&self.root.join(own));
+        Ok(cached(&self.shared.has_versions_below, own, search)?.then_some(own))
     }
 
     fn scan(&self, directory: &Path) -> Result<DirectoryIndex> {
@@ -197,4 +201,12 @@ fn has_versions(directory: &TreePath) -> Result<bool> {
         let name = Path::new(&child.name);
         (child.is_dir || is_input_name(name)) && (is_archived(name) || is_named_like_version(name))
     }))
+}
+
+fn has_versions_below(directory: &TreePath) -> Result<bool> {
+    let files = schemas_below(directory)?;
+    let mut paths = files
+        .iter()
+        .flat_map(|file| Path::new(&file.name).ancestors());
+    Ok(paths.any(is_named_like_version))
 }

@@ -122,13 +122,14 @@ pub fn is_lesson(path: &Path, name: &VersionName) -> bool {
     if !name.is_ordinal || is_input_name(path) {
         return false;
     }
-    let family = name.family();
-    let words = [family.clone(), words_of(&path.with_file_name(""))].concat();
     let is_tutorial = |word: &String| TUTORIALS.contains(&word.trim_end_matches('s'));
-    family
+    let family = name.family();
+    // `sample-service/` is no directory of samples.
+    let parent = words_of(&path.with_file_name("")).concat();
+    let is_counted = family
         .last()
-        .is_some_and(|word| LESSONS.contains(&word.as_str()))
-        || words.iter().any(is_tutorial)
+        .is_some_and(|word| LESSONS.contains(&word.as_str()));
+    is_counted || is_tutorial(&parent) || family.iter().any(is_tutorial)
 }
 
 fn words(text: &str) -> Vec<String> {
