@@ -33,18 +33,22 @@ pub(super) enum Numbering {
 }
 
 impl<'f> Namesake<'f> {
-    /// Returns `None` if the files are different schemas. Without its types, the old file must be a sibling.
-    pub(super) fn of(files: OldNew<&'f ScannedFile>, new_types: &DeclaredTypes) -> Option<Self> {
+    /// Returns `None` if the files are different schemas. Without its types, the old file must be a sibling. The baseline
+    /// has the first `known_depth` directories of the new file.
+    pub(super) fn of(
+        files: OldNew<&'f ScannedFile>,
+        new_types: &DeclaredTypes,
+        known_depth: usize,
+    ) -> Option<Self> {
         let OldNew { old, new } = files;
         let names = old.path.iter().zip(&new.path);
         let fork = names.take_while(|(old, new)| old == new).count();
+        let mut versions = files.map(|file| versions_after(fork, file));
         let sides = files.zip(files.swapped());
-        let mut versions = sides.map(|(file, other)| versions_after(fork, file, other));
-        let is_entry = files.zip(versions.as_ref()).map(|(file, versions)| {
-            versions.first().is_some_and(|first| first.depth == fork)
-                || ends_at(fork, file)
-                || is_archived(name_at(fork, file))
-        });
+        let mut is_entry = sides.map(|(file, other)| is_entry(fork, file, other));
+        // A team that starts to keep versions often gives them a new directory, as with `api/v2/`.
+        let is_second = |version: &&PathVersion| version.depth == fork + 1;
+        is_entry.new |= fork == known_depth && versions.new.first().is_some_and(is_second);
         while let Some(OldNew { old, new }) = versions.as_ref().map(|side| side.last()).both()
             && old.name.prefix == new.name.prefix
             && old.order == new.order
@@ -74,10 +78,12 @@ impl<'f> Namesake<'f> {
         if shared == 0 {
             return self.may_rename_package() && types.old.shares_simple_name(types.new);
         }
+        // Far apart, `users/service.proto` and `files/v2/service.proto` need more than a `Request`.
+        if !self.is_near() && types.old.namespaces().all(str::is_empty) {
+            return false;
+        }
         if self.have_same_title() {
-            // Far apart, `users/service.proto` and `files/v2/service.proto` also need more than a `Request`.
-            let has_package = types.old.namespaces().any(|package| !package.is_empty());
-            if self.is_near() || (has_package && shared == types.old.names.len()) {
+            if self.is_near() || shared == types.old.names.len() {
                 return true;
             }
         } else if self.are_only_counted() {
@@ -112,7 +118,16 @@ impl<'f> Namesake<'f> {
     }
 
     pub(super) fn have_same_title(&self) -> bool {
-        self.files.old.title == self.files.new.title
+        self.files
+            .new
+            .titles()
+            .contains(&self.files.old.title.as_str())
+    }
+
+    /// Whether the old file, or the version of the new one, is directly in the directory that has both.
+    pub(super) fn is_beside(&self) -> bool {
+        let is_first = |version: &PathVersion| version.depth == self.fork;
+        self.is_entry.old || self.new_version().is_some_and(is_first)
     }
 
     pub(super) fn is_near(&self) -> bool {
@@ -178,20 +193,24 @@ impl<'f> Namesake<'f> {
     }
 }
 
-/// A doubtful version only counts in an archive, or at the fork if that is where the `other` file is, or a name with the
-/// same words: `batch-7/` follows `batch-6/`, but `s3/` does not follow `users/`.
-fn versions_after<'f>(
-    fork: usize,
-    file: &'f ScannedFile,
-    other: &ScannedFile,
-) -> Vec<&'f PathVersion> {
-    let [entry, other_entry] = [file, other].map(|file| name_at(fork, file));
-    let has_peer = || ends_at(fork, other) || words_of(entry) == words_of(other_entry);
+/// A doubtful version only counts at the `fork`, or in an archive.
+fn versions_after(fork: usize, file: &ScannedFile) -> Vec<&PathVersion> {
+    let is_in_archive = is_archived(name_at(fork, file));
     let counts = |version: &&PathVersion| {
-        !version.is_doubtful || is_archived(entry) || (version.depth == fork && has_peer())
+        version.depth == fork || (version.depth > fork && (!version.is_doubtful || is_in_archive))
     };
-    let after_fork = file.versions.iter().filter(|version| version.depth >= fork);
-    after_fork.filter(counts).collect_vec()
+    file.versions.iter().filter(counts).collect()
+}
+
+/// A doubtful version needs a peer in the `other` path: `batch-7/` can follow `batch-6/`, `latest/` or a file, but `s3/`
+/// does not follow `users/`.
+fn is_entry(fork: usize, file: &ScannedFile, other: &ScannedFile) -> bool {
+    let has_peer = || {
+        let words = words_of(name_at(fork, other));
+        ends_at(fork, other) || words.is_empty() || words == words_of(name_at(fork, file))
+    };
+    let is_version = |each: &PathVersion| each.depth == fork && (!each.is_doubtful || has_peer());
+    ends_at(fork, file) || is_archived(name_at(fork, file)) || file.versions.iter().any(is_version)
 }
 
 fn numbering_of(version: &PathVersion) -> Numbering {

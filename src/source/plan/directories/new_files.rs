@@ -3,7 +3,7 @@
 //! The first or the last version can lack a number, as `order.avsc` does beside `v2/order.avsc`. Old versions can be in
 //! `archive/`. And a version may only hold the files that changed, so that `v3/order.avsc` succeeds `v1/order.avsc`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -61,11 +61,14 @@ pub(super) fn find(
             baselines: baselines.flatten().copied().collect(),
         };
         let candidates = index.candidates(&file, types)?;
+        let is_known = |directory: &&Path| diff.roots.old.join(directory).is_dir() == Ok(true);
+        let known = path.ancestors().skip(1).find(is_known);
+        let known_depth = known.map_or(0, |directory| directory.iter().count());
         let checked_candidates = candidates
             .iter()
             .filter(|old| !context.is_exempt(&old.path, checked));
-        let namesakes =
-            checked_candidates.filter_map(|old| Namesake::of(OldNew { old, new: &file }, types));
+        let namesakes = checked_candidates
+            .filter_map(|old| Namesake::of(OldNew { old, new: &file }, types, known_depth));
         rivals.extend(new.rivals(namesakes.collect())?);
     }
     Ok(rivals)
@@ -106,6 +109,14 @@ impl NewFile<'_> {
                 is_known = true;
             }
         }
+        // With a closer relative, a file in another corner of the repository is none: `topics/users/v1/value.avsc` for
+        // the successor of `topics/orders/value.avsc`, or `proto/v1/` for a client's copy of `proto/v2/`.
+        if namesakes
+            .iter()
+            .any(|old| old.is_near() || old.is_same_version())
+        {
+            namesakes.retain(Namesake::is_near);
+        }
         namesakes.retain(|old| old.may_precede() && (old.are_siblings() || !is_known));
 
         // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest.
@@ -128,7 +139,7 @@ impl NewFile<'_> {
             former_state = Some(FormerState::Unedited(self.before_branch(previous)));
             for group in &mut groups {
                 group.retain(|old| {
-                    old.numbering().is_none() && old.is_near() && !self.is_edited(old)
+                    old.numbering().is_none() && old.is_beside() && !self.is_edited(old)
                 });
             }
         }
@@ -199,7 +210,7 @@ impl NewFile<'_> {
         Ok(types.adds_package_of(&version.name, &old_types))
     }
 
-    /// Whether this is a release of the `old` file that is saved late, and so lacks its recent additions. Near that file,
+    /// Whether this is a release of the `old` file that is saved late, and so lacks its recent additions. Beside that file,
     /// a version from 1.1 on can also be a rollback. A first version in an archive or far away succeeds nothing.
     fn is_release_of(&self, old: &Namesake<'_>) -> Result<bool> {
         let Some(version) = old.first_version() else {
@@ -210,7 +221,7 @@ impl NewFile<'_> {
         if is_first && (old.enters_archive() || !old.is_near()) {
             return Ok(true);
         }
-        Ok((is_first || !old.is_near()) && is_saved_from(self.context, self.place, &source)?)
+        Ok((is_first || !old.is_beside()) && is_saved_from(self.context, self.place, &source)?)
     }
 
     /// A file with a new timestamp is listed as changed, too.

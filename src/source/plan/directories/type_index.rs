@@ -31,6 +31,8 @@ pub(super) struct ScannedFile {
     pub(super) versions: Vec<PathVersion>,
     /// See [`title_of`].
     pub(super) title: String,
+    /// The title without a description: `order` for `order_v2_add_note.avsc`.
+    short_title: Option<String>,
 }
 
 /// A name in a path that has a version.
@@ -64,12 +66,23 @@ impl ScannedFile {
                 });
             }
         }
+        let name = VersionName::of_path(&path).filter(|name| !name.prefix.is_empty());
         Self {
+            short_title: name.map(|name| name.family().concat()),
             title: title_of(&path),
             path,
             types,
             versions,
         }
+    }
+
+    /// Returns the titles that an earlier version of this file can have.
+    pub(super) fn titles(&self) -> impl Iterator<Item = &str> {
+        let short = self
+            .short_title
+            .as_deref()
+            .filter(|short| *short != self.title);
+        [&*self.title].into_iter().chain(short)
     }
 }
 
@@ -129,10 +142,15 @@ impl<'a> TypeIndex<'a> {
         let index = cached(&self.shared.by_directory, directory, scan)?;
 
         let by_type = types.names.iter().flat_map(|name| index.by_type.get(name));
-        let sources = by_type.chain(index.by_title.get(&new.title)).flatten();
+        let by_title = new.titles().flat_map(|title| index.by_title.get(title));
+        let sources = by_type.chain(by_title).flatten();
         let distinct = sources.unique_by(|file| Arc::as_ptr(file));
         let mut files = distinct.cloned().collect_vec();
-        for path in index.others.get(&new.title).into_iter().flatten() {
+        for path in new
+            .titles()
+            .flat_map(|title| index.others.get(title))
+            .flatten()
+        {
             // A set also has the imports of a source file, which would all seem removed.
             if path.extension() == new.path.extension()
                 || is_json_avro(&self.root.join(path), self.context.inputs.max_size)
