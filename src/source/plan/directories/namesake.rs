@@ -5,8 +5,6 @@
 
 use std::path::Path;
 
-use itertools::Itertools;
-
 use super::layout::{DeclaredTypes, words_of};
 use super::type_index::{PathVersion, ScannedFile};
 use crate::lang::is_archived;
@@ -105,7 +103,7 @@ impl<'f> Namesake<'f> {
     /// Only the same path suggests a new package: any two packages can have a `types.proto` with an `Error`.
     fn may_rename_package(&self) -> bool {
         let entries = || self.files.map(|file| words_of(name_at(self.fork, file)));
-        self.first_version().is_some()
+        self.gained_version().is_some()
             && self.have_same_title()
             && (self.are_siblings() || entries().old == entries().new)
     }
@@ -118,10 +116,8 @@ impl<'f> Namesake<'f> {
     }
 
     pub(super) fn have_same_title(&self) -> bool {
-        self.files
-            .new
-            .titles()
-            .contains(&self.files.old.title.as_str())
+        let OldNew { old, new } = self.files;
+        new.titles().any(|title| title == old.title)
     }
 
     /// Whether the old file, or the version of the new one, is directly in the directory that has both.
@@ -130,6 +126,7 @@ impl<'f> Namesake<'f> {
         self.is_entry.old || self.new_version().is_some_and(is_first)
     }
 
+    /// Unlike [`Self::is_beside`], this also holds for a new `order.avsc` and `old/order_v1.avsc`.
     pub(super) fn is_near(&self) -> bool {
         self.is_entry.old || self.is_entry.new
     }
@@ -150,7 +147,7 @@ impl<'f> Namesake<'f> {
     }
 
     /// Like [`Self::new_version`], if the old file has none.
-    pub(super) fn first_version(&self) -> Option<&'f PathVersion> {
+    pub(super) fn gained_version(&self) -> Option<&'f PathVersion> {
         self.new_version().filter(|_| self.versions.old.is_empty())
     }
 

@@ -52,7 +52,7 @@ pub(super) fn find(
         let file = ScannedFile::new(context, &diff.roots.new, path.to_owned());
         let types = file.types.as_ref().map_err(Clone::clone)?;
         let location = place.location();
-        let baselines = location.ancestors().flat_map(|path| baselines.get(path));
+        let baselines = location.ancestors().filter_map(|path| baselines.get(path));
         let new = NewFile {
             context,
             scope,
@@ -109,12 +109,11 @@ impl NewFile<'_> {
                 is_known = true;
             }
         }
-        // With a closer relative, a file in another corner of the repository is none: `topics/users/v1/value.avsc` for
-        // the successor of `topics/orders/value.avsc`, or `proto/v1/` for a client's copy of `proto/v2/`.
-        if namesakes
-            .iter()
-            .any(|old| old.is_near() || old.is_same_version())
-        {
+        if namesakes.iter().any(Namesake::is_same_version) {
+            // A client's copy of `proto/v2/` does not succeed `proto/v1/`.
+            namesakes.retain(Namesake::is_beside);
+        } else if namesakes.iter().any(Namesake::is_near) {
+            // The successor of `topics/orders/value.avsc` does not succeed `topics/users/v1/value.avsc` too.
             namesakes.retain(Namesake::is_near);
         }
         namesakes.retain(|old| old.may_precede() && (old.are_siblings() || !is_known));
@@ -213,7 +212,7 @@ impl NewFile<'_> {
     /// Whether this is a release of the `old` file that is saved late, and so lacks its recent additions. Beside that file,
     /// a version from 1.1 on can also be a rollback. A first version in an archive or far away succeeds nothing.
     fn is_release_of(&self, old: &Namesake<'_>) -> Result<bool> {
-        let Some(version) = old.first_version() else {
+        let Some(version) = old.gained_version() else {
             return Ok(false);
         };
         let source = self.scope.diff.roots.old.join(&old.files.old.path);

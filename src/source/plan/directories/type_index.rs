@@ -141,14 +141,17 @@ impl<'a> TypeIndex<'a> {
         let scan = || self.scan(directory).map(Arc::new);
         let index = cached(&self.shared.by_directory, directory, scan)?;
 
-        let by_type = types.names.iter().flat_map(|name| index.by_type.get(name));
-        let by_title = new.titles().flat_map(|title| index.by_title.get(title));
+        let by_type = types
+            .names
+            .iter()
+            .filter_map(|name| index.by_type.get(name));
+        let by_title = new.titles().filter_map(|title| index.by_title.get(title));
         let sources = by_type.chain(by_title).flatten();
         let distinct = sources.unique_by(|file| Arc::as_ptr(file));
         let mut files = distinct.cloned().collect_vec();
         for path in new
             .titles()
-            .flat_map(|title| index.others.get(title))
+            .filter_map(|title| index.others.get(title))
             .flatten()
         {
             // A set also has the imports of a source file, which would all seem removed.
@@ -183,9 +186,9 @@ impl<'a> TypeIndex<'a> {
                 return Ok(Some(directory));
             }
         }
-        let own = new.path.parent().unwrap_or(&new.path);
-        let search = || has_versions_below(&self.root.join(own));
-        Ok(cached(&self.shared.has_versions_below, own, search)?.then_some(own))
+        let parent = new.path.parent().unwrap_or(&new.path);
+        let search = || has_versions_below(&self.root.join(parent));
+        Ok(cached(&self.shared.has_versions_below, parent, search)?.then_some(parent))
     }
 
     fn scan(&self, directory: &Path) -> Result<DirectoryIndex> {
