@@ -53,12 +53,17 @@ pub(super) fn find(
         let types = file.types.as_ref().map_err(Clone::clone)?;
         let location = place.location();
         let baselines = location.ancestors().filter_map(|path| baselines.get(path));
+        let is_compared = has_one_of(context, baselines.flatten().copied(), types)?;
+        if is_compared && !index.has_fewer_versions(&file)? {
+            continue;
+        }
+
         let new = NewFile {
             context,
             scope,
             types,
             place: &place,
-            baselines: baselines.flatten().copied().collect(),
+            is_compared,
         };
         let candidates = index.candidates(&file, types)?;
         let is_known = |directory: &&Path| diff.roots.old.join(directory).is_dir() == Ok(true);
@@ -88,35 +93,31 @@ fn baselines_by_version(planned: &Parts) -> HashMap<PathBuf, Vec<&TreePath>> {
     baselines
 }
 
+fn has_one_of<'p>(
+    context: &LoadContext<'_>,
+    baselines: impl Iterator<Item = &'p TreePath>,
+    types: &DeclaredTypes,
+) -> Result<bool> {
+    for baseline in baselines {
+        if DeclaredTypes::scan(context, baseline)?.overlaps(types) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 struct NewFile<'a> {
     context: &'a LoadContext<'a>,
     scope: &'a ChangeScope,
     place: &'a TreePath,
     types: &'a DeclaredTypes,
-    /// What the versions that contain the file are already compared with.
-    baselines: Vec<&'a TreePath>,
+    /// Whether a version that contains the file is already compared with one that has some of its types.
+    is_compared: bool,
 }
 
 impl NewFile<'_> {
     fn rivals(&self, mut namesakes: Vec<Namesake<'_>>) -> Result<Vec<Rival>> {
-        // A version that is only moved or copied had its breaks before, but not those with its new siblings.
-        let mut is_known = false;
-        for old in &namesakes {
-            if (old.is_same_version() || old.enters_archive()) && self.is_taken_from(old)? {
-                if old.are_siblings() || old.enters_archive() {
-                    return Ok(Vec::new());
-                }
-                is_known = true;
-            }
-        }
-        if namesakes.iter().any(Namesake::is_same_version) {
-            // A client's copy of `proto/v2/` does not succeed `proto/v1/`.
-            namesakes.retain(Namesake::is_beside);
-        } else if namesakes.iter().any(Namesake::is_near) {
-            // The successor of `topics/orders/value.avsc` does not succeed `topics/users/v1/value.avsc` too.
-            namesakes.retain(Namesake::is_near);
-        }
-        namesakes.retain(|old| old.may_precede() && (old.are_siblings() || !is_known));
+        self.keep_possible(&mut namesakes)?;
 
         // The names do not tell which of `order_v1.avsc`, `2024/order.avsc` and `order.avsc` is the latest.
         let by_numbering = namesakes.iter().into_group_map_by(|old| old.numbering());
@@ -128,7 +129,7 @@ impl NewFile<'_> {
         }
 
         let mut former_state = None;
-        if !groups.is_empty() && self.has_baseline()? {
+        if self.is_compared {
             // The history has the comparison with `order_v1.avsc`. `order.avsc` can be later than that, or the first
             // version, so only new breaks count. If the branch edits it, the new file is more likely its saved copy.
             let mut all = groups.iter().flatten();
@@ -138,7 +139,10 @@ impl NewFile<'_> {
             former_state = Some(FormerState::Unedited(self.before_branch(previous)));
             for group in &mut groups {
                 group.retain(|old| {
-                    old.numbering().is_none() && old.is_beside() && !self.is_edited(old)
+                    old.numbering().is_none()
+                        && old.is_beside()
+                        && old.have_same_title()
+                        && !self.is_edited(old)
                 });
             }
         }
@@ -164,14 +168,35 @@ impl NewFile<'_> {
         Ok(rivals)
     }
 
-    /// Whether the file is already compared with a version that has one of its types.
-    fn has_baseline(&self) -> Result<bool> {
-        for baseline in &self.baselines {
-            if DeclaredTypes::scan(self.context, baseline)?.overlaps(self.types) {
-                return Ok(true);
+    /// Drops the `namesakes` that cannot precede the file, or that a closer relative rules out.
+    fn keep_possible(&self, namesakes: &mut Vec<Namesake<'_>>) -> Result<()> {
+        let has_near = namesakes.iter().any(Namesake::is_near);
+        let has_copy = namesakes.iter().any(Namesake::is_same_version);
+        // A version that is only moved or copied had its breaks before, but not those with its new siblings.
+        let mut is_known = false;
+        for old in namesakes.iter() {
+            let keeps_version = old.is_same_version() || old.enters_archive() || !has_near;
+            if keeps_version && self.is_taken_from(old)? {
+                if old.are_siblings() || old.enters_archive() {
+                    namesakes.clear();
+                    return Ok(());
+                }
+                is_known = true;
             }
         }
-        Ok(false)
+
+        if is_known {
+            namesakes.retain(Namesake::are_siblings);
+        }
+        if has_copy {
+            // A client's copy of `proto/v2/` does not succeed `proto/v1/`.
+            namesakes.retain(Namesake::is_beside);
+        } else if has_near {
+            // The successor of `topics/orders/value.avsc` does not succeed `topics/users/v1/value.avsc` too.
+            namesakes.retain(Namesake::is_near);
+        }
+        namesakes.retain(Namesake::may_precede);
+        Ok(())
     }
 
     /// If one of the equally likely `namesakes` explains the file, the others are only copies of that one.

@@ -107,6 +107,8 @@ pub(super) struct TypeIndex<'a> {
 struct SharedScans {
     has_versions: Cache<PathBuf, bool>,
     has_versions_below: Cache<PathBuf, bool>,
+    /// For each title, the fewest versions that an input with it has in its path.
+    fewest_versions: Cache<(), Arc<HashMap<String, usize>>>,
     by_directory: Cache<PathBuf, Arc<DirectoryIndex>>,
 }
 
@@ -163,6 +165,25 @@ impl<'a> TypeIndex<'a> {
             }
         }
         Ok(files)
+    }
+
+    /// Whether an input with the title of `new` has fewer versions in its path. Names are enough to tell, which saves a
+    /// scan for most versions of a history.
+    pub(super) fn has_fewer_versions(&self, new: &ScannedFile) -> Result<bool> {
+        let count = |file: &Path| {
+            file.ancestors()
+                .filter(|path| is_named_like_version(path))
+                .count()
+        };
+        let fewest = cached(&self.shared.fewest_versions, &(), || {
+            let files = possible_versions(self.root)?;
+            let paths = files.iter().map(Path::new);
+            let counts = paths.map(|file| (title_of(file), count(file)));
+            let by_title = counts.into_grouping_map().min();
+            Ok(Arc::new(by_title.into_iter().collect()))
+        })?;
+        let mut counts = new.titles().filter_map(|title| fewest.get(title));
+        Ok(counts.any(|&old| old < count(&new.path)))
     }
 
     /// Most new files have no version, or only a doubtful one. Their earlier version is then at most as far away as the
