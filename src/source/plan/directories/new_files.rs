@@ -153,6 +153,7 @@ impl NewFile<'_> {
                 continue;
             }
             for old in group {
+                // A partial clone can lack the file, and this error says how to fetch it.
                 old.files.old.types.as_ref().map_err(Clone::clone)?;
                 let versions = vec![self.before_branch(old), PlannedVersion::at(self.place)];
                 let evidence = if old.have_same_title() {

@@ -102,13 +102,15 @@ pub(super) struct TypeIndex<'a> {
     others: Cache<PathBuf, Arc<ScannedFile>>,
 }
 
+/// For each title, the fewest versions that an input with it has in its path.
+type FewestVersions = HashMap<String, usize>;
+
 /// This is a [fact](TreePath::fact) about the root, so that hundreds of subjects share one scan.
 #[derive(Default)]
 struct SharedScans {
     has_versions: Cache<PathBuf, bool>,
     has_versions_below: Cache<PathBuf, bool>,
-    /// For each title, the fewest versions that an input with it has in its path.
-    fewest_versions: Cache<(), Arc<HashMap<String, usize>>>,
+    fewest_versions: Cache<(), Arc<FewestVersions>>,
     by_directory: Cache<PathBuf, Arc<DirectoryIndex>>,
 }
 
