@@ -4,9 +4,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::history::{Evidence, History, LoadedVersion, Premise, Reading};
-use crate::lang::ComparisonResult;
-use crate::lang::protobuf::rules::{enum_removed, service_removed};
-use crate::model::rules::{message_removed, not_compared};
+use crate::lang::{ComparisonResult, removes_type};
+use crate::model::rules::not_compared;
 use crate::model::{
     Cause, ChangeKind, Diagnostic, Diagnostics, ErrorKind, FileViolation, Finding, InputError,
     Level, OldNew, Origin, SubjectResult, file_name,
@@ -59,7 +58,7 @@ impl OtherBreaks {
                 self.violations
                     .extend(error.map(|error| unusable_layout(versions, error)));
                 if *evidence == Evidence::SharedTypes {
-                    findings.retain(|finding| !removes_type(finding));
+                    findings.retain(|finding| !removes_type(finding.rule));
                 }
                 if *evidence != Evidence::Strong {
                     findings.retain(Finding::fails);
@@ -146,15 +145,6 @@ impl OtherBreaks {
         findings.splice(end..end, breaks);
         fails
     }
-}
-
-fn removes_type(finding: &Finding) -> bool {
-    let rules = [
-        &message_removed::RULE,
-        &enum_removed::RULE,
-        &service_removed::RULE,
-    ];
-    rules.iter().any(|rule| rule.id == finding.rule.id)
 }
 
 /// Reports the `breaks` that two paths have if they are versions of one schema.

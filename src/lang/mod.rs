@@ -41,11 +41,22 @@ pub use schemas::{Dependency, SchemaDirectory, Schemas, SetContents};
 use strum::VariantArray;
 
 use crate::compiler;
+use crate::model::rules::message_removed;
 use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
     ScannedFile, Version,
 };
 use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
+
+/// Whether `rule` reports that a whole message, enum or service is gone.
+pub fn removes_type(rule: &Rule) -> bool {
+    let rules = [
+        &message_removed::RULE,
+        &protobuf::rules::enum_removed::RULE,
+        &protobuf::rules::service_removed::RULE,
+    ];
+    rules.iter().any(|removal| removal.id == rule.id)
+}
 
 /// A schema language.
 #[derive(

@@ -6,14 +6,14 @@
 use std::path::Path;
 
 use super::layout::{DeclaredTypes, words_of};
-use super::type_index::{PathVersion, ScannedFile};
+use super::type_index::{PathVersion, VersionedFile};
 use crate::lang::is_archived;
 use crate::model::OldNew;
 use crate::vfs::VersionOrder;
 
 /// An old file that may have the schema of a new one.
 pub(super) struct Namesake<'f> {
-    pub(super) files: OldNew<&'f ScannedFile>,
+    pub(super) files: OldNew<&'f VersionedFile>,
     /// The number of leading directories that both paths have.
     fork: usize,
     /// The versions after the fork, without those that both paths end with: none and 2 for `s3/a.avsc` and `v2/s3/a.avsc`.
@@ -34,7 +34,7 @@ impl<'f> Namesake<'f> {
     /// Returns `None` if the files are different schemas. Without its types, the old file must be a sibling. The baseline
     /// has the first `known_depth` directories of the new file.
     pub(super) fn of(
-        files: OldNew<&'f ScannedFile>,
+        files: OldNew<&'f VersionedFile>,
         new_types: &DeclaredTypes,
         known_depth: usize,
     ) -> Option<Self> {
@@ -191,7 +191,7 @@ impl<'f> Namesake<'f> {
 }
 
 /// A doubtful version only counts at the `fork`, or in an archive.
-fn versions_after(fork: usize, file: &ScannedFile) -> Vec<&PathVersion> {
+fn versions_after(fork: usize, file: &VersionedFile) -> Vec<&PathVersion> {
     let is_in_archive = is_archived(name_at(fork, file));
     let counts = |version: &&PathVersion| {
         version.depth == fork || (version.depth > fork && (!version.is_doubtful || is_in_archive))
@@ -201,7 +201,7 @@ fn versions_after(fork: usize, file: &ScannedFile) -> Vec<&PathVersion> {
 
 /// A doubtful version needs a peer in the `other` path: `batch-7/` can follow `batch-6/`, `latest/` or a file, but `s3/`
 /// does not follow `users/`.
-fn is_entry(fork: usize, file: &ScannedFile, other: &ScannedFile) -> bool {
+fn is_entry(fork: usize, file: &VersionedFile, other: &VersionedFile) -> bool {
     let has_peer = || {
         let words = words_of(name_at(fork, other));
         ends_at(fork, other) || words.is_empty() || words == words_of(name_at(fork, file))
@@ -218,10 +218,10 @@ fn numbering_of(version: &PathVersion) -> Numbering {
     }
 }
 
-fn name_at(depth: usize, file: &ScannedFile) -> &Path {
+fn name_at(depth: usize, file: &VersionedFile) -> &Path {
     Path::new(file.path.iter().nth(depth).unwrap_or_default())
 }
 
-fn ends_at(depth: usize, file: &ScannedFile) -> bool {
+fn ends_at(depth: usize, file: &VersionedFile) -> bool {
     file.path.iter().count() == depth + 1
 }

@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 use super::layout::{DeclaredTypes, is_named_like_version};
 use super::namesake::Namesake;
-use super::type_index::{ScannedFile, TypeIndex};
+use super::type_index::{TypeIndex, VersionedFile};
 use crate::history::{Evidence, FormerState};
 use crate::lang::avro::is_json_avro;
 use crate::lang::is_schema;
@@ -49,7 +49,7 @@ pub(super) fn find(
             continue;
         }
 
-        let file = ScannedFile::new(context, &diff.roots.new, path.to_owned());
+        let file = VersionedFile::new(context, &diff.roots.new, path.to_owned());
         let types = file.types.as_ref().map_err(Clone::clone)?;
         let location = place.location();
         let baselines = location.ancestors().filter_map(|path| baselines.get(path));
@@ -213,7 +213,7 @@ impl NewFile<'_> {
     /// Whether the types moved here from the `old` file, or this is an exact copy, whose edits are checked there.
     fn is_taken_from(&self, old: &Namesake<'_>) -> Result<bool> {
         let ChangeScope { diff, checked } = self.scope;
-        let ScannedFile { path, types, .. } = old.files.old;
+        let VersionedFile { path, types, .. } = old.files.old;
         let today = diff.roots.new.join(path);
         if !self.is_edited(old) {
             return Ok(!today.differs_from(self.place));

@@ -22,7 +22,7 @@ use crate::vfs::{Cache, TreePath, VersionOrder, cached, memoized};
 const FILES_PER_TASK: usize = 32;
 
 /// An input, and the versions in its path.
-pub(super) struct ScannedFile {
+pub(super) struct VersionedFile {
     /// Relative to the roots of the diff.
     pub(super) path: PathBuf,
     /// An error, as for a file that a partial clone lacks, only matters if the file may be a namesake.
@@ -45,7 +45,7 @@ pub(super) struct PathVersion {
     pub(super) is_doubtful: bool,
 }
 
-impl ScannedFile {
+impl VersionedFile {
     pub(super) fn new(context: &LoadContext<'_>, root: &TreePath, path: PathBuf) -> Self {
         let types = DeclaredTypes::scan(context, &root.join(&path));
         let packages = types.iter().flat_map(DeclaredTypes::namespaces).dedup();
@@ -99,7 +99,7 @@ pub(super) struct TypeIndex<'a> {
     root: &'a TreePath,
     shared: Arc<SharedScans>,
     /// The inputs that are no sources. Their types depend on the exclusions of the subject.
-    others: Cache<PathBuf, Arc<ScannedFile>>,
+    others: Cache<PathBuf, Arc<VersionedFile>>,
 }
 
 /// For each title, the fewest versions that an input with it has in its path.
@@ -116,8 +116,8 @@ struct SharedScans {
 
 #[derive(Default)]
 struct DirectoryIndex {
-    by_type: HashMap<TypeName, Vec<Arc<ScannedFile>>>,
-    by_title: HashMap<String, Vec<Arc<ScannedFile>>>,
+    by_type: HashMap<TypeName, Vec<Arc<VersionedFile>>>,
+    by_title: HashMap<String, Vec<Arc<VersionedFile>>>,
     /// The inputs that are no sources, by their title. Most `.json` files are no schemas, so they are not worth a scan.
     others: HashMap<String, Vec<PathBuf>>,
 }
@@ -136,9 +136,9 @@ impl<'a> TypeIndex<'a> {
     /// its title.
     pub(super) fn candidates(
         &self,
-        new: &ScannedFile,
+        new: &VersionedFile,
         types: &DeclaredTypes,
-    ) -> Result<Vec<Arc<ScannedFile>>> {
+    ) -> Result<Vec<Arc<VersionedFile>>> {
         let Some(directory) = self.search_directory(new)? else {
             return Ok(Vec::new());
         };
@@ -162,7 +162,7 @@ impl<'a> TypeIndex<'a> {
             if path.extension() == new.path.extension()
                 || is_json_avro(&self.root.join(path), self.context.inputs.max_size)
             {
-                let scan = || Arc::new(ScannedFile::new(self.context, self.root, path.clone()));
+                let scan = || Arc::new(VersionedFile::new(self.context, self.root, path.clone()));
                 files.push(memoized(&self.others, path.clone(), scan));
             }
         }
@@ -171,7 +171,7 @@ impl<'a> TypeIndex<'a> {
 
     /// Whether an input with the title of `new` has fewer versions in its path. Names are enough to tell, which saves a
     /// scan for most versions of a history.
-    pub(super) fn has_fewer_versions(&self, new: &ScannedFile) -> Result<bool> {
+    pub(super) fn has_fewer_versions(&self, new: &VersionedFile) -> Result<bool> {
         let count = |file: &Path| {
             file.ancestors()
                 .filter(|path| is_named_like_version(path))
@@ -191,7 +191,7 @@ impl<'a> TypeIndex<'a> {
     /// Most new files have no version, or only a doubtful one. Their earlier version is then at most as far away as the
     /// outermost numbered entry or archive on their way, or below their own directory. That saves a scan of the whole
     /// repository.
-    fn search_directory<'f>(&self, new: &'f ScannedFile) -> Result<Option<&'f Path>> {
+    fn search_directory<'f>(&self, new: &'f VersionedFile) -> Result<Option<&'f Path>> {
         if new.versions.iter().any(|version| !version.is_doubtful) {
             return Ok(Some(Path::new("")));
         }
@@ -221,7 +221,7 @@ impl<'a> TypeIndex<'a> {
             .partition(|path| is_schema(path));
         let root = self.root.for_reading(sources.len())?;
         let sources = parallel::map(sources, FILES_PER_TASK, |path| {
-            Arc::new(ScannedFile::new(self.context, &root, path))
+            Arc::new(VersionedFile::new(self.context, &root, path))
         });
 
         let mut index = DirectoryIndex::default();
