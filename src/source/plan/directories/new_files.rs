@@ -69,11 +69,10 @@ pub(super) fn find(
         let is_known = |directory: &&Path| diff.roots.old.join(directory).is_dir() == Ok(true);
         let known = path.ancestors().skip(1).find(is_known);
         let known_depth = known.map_or(0, |directory| directory.iter().count());
-        let checked_candidates = candidates
+        let namesakes = candidates
             .iter()
-            .filter(|old| !context.is_exempt(&old.path, checked));
-        let namesakes = checked_candidates
-            .filter_map(|old| Namesake::of(OldNew { old, new: &file }, types, known_depth));
+            .filter_map(|old| Namesake::of(OldNew { old, new: &file }, types, known_depth))
+            .filter(|old| !context.is_exempt(&old.files.old.path, checked));
         rivals.extend(new.rivals(namesakes.collect())?);
     }
     Ok(rivals)

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashMap;
-use itertools::Itertools;
+use itertools::{Itertools, iproduct};
 
 use super::layout::{
     DeclaredTypes, TypeName, VersionName, is_lesson, is_named_like_version, possible_versions,
@@ -114,10 +114,14 @@ struct SharedScans {
     by_directory: Cache<PathBuf, Arc<DirectoryIndex>>,
 }
 
+type Files = Vec<Arc<VersionedFile>>;
+
 #[derive(Default)]
 struct DirectoryIndex {
-    by_type: HashMap<TypeName, Vec<Arc<VersionedFile>>>,
-    by_title: HashMap<String, Vec<Arc<VersionedFile>>>,
+    by_type: HashMap<TypeName, Files>,
+    /// By title and simple name, for a type that changes its package. An unreadable file has an empty name. The title
+    /// alone would not do, because a thousand files can be `topic1/v1.proto` to `topic1000/v1.proto`.
+    by_simple_name: HashMap<(String, String), Files>,
     /// The inputs that are no sources, by their title. Most `.json` files are no schemas, so they are not worth a scan.
     others: HashMap<String, Vec<PathBuf>>,
 }
@@ -132,8 +136,8 @@ impl<'a> TypeIndex<'a> {
         }
     }
 
-    /// Returns the files that may be earlier versions of `new`: the sources with one of its `types`, and the inputs with
-    /// its title.
+    /// Returns the files that may be earlier versions of `new`: the sources with one of its `types`, also in another
+    /// package, and the other inputs with its title.
     pub(super) fn candidates(
         &self,
         new: &VersionedFile,
@@ -149,8 +153,10 @@ impl<'a> TypeIndex<'a> {
             .names
             .iter()
             .filter_map(|name| index.by_type.get(name));
-        let by_title = new.titles().filter_map(|title| index.by_title.get(title));
-        let sources = by_type.chain(by_title).flatten();
+        let keys = iproduct!(new.titles(), types.simple_names().chain([""]).collect_vec());
+        let keys = keys.map(|(title, name)| (title.to_owned(), name.to_owned()));
+        let by_simple_name = keys.filter_map(|key| index.by_simple_name.get(&key));
+        let sources = by_type.chain(by_simple_name).flatten();
         let distinct = sources.unique_by(|file| Arc::as_ptr(file));
         let mut files = distinct.cloned().collect_vec();
         for path in new
@@ -230,8 +236,15 @@ impl<'a> TypeIndex<'a> {
                 let files = index.by_type.entry(name.clone()).or_default();
                 files.push(Arc::clone(&file));
             }
-            let title = file.title.clone();
-            index.by_title.entry(title).or_default().push(file);
+            let names = match &file.types {
+                Ok(types) => types.simple_names().collect(),
+                Err(_) => vec![""],
+            };
+            for name in names {
+                let key = (file.title.clone(), name.to_owned());
+                let files = index.by_simple_name.entry(key).or_default();
+                files.push(Arc::clone(&file));
+            }
         }
         for path in others {
             index.others.entry(title_of(&path)).or_default().push(path);
