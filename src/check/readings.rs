@@ -57,7 +57,7 @@ impl OtherBreaks {
                 let error = errors.iter().find(|error| !shows_unrelated(error));
                 self.violations
                     .extend(error.map(|error| unusable_layout(versions, error)));
-                if *evidence == Evidence::SharedTypes {
+                if *evidence == Evidence::Partial {
                     findings.retain(|finding| !removes_type(finding.rule));
                 }
                 if *evidence != Evidence::Strong {

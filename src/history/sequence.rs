@@ -75,7 +75,7 @@ pub enum Evidence {
     Weak,
     /// Like `Weak`, for files with different names. The new one may only continue a part of the old one, so the
     /// declarations that it lacks are not removed.
-    SharedTypes,
+    Partial,
 }
 
 /// How a history differed before the branch, which tells old breaks from those that the branch adds. `V` is

@@ -84,7 +84,7 @@ impl<'f> Namesake<'f> {
             if self.is_near() || shared == types.old.names.len() {
                 return true;
             }
-        } else if self.are_only_counted() {
+        } else if self.has_only_ordinals() {
             // `flags_hmp155.avsc` is the schema of a sensor, which has kept the record's name from `flags.avsc`.
             return false;
         }
@@ -109,7 +109,7 @@ impl<'f> Namesake<'f> {
     }
 
     /// Whether there are versions, and all are plain numbers like the 7 in `order-7`.
-    fn are_only_counted(&self) -> bool {
+    fn has_only_ordinals(&self) -> bool {
         let mut versions = self.versions.old.iter().chain(&self.versions.new);
         !self.is_same_version()
             && versions.all(|version| version.name.is_ordinal && version.name.suffix.is_empty())

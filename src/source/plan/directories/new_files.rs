@@ -53,7 +53,7 @@ pub(super) fn find(
         let types = file.types.as_ref().map_err(Clone::clone)?;
         let location = place.location();
         let baselines = location.ancestors().filter_map(|path| baselines.get(path));
-        let is_compared = has_one_of(context, baselines.flatten().copied(), types)?;
+        let is_compared = declares_any(context, baselines.flatten().copied(), types)?;
         if is_compared && !index.has_fewer_versions(&file)? {
             continue;
         }
@@ -92,7 +92,8 @@ fn baselines_by_version(planned: &Parts) -> HashMap<PathBuf, Vec<&TreePath>> {
     baselines
 }
 
-fn has_one_of<'p>(
+/// Whether one of the `baselines` declares one of the `types`.
+fn declares_any<'p>(
     context: &LoadContext<'_>,
     baselines: impl Iterator<Item = &'p TreePath>,
     types: &DeclaredTypes,
@@ -158,7 +159,7 @@ impl NewFile<'_> {
                 let evidence = if old.have_same_title() {
                     Evidence::Weak
                 } else {
-                    Evidence::SharedTypes
+                    Evidence::Partial
                 };
                 let mut rival = Rival::of_layout(evidence, versions);
                 rival.job.former_state.clone_from(&former_state);
@@ -176,7 +177,7 @@ impl NewFile<'_> {
         let mut is_known = false;
         for old in namesakes.iter() {
             let keeps_version = old.is_same_version() || old.enters_archive() || !has_near;
-            if keeps_version && self.is_taken_from(old)? {
+            if keeps_version && self.is_moved_or_copied_from(old)? {
                 if old.are_siblings() || old.enters_archive() {
                     namesakes.clear();
                     return Ok(());
@@ -202,7 +203,10 @@ impl NewFile<'_> {
     /// If one of the equally likely `namesakes` explains the file, the others are only copies of that one.
     fn may_succeed(&self, namesakes: &[&Namesake<'_>]) -> Result<bool> {
         for old in namesakes {
-            if self.is_taken_from(old)? || self.is_other_api(old)? || self.is_release_of(old)? {
+            if self.is_moved_or_copied_from(old)?
+                || self.is_other_api(old)?
+                || self.is_release_of(old)?
+            {
                 return Ok(false);
             }
         }
@@ -210,7 +214,7 @@ impl NewFile<'_> {
     }
 
     /// Whether the types moved here from the `old` file, or this is an exact copy, whose edits are checked there.
-    fn is_taken_from(&self, old: &Namesake<'_>) -> Result<bool> {
+    fn is_moved_or_copied_from(&self, old: &Namesake<'_>) -> Result<bool> {
         let ChangeScope { diff, checked } = self.scope;
         let VersionedFile { path, types, .. } = old.files.old;
         let today = diff.roots.new.join(path);
