@@ -39,6 +39,8 @@ jobs:
         shell: bash
         env:
           STAGE: ${{ matrix.stage }}
+          # Together, these jobs are `.ci/run all`.
+          PROTOWARD_TEST_PERCENT: 20
 
   long-tests:
     runs-on: ubuntu-24.04

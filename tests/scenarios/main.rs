@@ -12,12 +12,14 @@ mod support {
 
 mod promise;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, Output, Stdio};
+use std::sync::Mutex;
 
+use itertools::Itertools;
 use libtest_mimic::{Arguments, Trial};
 use regex_lite::Regex;
 use serde::Deserialize;
@@ -379,6 +381,9 @@ impl Sandbox {
     /// no location.
     fn follow_suggestions(&self, run: &Run, output: &Output) -> Result {
         for args in suggested_commands(&printed_text(output)) {
+            if is_known_explanation(&args) {
+                continue;
+            }
             let follow = || {
                 Ok(Outcome {
                     output: self.program(run)?.args(&args).output()?,
@@ -566,9 +571,19 @@ impl Sandbox {
 }
 
 /// Whether to also run the commands that the program suggests. They take a third of the time, so a
-/// plain `cargo test` leaves them to `.ci/run`.
+/// plain `cargo test` leaves them to `.ci/run all`.
 fn is_thorough() -> bool {
     std::env::var_os("PROTOWARD_TEST_PERCENT").is_some()
+}
+
+/// Whether `args` is an `explain` that an earlier run has already suggested. Nearly every failing run suggests one, and
+/// its result does not depend on the scenario.
+fn is_known_explanation(args: &[String]) -> bool {
+    static KNOWN: Mutex<BTreeSet<Vec<String>>> = Mutex::new(BTreeSet::new());
+    subcommand(args) == Some("explain")
+        && KNOWN
+            .lock()
+            .is_ok_and(|mut known| !known.insert(args.to_vec()))
 }
 
 fn subcommand(args: &[String]) -> Option<&str> {
@@ -739,6 +754,7 @@ fn suggested_commands(text: &str) -> Vec<Vec<String>> {
             .any(|live| command.contains(live))
     });
     offline
+        .unique()
         .filter_map(|command| shlex::split(&command))
         .collect()
 }

@@ -34,7 +34,7 @@ impl Random {
     }
 }
 
-/// The share of the cases of a slow property test that runs. `.ci/run` and `.ci/long-tests` raise it.
+/// The share of the cases of a slow property test that runs. `.ci/run all` and `.ci/long-tests` raise it.
 static PERCENT: LazyLock<usize> = LazyLock::new(|| {
     let percent = std::env::var("PROTOWARD_TEST_PERCENT");
     percent.map_or(4, |text| {
