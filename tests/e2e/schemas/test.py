@@ -30,16 +30,29 @@ PROGRAM = Path(sys.argv[1] if sys.argv[1:] else ROOT / "target/debug/protoward")
 ENVIRONMENT = {name: os.environ[name] for name in ("PATH", "HOME")}
 
 
-def validator(path, *referenced):
+def objects_in(schema):
+    """Yields the parts of a schema that describe an object with known keys."""
+    if isinstance(schema, dict):
+        if schema.get("type") == "object" and "properties" in schema:
+            yield schema
+        for member in schema.values():
+            yield from objects_in(member)
+
+
+def validator(path, *referenced, refuse_unknown_keys=False):
     schema = json.loads((ROOT / path).read_text())
+    if refuse_unknown_keys:
+        for part in list(objects_in(schema)):
+            part["additionalProperties"] = False
     dialect = validator_for(schema)
     dialect.check_schema(schema)
     resources = [Resource.from_contents(other.schema) for other in referenced]
     return dialect(schema, registry=resources @ Registry())
 
 
-CHECK = validator("src/output/json.schema.json")
-INSPECT = validator("src/output/inspect/json.schema.json", CHECK)
+# The published schemas permit the keys of later releases, but this release must describe all of its own.
+CHECK = validator("src/output/json.schema.json", refuse_unknown_keys=True)
+INSPECT = validator("src/output/inspect/json.schema.json", CHECK, refuse_unknown_keys=True)
 SARIF = validator("target/reports/sarif-2.1.0-rtm.5.json")
 SETTINGS = validator("docs/protoward.schema.json")
 BY_COMMAND = {"check": CHECK, "audit": CHECK, "inspect": INSPECT}
@@ -64,20 +77,20 @@ def documented_commands():
             yield inputs if inputs.is_dir() else ROOT, args
 
 
+def with_added_keys(report):
+    """Returns a report in which every object has one more key."""
+    if isinstance(report, dict):
+        return {key: with_added_keys(value) for key, value in report.items()} | {"added_later": 1}
+    if isinstance(report, list):
+        return [with_added_keys(item) for item in report]
+    return report
+
+
 def documented_settings():
     """Yields the TOML blocks of all pages."""
     for page in [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("examples/**/*.md")]:
         for block in re.findall(r"```toml\b[^\n]*\n(.*?)```", page.read_text(), re.DOTALL):
             yield textwrap.dedent(block)
-
-
-def objects_in(schema):
-    """Yields the parts of a schema that describe an object with known keys."""
-    if isinstance(schema, dict):
-        if schema.get("type") == "object" and "properties" in schema:
-            yield schema
-        for member in schema.values():
-            yield from objects_in(member)
 
 
 def audit_namespace(responses):
@@ -86,7 +99,8 @@ def audit_namespace(responses):
     class Broker(BaseHTTPRequestHandler):
         def do_GET(self):
             key = "/".join(self.path.split("?")[0].split("/")[-2:])
-            self.send_response(200 if key in responses else 503)
+            is_scalable_topic = "/scalable/shop/old/" in self.path
+            self.send_response(404 if is_scalable_topic else 200 if key in responses else 503)
             self.send_header("Retry-After", "0")
             self.end_headers()
             self.wfile.write(json.dumps(responses.get(key)).encode())
@@ -139,7 +153,7 @@ class Reports(unittest.TestCase):
     def test_audit_of_a_namespace(self):
         lines = (ROOT / "tests/data/conformance/topics.jsonl").read_text().splitlines()
         topics = {topic["topic"]: topic for topic in map(json.loads, lines)}
-        listing = {"old/topics": [f"persistent://shop/old/{name}" for name in topics], "old/partitioned": []}
+        listing = {"old/topics": [f"persistent://shop/old/{name}" for name in topics], "old/partitioned": [], "shop/old": []}
 
         responses = dict(listing)
         for name, topic in topics.items():
@@ -167,7 +181,20 @@ class Reports(unittest.TestCase):
             keys = part["properties"].items()
             always = [name for name, key in keys if not key["description"].startswith("In audits only")]
             self.assertCountEqual(part["required"], always)
-            self.assertIs(part["additionalProperties"], False)
+
+    def test_published_schemas_permit_added_keys(self):
+        check = validator("src/output/json.schema.json")
+        inspect = validator("src/output/inspect/json.schema.json", check)
+        for published, line in [
+            (check, "check examples/grpc/new --against examples/grpc/old"),
+            (check, "audit examples/pulsar/history --profile pulsar --root shop.Order"),
+            (inspect, "inspect examples/pulsar/order.proto"),
+        ]:
+            with self.subTest(line):
+                args = line.split()
+                report = with_added_keys(json.loads(run(ROOT, *args, "--format", "json").stdout))
+                published.validate(report)
+                self.assertFalse(BY_COMMAND[args[0]].is_valid(report))
 
 
 class Settings(unittest.TestCase):
