@@ -127,7 +127,7 @@ fn rejection_by_strategy(
     };
 
     let mut violation = FileViolation::file_level(rule, request.strategy.to_string(), description);
-    if context.levels().profile.mirrors_broker() {
+    if context.registry.is_broker() {
         violation.pulsar_rejection = Some(Box::new(BrokerFacts {
             form: LineForm::Verbatim(rule.id.to_owned()),
             ..BrokerFacts::default()

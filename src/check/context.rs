@@ -53,6 +53,9 @@ impl<'a> CheckContext<'a> {
             Some(locator) if gates_deployment => Some(history.live.registry(locator)),
             _ => None,
         };
+        let broker = roots
+            .has_broker(history)
+            .then(|| subject.broker.unwrap_or_default());
         let options = Arc::new(EngineOptions {
             branches: BRANCH_LOOKUP,
             versions: history
@@ -95,7 +98,7 @@ impl<'a> CheckContext<'a> {
             loaded,
             root: root.map(str::to_owned),
             resolved: Arc::new(roots.resolve(history, &options)),
-            registry: select_registry(profile, subject.broker.unwrap_or_default(), live),
+            registry: select_registry(profile, broker, live),
             options,
         }
     }

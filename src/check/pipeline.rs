@@ -262,6 +262,7 @@ fn check_latest(
         // An inherited reuse of a number is an old break that the engine itself leaves out.
         omits_old_breaks: all.omits_old_breaks || rollout.inherited_reuse.is_some(),
         has_separate_changes: context.history.provenance.has_separate_changes,
+        skipped_registry: context.subject.skipped_registry.clone(),
         is_new,
         unlisted: results.iter().map(|result| result.unlisted).sum(),
         is_topic: context.versions().topic().is_some(),
@@ -536,6 +537,7 @@ fn subject_result(
         is_strategy_of_registry: context.inherited_strategy().is_some(),
         profile: context.levels().profile,
         broker: context.subject.broker,
+        has_broker: context.registry.is_broker(),
         size: context.size(context.last()),
         comparisons,
         findings,

@@ -3,7 +3,9 @@
 //! The command line and the settings file are both converted to subjects.
 
 use crate::history::{History, RootOptions};
-use crate::model::{AllowEntry, Broker, Direction, Level, LevelPolicy, Profile, Rule, Strategy};
+use crate::model::{
+    AllowEntry, Broker, Direction, Level, LevelPolicy, Origin, Profile, Rule, Strategy,
+};
 use crate::source::{Extent, Inputs, LoadOptions, Loaded, Source};
 
 /// Proposed schemas with their history, and the settings that apply to them.
@@ -24,8 +26,9 @@ pub struct Subject {
     /// The compatibility strategy. Defaults to the live registry's strategy, if any, and otherwise
     /// to [the profile's default](Profile::default_strategy).
     pub strategy: Option<Strategy>,
-    /// Sets the default level of every rule. Defaults to the registry's profile if the subject has
-    /// a broker or a registry baseline, and to [`Profile::Standard`] otherwise.
+    /// Sets the default level of every rule. Defaults to [`Profile::Confluent`] against such a registry, to
+    /// [`Profile::Pulsar`] with a [`Self::broker`] or bare native schema data, and to [`Profile::Standard`]
+    /// otherwise. Against a Pulsar topic, the broker's rejections fail in every profile.
     pub profile: Option<Profile>,
     /// Overrides the levels of individual rules. The last entry for a rule wins. Undecided findings
     /// are always errors.
@@ -34,8 +37,11 @@ pub struct Subject {
     pub denies_warnings: bool,
     /// The rules in `--deny`, which also fail the check if the clone lacks the history that they need.
     pub(crate) denied_rules: Vec<&'static Rule>,
-    /// Emulates a Pulsar broker. Requires a single root message and the `pulsar` profile.
+    /// Emulates a Pulsar broker. Requires a single root message. A producer that registers with a live topic is the
+    /// usual check, so that alone does not change the default profile.
     pub broker: Option<Broker>,
+    /// The registry in the settings that a commit hook does without, because it has no address for it.
+    pub(crate) skipped_registry: Option<Origin>,
     /// Whether harmless additions can be counted instead of listed, which is much faster when there
     /// are thousands.
     pub(crate) is_brief: bool,

@@ -40,8 +40,7 @@ pub fn for_check(
         return Some(Summary::BrokerRejects);
     }
     if evaluation.verdict == RegistryVerdict::Rejected {
-        let is_broker = context.levels().profile.mirrors_broker();
-        return Some(if is_broker {
+        return Some(if context.registry.is_broker() {
             Summary::BrokerRejects
         } else {
             Summary::RegistryRejects

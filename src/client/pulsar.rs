@@ -14,7 +14,7 @@ use super::versions;
 use crate::client::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::history::{History, LoadedVersion, NewSchema};
 use crate::model::{Origin, Strategy, Version};
-use crate::registry::{Topic, is_name};
+use crate::registry::{Domain, Topic, is_name};
 use crate::{parallel, wording};
 
 /// Namespace policies that can set the strategy, in order of precedence.
@@ -50,7 +50,7 @@ pub(super) fn fetch_history(
     let schemas = server.get::<TopicSchemas>(&path)?.get_schema_responses;
 
     // The broker also returns an empty list for a nonexistent topic.
-    if schemas.is_empty() && !topic_exists(server, topic)? {
+    if schemas.is_empty() && !is_scalable(server, topic)? && !topic_exists(server, topic)? {
         let similar = similar_topic(server, topic).map(|topic| topic.to_string());
         return Ok(versions::of_unknown_name(
             origin,
@@ -89,12 +89,25 @@ pub(super) fn fetch_history(
     Ok(history)
 }
 
+/// Whether `topic` is scalable, even if its name does not say so.
+///
+/// After a migration, the broker still describes the persistent topic and its strategy, but no client reaches it.
+fn is_scalable(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
+    if topic.domain == Domain::NonPersistent {
+        return Ok(false);
+    }
+    let exists = topic_exists(server, &topic.in_domain(Domain::Scalable));
+    Ok(exists.none_if_status(UNREADABLE_POLICY)? == Some(true))
+}
+
 /// Whether a topic exists, with or without a schema.
 fn topic_exists(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
-    let partitions: Option<IgnoredAny> = server
-        .get(&topic.resource_path("partitions"))
-        .none_if_status(&[404])?;
-    Ok(partitions.is_some())
+    let path = match topic.domain {
+        Domain::Scalable => format!("/scalable/{}", topic.encoded_name()),
+        Domain::Persistent | Domain::NonPersistent => topic.resource_path("partitions"),
+    };
+    let metadata: Option<IgnoredAny> = server.get_shared(&path).none_if_status(&[404])?;
+    Ok(metadata.is_some())
 }
 
 /// Whether the topic's namespace forbids producers from registering new schemas. Returns `false` if
@@ -109,19 +122,24 @@ fn is_auto_update_off(server: &Server, topic: &Topic) -> Result<bool, RequestFai
 
 /// Fetches a topic's effective strategy, or `None` if neither the topic nor its namespace sets it.
 fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, RequestFailure> {
-    let path = topic.resource_path("schemaCompatibilityStrategy?applied=true");
-    let unexpected = |why: String| server.unexpected(&path, &why);
+    let parse = |path: &str, name: Option<String>| {
+        parse_strategy(name.as_deref()).map_err(|why| server.unexpected(path, &why))
+    };
 
-    // 404 means the topic has a schema but does not exist, and 405 means topic-level policies are
-    // disabled. Both fall back to the namespace policies.
-    let name: Option<String> = server.get(&path).none_if_status(&[404, 405])?.flatten();
-    if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
-        return Ok(Some(strategy));
+    // A scalable topic has no strategy of its own.
+    if topic.domain != Domain::Scalable && !is_scalable(server, topic)? {
+        // 404 means the topic has a schema but does not exist, and 405 means topic-level policies are
+        // disabled. Both fall back to the namespace policies.
+        let path = topic.resource_path("schemaCompatibilityStrategy?applied=true");
+        let name = server.get(&path).none_if_status(&[404, 405])?.flatten();
+        if let Some(strategy) = parse(&path, name)? {
+            return Ok(Some(strategy));
+        }
     }
 
     for policy in NAMESPACE_POLICIES {
-        let name: Option<String> = server.get_shared(&topic.namespace_resource_path(policy))?;
-        if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
+        let path = topic.namespace_resource_path(policy);
+        if let Some(strategy) = parse(&path, server.get_shared(&path)?)? {
             return Ok(Some(strategy));
         }
     }
@@ -154,8 +172,7 @@ fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
 
 /// Lists the topics that match a pattern.
 ///
-/// A `non-persistent://` pattern matches only non-persistent topics. Other patterns match both
-/// kinds.
+/// A `non-persistent://` or `topic://` pattern matches only that kind of topic. Other patterns match all kinds.
 pub(super) fn matching_topics(
     server: &Server,
     pattern: &Topic,
@@ -176,16 +193,22 @@ pub(super) fn matching_topics(
     let listings = parallel::map_requests(expanded_patterns, |expanded| {
         topics_in_namespace(server, &expanded)
     });
-    let wants_only_non_persistent = !pattern.is_persistent;
     let mut matches = BTreeSet::new();
     for listing in listings {
         for topic in listing? {
-            if wants_only_non_persistent && topic.is_persistent {
+            if ![Domain::Persistent, topic.domain].contains(&pattern.domain) {
                 continue;
             }
             if wording::matches(&pattern.name, &topic.name) {
                 matches.insert(topic);
             }
+        }
+    }
+
+    // A migrated topic is listed under both of its names.
+    for scalable in matches.clone() {
+        if scalable.domain == Domain::Scalable {
+            matches.remove(&scalable.in_domain(Domain::Persistent));
         }
     }
     Ok(matches)
@@ -232,17 +255,24 @@ fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, Req
 
     let mut topics = Vec::new();
     for path in paths {
-        let names: Vec<String> = server.get_shared(&path).map_err(|failure| {
+        topics.extend(list_topics(server, &path).map_err(|failure| {
             failure.with_help_if_missing("check the names of the tenant and the namespace")
-        })?;
-        for name in &names {
-            let Ok(topic) = name.parse() else {
-                return Err(server.unexpected(&path, &format!("`{name}` is not a topic")));
-            };
-            topics.push(topic);
-        }
+        })?);
     }
+
+    // This list is missing before Pulsar 5, and if scalable topics are turned off.
+    let scalable = list_topics(server, &format!("/scalable/{namespace}"));
+    topics.extend(scalable.none_if_status(&[404])?.unwrap_or_default());
     Ok(topics)
+}
+
+fn list_topics(server: &Server, path: &str) -> Result<Vec<Topic>, RequestFailure> {
+    let names: Vec<String> = server.get_shared(path)?;
+    let parse = |name: &String| {
+        name.parse()
+            .map_err(|_| server.unexpected(path, &format!("`{name}` is not a topic")))
+    };
+    names.iter().map(parse).collect()
 }
 
 /// Suggests a correction for a nonexistent topic: a similar name in the same namespace or, if the
@@ -281,12 +311,14 @@ impl Topic {
 
     /// Returns the path of a topic resource, such as `partitions`.
     fn resource_path(&self, resource: &str) -> String {
-        let domain = if self.is_persistent {
-            "persistent"
-        } else {
-            "non-persistent"
-        };
-        format!("/{domain}/{}/{resource}", self.encoded_name())
+        format!("/{}/{}/{resource}", self.domain, self.encoded_name())
+    }
+
+    fn in_domain(&self, domain: Domain) -> Self {
+        Self {
+            domain,
+            ..self.clone()
+        }
     }
 
     fn namespace_resource_path(&self, resource: &str) -> String {

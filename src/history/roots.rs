@@ -76,26 +76,34 @@ impl<'a> RootOptions<'a> {
         let inputs = history.full_versions();
         let name = self.name?;
         let is_for_registry = self.live.is_some()
-            || matches!(self.profile(history), Profile::Pulsar | Profile::Confluent)
-            || inputs.iter().any(|input| input.stored().is_some());
+            || self.profile(history) == Profile::Confluent
+            || self.has_broker(history);
         let is_service = inputs.iter().any(|input| input.has_service(name));
         (is_service && !is_for_registry).then_some(name)
     }
 
-    /// Returns the configured profile, or infers it from the registry that the options or versions refer
-    /// to. `--root` alone does not imply Pulsar.
+    /// Returns the configured profile, or infers it from the options and versions.
+    ///
+    /// `pulsar` passes the harm that the broker overlooks, so a topic alone does not select it. Only a question that is
+    /// about the broker does: an option that a live topic would not get anyway, or the bare input of its checker.
     pub fn profile(self, history: &History) -> Profile {
-        let is_from_pulsar = history
-            .versions
-            .iter()
-            .any(|input| input.stored().is_some());
+        let implied_broker = self.is_against_topic().then_some(Broker::OF_LIVE_TOPIC);
+        let mut stored = history.versions.iter().filter_map(LoadedVersion::stored);
+        let asks_broker = (self.broker.is_some() && self.broker != implied_broker)
+            || stored.any(|schema| schema.is_bare);
         match (self.profile, self.live) {
             (Some(profile), _) => profile,
             (None, Some(Locator::Subject(_))) => Profile::Confluent,
             (None, None) if history.is_from_confluent => Profile::Confluent,
-            (None, _) if is_from_pulsar || self.mentions_pulsar() => Profile::Pulsar,
+            (None, _) if asks_broker => Profile::Pulsar,
             (None, _) => Profile::Standard,
         }
+    }
+
+    /// Whether Pulsar's broker judges the versions, in addition to the profile or as the profile.
+    pub fn has_broker(self, history: &History) -> bool {
+        let mut versions = history.versions.iter();
+        self.mentions_pulsar() || versions.any(|input| input.stored().is_some())
     }
 
     /// Returns `history` without the leading commits that predate the root. If a branch adds `Refund` to an
@@ -155,12 +163,18 @@ impl<'a> RootOptions<'a> {
             return resolve_service(history, service, options);
         }
         let inputs = self.with_avro_roots(history);
+        // The broker is stricter than any profile about what is a valid schema.
+        let validity = if self.has_broker(history) {
+            Profile::Pulsar
+        } else {
+            options.levels.profile
+        };
 
         // A single Avro schema is its own root, so any Pulsar option is enough to treat it as a
         // topic's schema.
         let has_one_avro_schema = inputs.iter().any(is_one_avro_schema);
         if self.implies_topic(history) || (has_one_avro_schema && self.mentions_pulsar()) {
-            let full = topic_schemas(&inputs, self.name, options.levels.profile).collect_vec();
+            let full = topic_schemas(&inputs, self.name, validity).collect_vec();
             let found = found_topic_schemas(history.found_versions(), &full);
             let (schemas, errors): (Vec<_>, _) =
                 found.into_iter().chain(full).map(split_errors).unzip();
@@ -171,6 +185,9 @@ impl<'a> RootOptions<'a> {
                 .and_then(StoredSchema::title);
             let mut topic = TopicHistory::new(options, schemas);
             topic.may_lack_versions = history.notes.diagnostics.has_errors();
+            if self.has_broker(history) {
+                topic = topic.with_broker();
+            }
             return ResolvedHistory {
                 versions: ComparedVersions::Topic(Box::new(topic)),
                 errors,
@@ -183,9 +200,7 @@ impl<'a> RootOptions<'a> {
             Some(_) if has_one_avro_schema && input.is_empty() => {
                 Err(no_sources(&input.version.origin).into())
             }
-            Some(schemas) => {
-                validate_descriptor_set(input, options.levels.profile).map(|()| schemas.clone())
-            }
+            Some(schemas) => validate_descriptor_set(input, validity).map(|()| schemas.clone()),
             None => Err(input.errors().to_vec()),
         });
         let (versions, errors) = versions.map(split_errors).unzip();
@@ -212,14 +227,16 @@ impl<'a> RootOptions<'a> {
         }
 
         // A live topic normally supplies the root message, but an empty topic cannot.
-        let relies_on_topic = self.name.is_none() && matches!(self.live, Some(Locator::Topic(_)));
+        let relies_on_topic = self.name.is_none() && self.is_against_topic();
         !relies_on_topic || implied_root(inputs).is_some()
     }
 
     fn mentions_pulsar(self) -> bool {
-        self.profile == Some(Profile::Pulsar)
-            || self.broker.is_some()
-            || matches!(self.live, Some(Locator::Topic(_)))
+        self.profile == Some(Profile::Pulsar) || self.broker.is_some() || self.is_against_topic()
+    }
+
+    fn is_against_topic(self) -> bool {
+        matches!(self.live, Some(Locator::Topic(_)))
     }
 
     /// Narrows multi-type Avro versions to the matching type when comparing against a single schema

@@ -85,6 +85,7 @@ impl LevelPolicy {
             return level;
         }
         match self.profile {
+            _ if violation.pulsar_rejection.is_some() && is_rejected(violation, asked) => level,
             Profile::Wire if violation.impact == Some(Impact::None) => Level::Info,
             Profile::Pulsar if !is_rejected(violation, asked) => Level::Warning,
             _ => Level::Error,

@@ -73,7 +73,7 @@ fn summary(report: ReportView<'_>, findings: &[ListedFinding<'_>]) -> impl Seria
         warnings: count(Severity::Warning),
         infos: count(Severity::Info),
         undecided: count(Severity::Undecided),
-        accepted: count(Severity::Accepted),
+        accepted: count(Severity::Accepted) + count(Severity::Allowed),
         input_errors: entry::errors(report).count(),
     }
 }

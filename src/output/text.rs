@@ -63,8 +63,8 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         (edits, WarningForm::Brief)
     };
     let mut sections = listing::sections(shown, listing::ROOM_FOR_FINDINGS, form, out.style);
-    // Accepted findings need no action, so print them first and let them scroll out of view.
-    sections.sort_by_key(|section| section.first().severity != Severity::Accepted);
+    // Suppressed findings need no action, so print them first and let them scroll out of view.
+    sections.sort_by_key(|section| !section.first().severity.is_suppressed());
     let (warnings, others): (Vec<_>, Vec<_>) =
         sections.iter().partition(|section| section.is_brief());
     for section in &others {

@@ -17,14 +17,27 @@ pub enum Locator {
     Subject(String),
 }
 
-/// A Pulsar topic, parsed from `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`. A
-/// partition name resolves to its topic.
+/// A Pulsar topic, parsed from `orders`, `shop/prod/orders`, or a full name such as
+/// `persistent://shop/prod/orders`. A partition name resolves to its topic.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Topic {
     pub(crate) tenant: String,
     pub(crate) namespace: String,
     pub(crate) name: String,
-    pub(crate) is_persistent: bool,
+    pub(crate) domain: Domain,
+}
+
+/// The kind of a topic, which its full name starts with. Topics that differ only in this share their schemas.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, strum::Display, strum::EnumString,
+)]
+#[strum(serialize_all = "kebab-case")]
+pub enum Domain {
+    Persistent,
+    NonPersistent,
+    /// Since Pulsar 5. A name without a domain can also mean such a topic, which only the broker knows.
+    #[strum(serialize = "topic")]
+    Scalable,
 }
 
 impl Locator {
@@ -65,11 +78,7 @@ impl FromStr for Topic {
         let expected = || InvalidValue(EXPECTED.to_owned());
 
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
-        let is_persistent = match domain {
-            "persistent" => true,
-            "non-persistent" => false,
-            _ => return Err(expected()),
-        };
+        let domain = domain.parse().map_err(|_| expected())?;
 
         let (tenant, namespace, name) = match path.split('/').collect_tuple() {
             Some(parts) => parts,
@@ -85,7 +94,7 @@ impl FromStr for Topic {
             tenant: tenant.to_owned(),
             namespace: namespace.to_owned(),
             name: name.to_owned(),
-            is_persistent,
+            domain,
         })
     }
 }
@@ -107,16 +116,10 @@ fn without_partition(name: &str) -> &str {
 
 impl fmt::Display for Topic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let domain = if self.is_persistent {
-            ""
-        } else {
-            "non-persistent://"
-        };
-        write!(
-            f,
-            "{domain}{}/{}/{}",
-            self.tenant, self.namespace, self.name
-        )
+        if self.domain != Domain::Persistent {
+            write!(f, "{}://", self.domain)?;
+        }
+        write!(f, "{}/{}/{}", self.tenant, self.namespace, self.name)
     }
 }
 
@@ -147,6 +150,7 @@ mod tests {
                 "non-persistent://shop/prod/a-partition-b",
                 Some("non-persistent://shop/prod/a-partition-b"),
             ),
+            ("topic://shop/prod/a", Some("topic://shop/prod/a")),
             ("shop/*/order*", Some("shop/*/order*")),
             ("", None),
             ("shop/orders", None),

@@ -13,7 +13,7 @@ pub mod confluent;
 use std::sync::Arc;
 
 use confluent::{Confluent, LiveResponse};
-pub use locator::{Locator, Topic, is_name};
+pub use locator::{Domain, Locator, Topic, is_name};
 use pulsar::Pulsar;
 pub use pulsar::TopicHistory;
 pub use request::{CheckRequest, SelectedComparisons};
@@ -25,6 +25,11 @@ use crate::pip246;
 
 /// A registry's compatibility rules. The default methods describe a check without a registry.
 pub trait Registry: Send + Sync {
+    /// Whether this is Pulsar's broker, which has topics instead of subjects.
+    fn is_broker(&self) -> bool {
+        false
+    }
+
     /// Returns the verdict on the proposed version, given the results of our own comparisons.
     fn evaluate(
         &self,
@@ -79,21 +84,21 @@ pub enum LiveRegistry<'a> {
     Confluent(Option<&'a LiveResponse>),
 }
 
-/// Returns the live registry, falling back to the profile's registry.
+/// Returns the live registry, falling back to that of the profile, and then to the `broker` that judges the versions.
 pub fn select_registry(
     profile: Profile,
-    broker: Broker,
+    broker: Option<Broker>,
     live: Option<LiveRegistry<'_>>,
 ) -> Arc<dyn Registry> {
-    match (live, profile) {
+    match (live, broker) {
         (Some(LiveRegistry::Pulsar(strategy)), _) => Arc::new(pulsar::LiveTopic { strategy }),
         (Some(LiveRegistry::Confluent(response)), _) => Arc::new(Confluent::new(response)),
-        (None, Profile::Confluent) => Arc::new(Confluent::new(None)),
-        (None, Profile::Pulsar) => Arc::new(Pulsar {
+        (None, _) if profile == Profile::Confluent => Arc::new(Confluent::new(None)),
+        (None, Some(broker)) => Arc::new(Pulsar {
             broker,
             topic_strategy: None,
         }),
-        (None, _) => Arc::new(NoRegistry),
+        (None, None) => Arc::new(NoRegistry),
     }
 }
 

@@ -36,7 +36,7 @@ impl SubjectLayers<'_> {
     /// Builds the subject from all layers, reading its schemas at `revision` if given. Fails if the
     /// settings conflict.
     pub(super) fn combine(&self, revision: Option<&Source>) -> Result<Subject, &'static str> {
-        let profile = self.profile()?;
+        let profile = self.profile()?.or(self.template.profile);
         let broker = self.broker(profile);
 
         let operation = broker.and_then(|broker| broker.operation);
@@ -63,6 +63,7 @@ impl SubjectLayers<'_> {
             broker,
             allow_entries: self.allow_entries(),
             denied_rules: self.template.denied_rules.clone(),
+            skipped_registry: None,
             ..*self.template
         })
     }
@@ -92,7 +93,7 @@ impl SubjectLayers<'_> {
     fn profile_requests(&self) -> [ProfileRequest; 3] {
         let mut command_line = ProfileRequest {
             profile: self.command_line.profile,
-            asks_broker: asks_broker(self.command_line),
+            asks_broker: self.asks_broker(self.command_line),
         };
         // An option such as `--as` must not silently switch a subject's profile to `pulsar`.
         // Inherit the subject's profile so that the conflict is reported.
@@ -100,20 +101,16 @@ impl SubjectLayers<'_> {
             command_line.profile = self.subject.profile;
         }
 
-        let mut subject = ProfileRequest {
-            profile: self.subject.profile,
-            asks_broker: asks_broker(self.subject),
-        };
-        // A check against a live topic uses `pulsar`, regardless of the top-level profile.
-        if self.is_against_topic() && subject.profile.is_none() {
-            subject.profile = Some(Profile::Pulsar);
-        }
-
-        let top_level = ProfileRequest {
-            profile: self.top_level.profile,
-            asks_broker: asks_broker(self.top_level),
-        };
+        let [subject, top_level] = [self.subject, self.top_level].map(|layer| ProfileRequest {
+            profile: layer.profile,
+            asks_broker: self.asks_broker(layer),
+        });
         [command_line, subject, top_level]
+    }
+
+    /// Without a live topic, `auto-update` only qualifies `as`, and means nothing by itself.
+    fn asks_broker(&self, layer: &Settings) -> bool {
+        asks_broker(layer) || (self.is_against_topic() && layer.auto_update == Some(false))
     }
 
     /// Returns the broker emulation settings, if enabled.
@@ -129,7 +126,7 @@ impl SubjectLayers<'_> {
 
         let mut operation = self.first_set(|layer| layer.operation);
         if operation.is_none() && self.is_against_topic() {
-            operation = Some(Operation::Register);
+            operation = Broker::OF_LIVE_TOPIC.operation;
         }
         Some(Broker {
             operation,

@@ -14,6 +14,7 @@ use super::layer::Settings;
 use super::precedence::SubjectLayers;
 use crate::check::Subject;
 use crate::lang::is_schema;
+use crate::registry::Locator;
 use crate::source::{SettingsFile, Source, is_saved_history, place_of};
 use crate::vfs::{absolute_path, path_below, repository_top};
 use crate::wording;
@@ -140,16 +141,10 @@ impl Selection {
     pub fn outside_subjects(&self) -> Result<Subject, String> {
         let mut against = self.command_line.against.clone();
         against.retain(|source| source.bare_revision().is_some());
-        let without_clients = |layer: &Settings| Settings {
-            operation: None,
-            checker: None,
-            auto_update: None,
-            ..layer.clone()
-        };
         let layers = SubjectLayers {
-            command_line: &without_clients(&self.command_line),
+            command_line: &self.command_line.without_broker(),
             subject: &Settings::default(),
-            top_level: &without_clients(&self.top_level),
+            top_level: &self.top_level.without_broker(),
             template: &self.template,
             against: &against,
         };
@@ -452,23 +447,52 @@ impl Selection {
             return Err(message.to_owned());
         }
 
-        let layers = SubjectLayers {
-            command_line: &self.command_line,
-            subject: settings,
-            top_level: &self.top_level,
-            template: &self.template,
-            against,
+        // Developers rarely have access to the registry that CI asks, and their hook must still work.
+        let inputs = &self.template.inputs;
+        let skipped_registry = against.iter().filter_map(Source::locator).find(|locator| {
+            inputs.staged
+                && requested_history.is_empty()
+                && !inputs.registries.has_address(locator, &inputs.environment)
+        });
+        let layers = match skipped_registry {
+            Some(_) => SubjectLayers {
+                command_line: &self.command_line,
+                subject: &settings.without_broker(),
+                top_level: &self.top_level.without_broker(),
+                template: &self.template,
+                against: &[],
+            },
+            None => SubjectLayers {
+                command_line: &self.command_line,
+                subject: settings,
+                top_level: &self.top_level,
+                template: &self.template,
+                against,
+            },
         };
-        layers
-            .combine(revision)
-            .map_err(|error| match settings.subject_name() {
-                Some(name) => format!("{error} (subject `{name}`)"),
-                None => error.to_owned(),
-            })
+        let mut subject =
+            layers
+                .combine(revision)
+                .map_err(|error| match settings.subject_name() {
+                    Some(name) => format!("{error} (subject `{name}`)"),
+                    None => error.to_owned(),
+                })?;
+        subject.skipped_registry = skipped_registry.map(Locator::origin);
+        Ok(subject)
     }
 }
 
 impl Settings {
+    /// Returns this layer without the keys that only mean something with the versions of a topic.
+    fn without_broker(&self) -> Self {
+        Self {
+            operation: None,
+            checker: None,
+            auto_update: None,
+            ..self.clone()
+        }
+    }
+
     /// Looks up a `[[subject]]` by name. Names on the command line are parsed as paths.
     pub fn subject_named(&self, argument: &Source) -> Option<&Self> {
         let Source::Path(path) = argument else {

@@ -3,13 +3,16 @@
 use serde_json::Value;
 
 /// Returns the rule of each finding that shows a value being lost, misread or refused, and that the user has not
-/// accepted. The `pulsar` profile gives the broker's verdict instead.
+/// accepted. The `pulsar` profile gives the broker's verdict instead, and so does a rollback to a topic's version.
 pub(crate) fn harmful_rules(report: &Value) -> Vec<&str> {
     let is_for_broker = |finding: &Value| {
         let subject = finding["subject"]
             .as_u64()
             .and_then(|index| usize::try_from(index).ok());
-        subject.is_some_and(|index| report["subjects"][index]["profile"] == "pulsar")
+        let subject = subject.map(|index| &report["subjects"][index]);
+        subject.is_some_and(|subject| {
+            subject["profile"] == "pulsar" || !subject["reused_version"].is_null()
+        })
     };
     items(&report["findings"])
         .filter(|finding| {

@@ -57,7 +57,7 @@ pub fn rejected_clients(
 ) -> Option<RejectedClients> {
     // A topic without a schema accepts all clients. A missing topic has a violation instead.
     let history = context.history;
-    if context.levels().profile.mirrors_broker()
+    if context.registry.is_broker()
         && history.has_no_schema()
         && history.notes.violations.is_empty()
     {

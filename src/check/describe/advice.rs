@@ -139,10 +139,8 @@ fn how_to_pass(
     }
 
     // Accepting the break locally does not stop a registry or broker from rejecting it.
-    let is_rejected = levels.profile.mirrors_broker()
-        || errors
-            .iter()
-            .any(|error| error.confluent_rejection.is_some());
+    let is_rejected =
+        levels.profile.mirrors_broker() || errors.iter().any(|error| error.is_rejected_by_server());
     if is_rejected || maybe_harmful(&errors).next().is_some() {
         return None;
     }

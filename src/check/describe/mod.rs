@@ -249,8 +249,8 @@ impl<'a> Describer<'a> {
                 let help = "only older versions are affected: use a strategy without `_TRANSITIVE`";
                 return description.with_only_help(help);
             }
-            let mirrors_broker = self.context.levels().profile.mirrors_broker();
-            let action = match (group.blocks_deployment(), mirrors_broker) {
+            let is_topic = self.context.registry.is_broker();
+            let action = match (group.blocks_deployment(), is_topic) {
                 (true, true) => "use a new topic",
                 (true, false) => "use a new subject",
                 (false, true) => "accept this, or use a new topic",

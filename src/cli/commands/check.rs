@@ -10,7 +10,7 @@ use crate::cli::args::{CheckArgs, new_workspace};
 use crate::cli::edit;
 use crate::cli::run::{self, Purpose, Run};
 use crate::model::rules::settings_changed;
-use crate::model::{AcceptFile, CheckReport, CheckResult, MissingInput, Origin, Profile, Verdict};
+use crate::model::{AcceptFile, CheckReport, CheckResult, MissingInput, Origin, Verdict};
 use crate::output::Format;
 use crate::settings::FILE_NAME;
 use crate::shell::CommandLine;
@@ -237,8 +237,7 @@ fn notes_on_missing_imports(report: &CheckReport, untracked: &[Origin]) -> Vec<S
     notes
 }
 
-/// Whether `result` is a topic check: a single root message under the `pulsar` profile.
+/// Whether `result` is a topic check: a single root message, with the verdict of a broker.
 fn is_about_topic(result: &CheckResult) -> bool {
-    (result.subject.profile == Profile::Pulsar && result.is_topic)
-        || result.verdict() == Verdict::Invalid
+    (result.subject.has_broker && result.is_topic) || result.verdict() == Verdict::Invalid
 }

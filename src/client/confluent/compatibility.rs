@@ -113,7 +113,10 @@ impl ConfluentSubject<'_> {
         }
         let path = format!("/mode/{}?defaultToGlobal=true", encode(self.target));
         let answer = self.server.get(&path).none_if_status(&[FORBIDDEN, 404]);
-        match answer.map_err(|failure| failure.into_input_error(self.origin))? {
+        // Apicurio 3.0.7 to 3.1.7 answers without content.
+        let answer: Option<Option<_>> =
+            answer.map_err(|failure| failure.into_input_error(self.origin))?;
+        match answer.flatten() {
             Some(ModeAnswer { mode }) if mode != SubjectMode::Readwrite => {
                 let subject = self.name.to_owned();
                 Ok(Some(LiveResponse::Closed { subject, mode }))

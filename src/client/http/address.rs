@@ -17,7 +17,7 @@ pub struct RegistryApi {
     /// The prefix of every request path.
     path_prefix: &'static str,
     /// The environment variable holding the address.
-    address_variable: &'static str,
+    pub address_variable: &'static str,
     /// The environment variable holding `user:password`, if supported.
     user_info_variable: Option<&'static str>,
     /// The environment variable holding a bearer token.

@@ -19,6 +19,8 @@ use address::{Address, CONFLUENT, PULSAR, RegistryApi};
 pub(super) use failure::{DENIED_STATUSES, OptionalAnswer, RequestFailure};
 pub(super) use server::{Server, encode};
 
+#[cfg(feature = "cli")]
+use crate::registry::Locator;
 use crate::vfs::Environment;
 
 /// The default per-request timeout.
@@ -44,6 +46,16 @@ pub(crate) struct OpenServers {
 }
 
 impl Registries {
+    /// Whether an option or a variable says where the registry of `locator` is.
+    #[cfg(feature = "cli")]
+    pub(crate) fn has_address(&self, locator: &Locator, environment: &Environment) -> bool {
+        let api = match locator {
+            Locator::Topic(_) => &PULSAR,
+            Locator::Subject(_) => &CONFLUENT,
+        };
+        self.address.is_some() || environment.get(api.address_variable).is_some()
+    }
+
     /// Returns the Pulsar client. Fails if the address or client certificate is invalid.
     pub(super) fn pulsar(&self, environment: &Environment) -> Result<&Server, RequestFailure> {
         let slot = &self.servers.pulsar;

@@ -24,11 +24,11 @@ pub struct Acceptance {
 }
 
 impl Acceptance {
-    /// Returns `accepted in .protoward/x.toml: REASON`, or `accepted: REASON` if there is no file.
+    /// Returns `accepted in .protoward/x.toml: REASON`, or `allowed: REASON` if there is no file.
     pub(crate) fn describe(&self) -> String {
         match &self.file {
             Some(file) => format!("accepted in {}: {}", with_slashes(file), self.reason),
-            None => format!("accepted: {}", self.reason),
+            None => format!("allowed: {}", self.reason),
         }
     }
 }

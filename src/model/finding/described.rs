@@ -80,7 +80,13 @@ impl Finding {
         ChangeKind::of(&self.changes)
     }
 
-    /// Returns the acceptance, or `None` if the finding is not accepted.
+    /// Whether `accept` lets the finding through, and not the settings or a test directory, which *allow* it.
+    pub(crate) fn is_in_accept_file(&self) -> bool {
+        self.accepted()
+            .is_some_and(|acceptance| acceptance.file.is_some())
+    }
+
+    /// Returns the acceptance, or `None` if the finding is neither accepted nor allowed.
     pub fn accepted(&self) -> Option<&Acceptance> {
         match &self.status {
             Status::Accepted(acceptance) => Some(acceptance),

@@ -19,6 +19,15 @@ pub struct Broker {
     pub no_auto_update: bool,
 }
 
+impl Broker {
+    /// What a check against a live topic emulates unless it is told otherwise: a producer that connects.
+    pub(crate) const OF_LIVE_TOPIC: Self = Self {
+        operation: Some(Operation::Register),
+        checker: Checker::Advanced,
+        no_auto_update: false,
+    };
+}
+
 /// A schema registry operation.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, strum::Display, strum::VariantArray, strum::EnumMessage,

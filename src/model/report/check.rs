@@ -11,7 +11,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Ledger, Level, OldNew};
+use crate::model::{Finding, InputError, Ledger, Level, OldNew, Origin};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -106,6 +106,8 @@ pub struct CheckResult {
     pub(crate) omits_old_breaks: bool,
     /// Whether the checked path has changed files that other results cover.
     pub(crate) has_separate_changes: bool,
+    /// The subject's registry, if it was not asked for lack of an address.
+    pub(crate) skipped_registry: Option<Origin>,
     /// Whether a live broker rejects the schema only if it has PIP-246, which it does not reveal.
     pub(crate) assumes_pip_246: bool,
     /// Whether the schema is known to have no earlier version.

@@ -39,6 +39,8 @@ pub struct Rejection {
     /// The effect on the audit's verdict. This is [`Verdict::Compatible`] if the user has accepted the
     /// break or lowered its level.
     pub verdict: Verdict,
+    /// Whether an accept file has a break of the element.
+    pub(crate) is_accepted: bool,
 }
 
 impl Rejection {

@@ -29,6 +29,8 @@ pub struct SubjectResult {
     pub profile: Profile,
     /// The broker operation and checker, if the user chose them.
     pub broker: Option<Broker>,
+    /// Whether the registry is Pulsar's broker, because of the profile or because the versions are a topic's.
+    pub(crate) has_broker: bool,
     /// The size of the proposed files. `None` if a root is set or the files could not be read.
     pub(crate) size: Option<SchemaSize>,
     /// The comparisons required by the strategy, in the order they ran.
@@ -41,7 +43,7 @@ pub struct SubjectResult {
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,
     /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
-    /// and accepted breaks. `None` if the profile models no registry and none was queried, if the
+    /// and accepted breaks. `None` if neither the profile nor the versions are those of a registry, if the
     /// history was not named, if errors prevented a result, or if the verdict of Pulsar's broker is unknown,
     /// for example for lack of a root or an import.
     pub registry_accepts: Option<bool>,

@@ -67,17 +67,17 @@ pub fn is_json_schema(file: &Origin) -> FileViolation {
     FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }
 
-/// Reports a changed file for `pulsar-admin schemas upload`. `command` checks it, and `pattern` excludes it.
+/// Reports a changed file that uploads a schema to a registry. `command` checks it, and `pattern` excludes it.
 pub fn changed_upload(file: &Origin, command: &CommandLine, pattern: &str) -> FileViolation {
-    let message = format!("`{file}` contains a schema for a Pulsar topic, but was not compared");
+    let message = format!("`{file}` contains a schema for a registry, but was not compared");
     let exclude = CommandLine::option("--exclude", pattern);
     let help = format!("check it with `{command}`, and leave it out here with `{exclude}`");
     not_compared::change(Cause::PulsarUpload, file.path(), message, help).in_file(file)
 }
 
 pub fn deleted_upload(file: &Origin) -> FileViolation {
-    let message = format!("`{file}` contained a schema for a Pulsar topic, and was deleted");
-    let description = Description::new(message, "restore it if the topic is still in use");
+    let message = format!("`{file}` contained a schema for a registry, and was deleted");
+    let description = Description::new(message, "restore it if the schema is still in use");
     FileViolation::file_level(&RULE, file.path(), description)
 }
 

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use crate::model::{AuditReport, AuditResult, Direction, Finding, Level, Status, Verdict, Version};
+use crate::output::parts::entry::Severity;
 use crate::output::parts::verdict::VerdictSentence;
 use crate::output::parts::{scope, words};
 use crate::wording;
@@ -291,9 +292,10 @@ impl LatestProblem {
 /// A package or a type with breaks.
 pub struct BrokenPart<'a> {
     name: PartName<'a>,
-    /// The number of breaks, including accepted ones.
+    /// The number of breaks, including accepted and allowed ones.
     breaks: usize,
     accepted: usize,
+    allowed: usize,
     /// The positions of the versions that introduced the breaks.
     pub break_positions: BTreeSet<usize>,
 }
@@ -306,9 +308,12 @@ impl BrokenPart<'_> {
 
     /// Formats the number of breaks: `3`, `3 (1 accepted)`.
     fn describe_count(&self) -> String {
-        match self.accepted {
-            0 => self.breaks.to_string(),
-            accepted => format!("{} ({accepted} accepted)", self.breaks),
+        let breaks = self.breaks;
+        match (self.accepted, self.allowed) {
+            (0, 0) => breaks.to_string(),
+            (accepted, 0) => format!("{breaks} ({accepted} accepted)"),
+            (0, allowed) => format!("{breaks} ({allowed} allowed)"),
+            (accepted, allowed) => format!("{breaks} ({accepted} accepted, {allowed} allowed)"),
         }
     }
 }
@@ -361,10 +366,13 @@ fn broken_parts(report: &AuditReport) -> Vec<BrokenPart<'_>> {
                 name,
                 breaks: 0,
                 accepted: 0,
+                allowed: 0,
                 break_positions: BTreeSet::new(),
             });
             part.breaks += 1;
-            part.accepted += usize::from(finding.accepted().is_some());
+            let severity = Severity::from_finding(finding);
+            part.accepted += usize::from(severity == Severity::Accepted);
+            part.allowed += usize::from(severity == Severity::Allowed);
             part.break_positions.insert(positions.introducing(finding));
         }
     }

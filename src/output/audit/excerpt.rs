@@ -28,6 +28,8 @@ pub struct AuditRoom {
     pub versions: usize,
     /// The maximum number of changes in a timeline.
     pub changes: usize,
+    /// Whether a timeline lists the allowed changes. Settings can allow hundreds, and nobody has to act on them.
+    pub lists_allowed: bool,
     /// The maximum number of versions in a grid.
     pub grid_versions: usize,
     /// The maximum number of rows in the table of breaks.
@@ -41,6 +43,7 @@ impl AuditRoom {
         results: usize::MAX,
         versions: usize::MAX,
         changes: usize::MAX,
+        lists_allowed: true,
         grid_versions: usize::MAX,
         packages: usize::MAX,
         package_versions: usize::MAX,
@@ -167,8 +170,13 @@ pub struct TimelineRow<'a> {
 impl<'a> TimelineRow<'a> {
     /// Creates the row for one version, listing up to `max_changes` changes at level `lowest` or
     /// above.
-    fn from_step(step: &TimelineStep<'a>, lowest: Level, max_changes: usize) -> Self {
-        let mut entries: Vec<Entry<'a>> = changes(step, lowest).collect();
+    fn from_step(
+        step: &TimelineStep<'a>,
+        lowest: Level,
+        room: AuditRoom,
+        max_changes: usize,
+    ) -> Self {
+        let mut entries: Vec<Entry<'a>> = changes(step, lowest, room).collect();
         let omitted = entries.len().saturating_sub(max_changes);
         entries.truncate(max_changes);
         Self {
@@ -235,7 +243,7 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
     let mut change_counts = Vec::new();
     for group in &groups {
         if let [step] = group {
-            change_counts.push(changes(step, lowest).count());
+            change_counts.push(changes(step, lowest, room).count());
         }
     }
     let max_changes = fair_share(change_counts, room.changes);
@@ -243,7 +251,7 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
     let mut rows = Vec::new();
     for group in groups {
         match group {
-            [step] => rows.push(TimelineRow::from_step(step, lowest, max_changes)),
+            [step] => rows.push(TimelineRow::from_step(step, lowest, room, max_changes)),
             steps => rows.extend(TimelineRow::from_steps(steps)),
         }
     }
@@ -253,7 +261,12 @@ pub fn timeline<'a>(history: &AuditedHistory<'a>, room: AuditRoom) -> Vec<Timeli
 /// Returns the lowest level to list in a timeline. If the changes do not all fit, harmless changes
 /// are dropped first. Warnings are dropped next, but only if there are errors.
 fn lowest_listed_level(steps: &[TimelineStep<'_>], room: AuditRoom) -> Level {
-    let count = |lowest| steps.iter().flat_map(|step| changes(step, lowest)).count();
+    let count = |lowest| {
+        steps
+            .iter()
+            .flat_map(|step| changes(step, lowest, room))
+            .count()
+    };
     if count(Level::Info) <= room.changes {
         return Level::Info;
     }
@@ -276,7 +289,8 @@ fn group_versions<'s, 'a>(
         if groups.len() > room.versions {
             groups = steps
                 .chunk_by(|one, next| {
-                    is_unremarkable(one, noteworthy) && is_unremarkable(next, noteworthy)
+                    is_unremarkable(one, noteworthy, room)
+                        && is_unremarkable(next, noteworthy, room)
                 })
                 .collect();
         }
@@ -292,8 +306,8 @@ fn group_versions<'s, 'a>(
 }
 
 /// Whether a version is compatible and has no changes at level `noteworthy` or above.
-fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level) -> bool {
-    step.verdict == Verdict::Compatible && changes(step, noteworthy).next().is_none()
+fn is_unremarkable(step: &TimelineStep<'_>, noteworthy: Level, room: AuditRoom) -> bool {
+    step.verdict == Verdict::Compatible && changes(step, noteworthy, room).next().is_none()
 }
 
 /// Returns the maximum number of changes to list per version, given each version's change count and
@@ -312,10 +326,16 @@ fn fair_share(mut counts: Vec<usize>, mut room: usize) -> usize {
 }
 
 /// Returns a version's changes at level `lowest` or above, including accepted ones.
-fn changes<'a>(step: &TimelineStep<'a>, lowest: Level) -> impl Iterator<Item = Entry<'a>> {
+fn changes<'a>(
+    step: &TimelineStep<'a>,
+    lowest: Level,
+    room: AuditRoom,
+) -> impl Iterator<Item = Entry<'a>> {
     step.entries.iter().copied().filter(move |entry| {
-        entry
-            .finding()
-            .is_some_and(|finding| finding.level >= lowest)
+        let is_listed = room.lists_allowed || entry.severity != Severity::Allowed;
+        is_listed
+            && entry
+                .finding()
+                .is_some_and(|finding| finding.level >= lowest)
     })
 }

@@ -135,7 +135,7 @@ impl OverviewKind {
     fn from_report(report: &AuditReport) -> Self {
         let has_topics = report.histories.iter().any(|result| {
             result.rejected_clients.is_some()
-                || (result.subject.broker.is_some() && result.subject.profile.mirrors_broker())
+                || (result.subject.broker.is_some() && result.subject.has_broker)
         });
         if has_topics {
             Self::Topics

@@ -85,12 +85,13 @@ pub fn not_new_marker(rejection: &Rejection) -> &'static str {
     }
 }
 
-/// Returns the reason for a rejection, such as `TYPE_CHANGED at shop.Order.id`. Appends `
-/// (accepted)` if the settings allow the break.
+/// Returns the reason for a rejection, such as `TYPE_CHANGED at shop.Order.id`. Appends
+/// `(accepted)` or `(allowed)` if the break passes.
 pub fn describe_cause(rejection: &Rejection) -> String {
-    let mut cause = rejection.cause();
-    if rejection.verdict == Verdict::Compatible {
-        cause += " (accepted)";
+    let cause = rejection.cause();
+    match rejection.verdict {
+        Verdict::Compatible if rejection.is_accepted => cause + " (accepted)",
+        Verdict::Compatible => cause + " (allowed)",
+        _ => cause,
     }
-    cause
 }

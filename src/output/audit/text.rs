@@ -25,6 +25,7 @@ const ROOM: AuditRoom = AuditRoom {
     results: 5,
     versions: 25,
     changes: 40,
+    lists_allowed: false,
     grid_versions: excerpt::MAX_GRID_VERSIONS,
     packages: 10,
     package_versions: 6,

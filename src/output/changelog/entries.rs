@@ -53,6 +53,11 @@ impl<'a> ChangelogLine<'a> {
             .unwrap_or(Level::Info)
     }
 
+    pub fn is_in_accept_file(&self) -> bool {
+        let mut items = self.items.iter();
+        items.any(|item| item.finding.is_in_accept_file())
+    }
+
     /// Returns the acceptance reasons if every finding at the highest level is accepted.
     pub fn accepted(&self) -> Option<String> {
         let level = self.level();

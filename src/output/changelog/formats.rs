@@ -112,7 +112,8 @@ fn print_markdown(out: &mut Printer, entries: &[ChangelogLine<'_>]) {
 fn details(entry: &ChangelogLine<'_>) -> String {
     let description = &entry.description;
     match entry.accepted() {
-        Some(reason) => format!("{description} (accepted: {reason})"),
+        Some(reason) if entry.is_in_accept_file() => format!("{description} (accepted: {reason})"),
+        Some(reason) => format!("{description} (allowed: {reason})"),
         None if entry.section == Section::Other && entry.level() == Level::Warning => {
             format!("{description} (warning)")
         }

@@ -60,6 +60,6 @@ fn severity_name(severity: Severity) -> &'static str {
         Severity::Invalid => "blocker",
         Severity::Error | Severity::Undecided => "critical",
         Severity::Warning => "minor",
-        Severity::Accepted | Severity::Info | Severity::Note => "info",
+        Severity::Accepted | Severity::Allowed | Severity::Info | Severity::Note => "info",
     }
 }

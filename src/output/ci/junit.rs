@@ -87,7 +87,7 @@ impl<'a> SuiteBuilder<'a> {
             Severity::Invalid | Severity::Undecided => {
                 TestCaseStatus::non_success(NonSuccessKind::Error)
             }
-            Severity::Accepted => TestCaseStatus::skipped(),
+            Severity::Accepted | Severity::Allowed => TestCaseStatus::skipped(),
             Severity::Warning | Severity::Note => return self.add_output(entry),
             Severity::Info => return,
         };

@@ -20,6 +20,7 @@ const ROOM: AuditRoom = AuditRoom {
     results: 5,
     versions: 50,
     changes: 200,
+    lists_allowed: false,
     grid_versions: excerpt::MAX_GRID_VERSIONS,
     packages: 25,
     package_versions: 6,

@@ -8,7 +8,7 @@ use crate::output::parts::listing::ReportSection;
 use crate::output::parts::words::{self, Detail};
 use crate::vfs::RepoPaths;
 
-/// Adds one table for errors and warnings, and another for accepted findings.
+/// Adds one table for errors and warnings, one for accepted findings, and one for allowed ones.
 pub(super) fn add_tables(
     comment: &mut MarkdownComment,
     sections: &[ReportSection<'_>],
@@ -23,11 +23,16 @@ pub(super) fn add_tables(
         .flat_map(|section| section_rows(section, paths));
     comment.add_block(&head, problem_rows);
 
-    let accepted_rows = sections
-        .iter()
-        .filter(|section| section.first().severity == Severity::Accepted)
-        .flat_map(|section| section_rows(section, paths));
-    comment.add_block(&format!("#### Accepted\n\n{head}"), accepted_rows);
+    for (severity, title) in [
+        (Severity::Accepted, "Accepted"),
+        (Severity::Allowed, "Allowed"),
+    ] {
+        let rows = sections
+            .iter()
+            .filter(|section| section.first().severity == severity)
+            .flat_map(|section| section_rows(section, paths));
+        comment.add_block(&format!("#### {title}\n\n{head}"), rows);
+    }
 }
 
 /// Returns a row for each shown entry, plus a row summarizing any omitted entries.

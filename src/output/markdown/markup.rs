@@ -26,7 +26,7 @@ pub(super) fn severity_prefix(severity: Severity) -> &'static str {
         Severity::Invalid | Severity::Error => "❌&nbsp;",
         Severity::Undecided => "❓&nbsp;",
         Severity::Warning => "⚠️&nbsp;",
-        Severity::Accepted => "☑️&nbsp;",
+        Severity::Accepted | Severity::Allowed => "☑️&nbsp;",
         Severity::Info | Severity::Note => "",
     }
 }

@@ -13,8 +13,8 @@ use super::view::{ReportView, ResultView};
 use super::{listing, words};
 use crate::model::rules::{added, file_skipped, settings_changed};
 use crate::model::{
-    ChangeKind, CheckReport, Diagnostics, Finding, Impact, Level, Origin, Property, Rejection,
-    SubjectResult, Summary, UpgradeOrder, Verdict,
+    ChangeKind, CheckReport, Diagnostics, Finding, Impact, Level, Origin, Profile, Property,
+    Rejection, SubjectResult, Summary, UpgradeOrder, Verdict,
 };
 use crate::wording;
 
@@ -233,13 +233,12 @@ fn with_circumstances(
 }
 
 fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> VerdictSentence {
+    let is_accepted = subject.findings.iter().any(Finding::is_in_accept_file);
+    let how = if is_accepted { "accepted" } else { "allowed" };
     VerdictSentence {
         verdict: Verdict::Compatible,
         start: describe_summary(summary),
-        rest: format!(
-            " under {} (break accepted locally)",
-            subject.registry_strategy
-        ),
+        rest: format!(" under {} (break {how} locally)", subject.registry_strategy),
     }
 }
 
@@ -247,7 +246,7 @@ fn describe_accepted_rejection(subject: &SubjectResult, summary: Summary) -> Ver
 fn describe_broker(result: ResultView<'_>) -> Option<String> {
     let check = result.as_check()?;
     let subject = &check.subject;
-    if !subject.profile.mirrors_broker() {
+    if !subject.has_broker {
         return None;
     }
     let accepts = subject.registry_accepts?;
@@ -266,8 +265,14 @@ fn describe_broker(result: ResultView<'_>) -> Option<String> {
     } else {
         ""
     };
+    // The sentence ends with the strategy, unless the user has chosen another one than the topic's.
+    let settings = match subject.profile {
+        _ if subject.strategy != subject.registry_strategy => scope::non_default_settings(subject),
+        Profile::Standard => String::new(),
+        profile => format!(" ({profile} profile)"),
+    };
     Some(format!(
-        " (pulsar profile); {condition}the broker {verb} {object} under {}",
+        "{settings}; {condition}the broker {verb} {object} under {}",
         subject.registry_strategy
     ))
 }
@@ -345,10 +350,12 @@ fn describe_pass(result: ResultView<'_>, others: &[Finding]) -> VerdictSentence 
 
 /// Returns the words that replace "compatible" for a result that passes, but may have breaks.
 fn qualified_pass(result: ResultView<'_>, others: &[Finding]) -> Option<&'static str> {
-    if result
+    // The comparisons also have the old breaks, so only a finding shows a new one.
+    let mut findings = result.subject().findings.iter().chain(others);
+    let omits_old_breaks = result
         .as_check()
-        .is_some_and(|check| check.omits_old_breaks)
-    {
+        .is_some_and(|check| check.omits_old_breaks);
+    if omits_old_breaks && !findings.any(|finding| finding.level == Level::Error) {
         return Some("no new breaks");
     }
     if has_exceptions(result, others) {
@@ -427,6 +434,14 @@ fn next_steps(result: ResultView<'_>, advice: UpgradeAdvice) -> Vec<String> {
         };
         steps.push(format!("{fixable} fixable with `{how}`"));
     }
+    if let Some(registry) = result
+        .as_check()
+        .and_then(|check| check.skipped_registry.as_ref())
+    {
+        steps.push(format!(
+            "compared with git, because the address of `{registry}` is not set"
+        ));
+    }
     match result.subject().summary {
         None | Some(Summary::Unchanged | Summary::NothingCompared) => {}
         Some(Summary::Order(_) | Summary::OrderWithLenientJson(_))
@@ -499,8 +514,10 @@ fn count_problems<'a>(
 #[derive(Default)]
 pub struct PassingCounts {
     accepted_breaks: usize,
+    allowed_breaks: usize,
     warnings: usize,
     accepted_warnings: usize,
+    allowed_warnings: usize,
     additions: usize,
     removals: usize,
     edits: usize,
@@ -514,8 +531,10 @@ impl PassingCounts {
         for finding in findings {
             match (Severity::from_finding(finding), finding.level) {
                 (Severity::Accepted, Level::Error) => counts.accepted_breaks += 1,
+                (Severity::Allowed, Level::Error) => counts.allowed_breaks += 1,
                 (Severity::Warning, Level::Warning) => counts.warnings += 1,
                 (Severity::Accepted, Level::Warning) => counts.accepted_warnings += 1,
+                (Severity::Allowed, Level::Warning) => counts.allowed_warnings += 1,
                 (Severity::Info, Level::Info) => match finding.kind() {
                     ChangeKind::Addition => counts.additions += 1,
                     ChangeKind::Removal => counts.removals += 1,
@@ -544,16 +563,18 @@ impl PassingCounts {
         words::trailing_counts(&[self.serious(), self.minor()].concat())
     }
 
-    fn serious(&self) -> [(usize, &'static str); 3] {
-        [
+    fn serious(&self) -> Vec<(usize, &'static str)> {
+        vec![
             (self.accepted_breaks, "accepted break"),
+            (self.allowed_breaks, "allowed break"),
             (self.warnings, "warning"),
             (self.accepted_warnings, "accepted warning"),
+            (self.allowed_warnings, "allowed warning"),
         ]
     }
 
-    fn minor(&self) -> [(usize, &'static str); 3] {
-        [
+    fn minor(&self) -> Vec<(usize, &'static str)> {
+        vec![
             (self.additions, "addition"),
             (self.removals, "removal"),
             (self.edits, "edit"),

@@ -242,6 +242,9 @@ pub(super) fn rejection(
     Some(Rejection {
         version: Arc::clone(&topic.options().versions[request.proposed]),
         verdict: verdict(topic, &violation, findings),
+        is_accepted: findings
+            .iter()
+            .any(|finding| finding.element == violation.element && finding.is_in_accept_file()),
         rule: violation.rule,
         element: violation.element,
         broker_line,
@@ -259,7 +262,7 @@ fn first_rejected(
         if matrix.is_some_and(|matrix| is_known_to_pass(&step, request, matrix)) {
             continue;
         }
-        let mut result = topic.run(request, step);
+        let mut result = topic.as_broker().run(request, step);
         for violation in std::mem::take(&mut result.violations) {
             if let Some(broker_line) = topic.broker_line(&result, &violation) {
                 return Some(RejectedViolation {

@@ -1,4 +1,4 @@
-//! The verdict of a live broker, which ignores the user's choice of profile and strategy.
+//! The verdict of a live broker, which ignores the user's choice of strategy.
 
 use super::admission::SchemaRejection;
 use super::rules::registry_rejects::RejectionReason;
@@ -17,6 +17,10 @@ pub struct LiveTopic {
 }
 
 impl Registry for LiveTopic {
+    fn is_broker(&self) -> bool {
+        true
+    }
+
     fn evaluate(
         &self,
         versions: &ComparedVersions,
@@ -65,7 +69,7 @@ impl LiveTopic {
             });
         };
 
-        if strategy == request.strategy && versions.options().levels.profile.mirrors_broker() {
+        if strategy == request.strategy {
             return None;
         }
 
@@ -74,7 +78,7 @@ impl LiveTopic {
             applies_edit_rules: false,
             ..request.clone()
         };
-        let rejection = clients::rejection(&topic.with_broker_profile(), &request, None, &[])?;
+        let rejection = clients::rejection(topic, &request, None, &[])?;
         let missing_input = missing_input::for_rejection(versions, &request);
         let assumes_pip_246 = rejection.needs_pip_246;
         let verdict = if missing_input.is_some() || is_first_consumer(&request) {

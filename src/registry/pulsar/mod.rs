@@ -45,6 +45,10 @@ pub struct Pulsar {
 }
 
 impl Registry for Pulsar {
+    fn is_broker(&self) -> bool {
+        true
+    }
+
     fn evaluate(
         &self,
         versions: &ComparedVersions,
@@ -136,8 +140,7 @@ fn is_first_consumer(request: &CheckRequest) -> bool {
         && !request.broker.no_auto_update
 }
 
-/// Whether the broker rejects `request`, whatever the user's profile.
 fn broker_rejects(versions: &ComparedVersions, request: &CheckRequest) -> bool {
-    let topic = versions.topic().map(TopicHistory::with_broker_profile);
-    topic.is_some_and(|topic| clients::rejection(&topic, request, None, &[]).is_some())
+    let topic = versions.topic();
+    topic.is_some_and(|topic| clients::rejection(topic, request, None, &[]).is_some())
 }

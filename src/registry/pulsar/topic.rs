@@ -1,11 +1,17 @@
 //! Compares a topic's versions in the same order as the registry.
+//!
+//! The broker and a profile such as `standard` each object to changes that the other lets through: the broker
+//! accepts milliseconds that become microseconds, and rejects an extension range. So outside the `pulsar` profile,
+//! a topic's versions are compared twice, and one result has the objections of both.
 
 use std::sync::Arc;
+
+use foldhash::HashSet;
 
 use super::admission::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::line::LineContext;
 use super::stored::StoredSchema;
-use super::{line, notes};
+use super::{line, notes, rollback};
 use crate::compiler::schema::{ElementId, Schema};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
@@ -26,12 +32,15 @@ pub struct TopicHistory {
     whole: Engines,
     key: Engines,
     value: Engines,
+    /// The same versions in the `pulsar` profile, if this history has another one and a broker judges it too.
+    broker: Option<Box<Self>>,
 }
 
 impl TopicHistory {
     pub fn new(options: &Arc<EngineOptions>, schemas: Vec<Option<StoredSchema>>) -> Self {
         Self {
             may_lack_versions: false,
+            broker: None,
             whole: engines(options, &schemas, None),
             key: engines(options, &schemas, Some(Component::Key)),
             value: engines(options, &schemas, Some(Component::Value)),
@@ -39,14 +48,21 @@ impl TopicHistory {
         }
     }
 
-    /// Returns a copy of this history that uses the `pulsar` profile.
-    pub(super) fn with_broker_profile(&self) -> Self {
-        let mut options = self.options().clone();
-        options.levels.profile = Profile::Pulsar;
-        Self {
-            may_lack_versions: self.may_lack_versions,
-            ..Self::new(&Arc::new(options), self.schemas.clone())
+    /// Makes the comparisons report the broker's rejections, whatever the profile.
+    #[must_use]
+    pub fn with_broker(mut self) -> Self {
+        if !self.options().levels.profile.mirrors_broker() {
+            let mut options = self.options().clone();
+            options.levels.profile = Profile::Pulsar;
+            let broker = Self::new(&Arc::new(options), self.schemas.clone());
+            self.broker = Some(Box::new(broker));
         }
+        self
+    }
+
+    /// Returns the history whose comparisons are the broker's, if it has one.
+    pub(super) fn as_broker(&self) -> &Self {
+        self.broker.as_deref().unwrap_or(self)
     }
 
     pub fn engines(&self, component: Option<Component>) -> &Engines {
@@ -67,11 +83,24 @@ impl TopicHistory {
 
     /// Runs all of the registry's comparisons, without stopping at the first failure.
     pub fn compare(&self, request: &CheckRequest) -> SelectedComparisons {
-        let RegistryPlan { steps, reused } = self.plan(request);
-        let results = steps
-            .into_iter()
-            .map(|step| self.run(request, step))
-            .collect();
+        let RegistryPlan { steps, mut reused } = self.plan(request);
+        let mut results = Vec::new();
+        for step in steps {
+            results.push(match (&self.broker, &step.action) {
+                (Some(broker), Action::Compare(_)) => {
+                    with_rejections(self.run(request, step.clone()), broker.run(request, step))
+                }
+                _ => self.as_broker().run(request, step),
+            });
+        }
+
+        // Unless the request is a registration, a version that the topic already has is compared like a new one.
+        if self.broker.is_some()
+            && let Some(registered) = rollback::registered_version(self, request)
+            && rollback::lower_breaks(&mut results, &self.options().levels)
+        {
+            reused = Some(registered);
+        }
         SelectedComparisons { results, reused }
     }
 
@@ -121,7 +150,7 @@ impl TopicHistory {
         let proposal = SchemaProposal {
             strategy: request.strategy,
             broker: request.broker,
-            profile: self.options().levels.profile,
+            profile: self.as_broker().options().levels.profile,
             registered: &registered,
             compared: &registered[too_old..],
             is_first: request.existing.is_empty() && !self.may_lack_versions,
@@ -181,6 +210,35 @@ impl TopicHistory {
                 }
             }
         }
+    }
+}
+
+/// Adds the rejections in the `broker`'s result to the profile's `own`. They come first, in the broker's order, and
+/// replace the violations that they repeat.
+fn with_rejections(own: ComparisonResult, broker: ComparisonResult) -> ComparisonResult {
+    let combine = |mut rejections: Vec<AnyViolation>, mut others: Vec<AnyViolation>| {
+        rejections.retain(|violation| violation.pulsar_rejection.is_some());
+        let key = |violation: &AnyViolation| {
+            let AnyViolation {
+                element, changes, ..
+            } = violation;
+            (
+                violation.rule,
+                violation.direction,
+                element.clone(),
+                changes.clone(),
+            )
+        };
+        let known: HashSet<_> = rejections.iter().map(key).collect();
+        others.retain(|violation| !known.contains(&key(violation)));
+        rejections.extend(others);
+        rejections
+    };
+    ComparisonResult {
+        violations: combine(broker.violations, own.violations),
+        opposite: combine(broker.opposite, own.opposite),
+        work: broker.work,
+        ..own
     }
 }
 

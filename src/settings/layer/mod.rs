@@ -34,7 +34,7 @@ pub struct Settings {
     /// The paths with schemas that no module of `extends` builds, relative to the working directory.
     #[serde(skip)]
     pub outside_modules: Vec<PathBuf>,
-    /// The rule set that determines which changes fail the check. Defaults to `pulsar` for topics, `confluent` for registry subjects, and `standard` otherwise.
+    /// The rule set that determines which changes fail the check. Defaults to `confluent` for registry subjects, `pulsar` with `as` or `checker`, and `standard` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
     /// The required compatibility direction. Defaults to a live registry's own strategy, `BACKWARD` for the `confluent` profile, and `FULL` otherwise.

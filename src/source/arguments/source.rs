@@ -10,7 +10,7 @@ use prost_reflect::DescriptorPool;
 
 use super::buf_input;
 use crate::model::{InvalidValue, Origin};
-use crate::registry::Locator;
+use crate::registry::{Domain, Locator};
 use crate::vfs::{GitPath, MemoryFiles, Revision, repository_top};
 
 /// The location of a schema or schema history.
@@ -248,7 +248,7 @@ impl Locator {
         let locator = match argument.split_once(':') {
             Some(("pulsar", topic)) => Self::Topic(topic.parse()?),
             // Accept `persistent://…`, the form of topic name used in Pulsar's own tools and logs.
-            Some(("persistent" | "non-persistent", rest)) if rest.starts_with("//") => {
+            Some((domain, rest)) if domain.parse::<Domain>().is_ok() && rest.starts_with("//") => {
                 Self::Topic(argument.parse()?)
             }
             Some(("confluent", subject)) => Self::subject(subject).map_err(InvalidValue)?,

@@ -105,6 +105,26 @@ impl InputType {
     }
 }
 
+/// Whether `bytes` proposes a schema to a registry: an upload for Pulsar, or a request to Confluent's API.
+///
+/// Many a configuration has a `schema` too, which is an object, a URL or the name of a database schema. So it must be a
+/// string, and a request without a `schemaType` must have Avro in it. A response also has a version.
+pub fn is_request(bytes: &[u8]) -> bool {
+    let mut schema = None;
+    let mut is_protobuf = false;
+    let mut has_version = false;
+    let parsed = envelope::for_each_member(&envelope::to_utf8(bytes), |key, value| match key {
+        "schema" => schema = serde_json::from_str::<String>(value.get()).ok(),
+        "schemaType" => is_protobuf = value.get() == r#""PROTOBUF""#,
+        "version" => has_version = true,
+        _ => {}
+    });
+    let (Ok(()), Some(schema)) = (parsed, schema) else {
+        return false;
+    };
+    envelope::is_upload(bytes) || (!has_version && (is_protobuf || holds_avro(schema.as_bytes())))
+}
+
 /// Whether `file` records what a registry has. An upload file only proposes a schema.
 pub fn is_saved_response(file: &TreePath, inputs: &Inputs) -> bool {
     file.read(inputs.max_size).is_ok_and(|bytes| {

@@ -8,7 +8,7 @@ mod lfs;
 mod reader;
 pub mod accept_file;
 
-pub use detect::is_saved_response;
+pub use detect::{is_request, is_saved_response};
 pub use lfs::is_pointer_to_set;
 pub use reader::Reader;
 

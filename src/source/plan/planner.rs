@@ -469,6 +469,9 @@ impl Planner<'_> {
         {
             followed.ensure_exact_case()?;
         }
+        if let (Some(followed), Extent::Files) = (followed, self.options.extent) {
+            separate_files::empty_if_only_uploads(&mut job, followed)?;
+        }
 
         if let ([only], Some(followed)) = (&mut job.versions[..], followed) {
             let inputs = self.context.inputs;

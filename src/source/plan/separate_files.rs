@@ -1,6 +1,6 @@
 //! Finds the changed files below a checked directory that are a version by themselves.
 //!
-//! A directory is read as a collection of sources. That leaves out the [upload files](super::uploads) of Pulsar, and
+//! A directory is read as a collection of sources. That leaves out the [upload files](super::uploads), and
 //! [descriptor sets](super::committed_sets). So each of those that changes needs a job of its own.
 
 use std::path::{Path, PathBuf};
@@ -8,11 +8,12 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 
 use super::committed_sets::{self, SetChange};
-use super::job::{ChangeScope, Job, Parts, PlannedVersion, VersionRole};
+use super::git::followed::FollowedPath;
+use super::job::{ChangeScope, Job, Parts, PlannedVersion, VersionRole, VersionSource};
 use super::uploads::is_upload_at;
 use crate::history::HistoryKind;
 use crate::model::rules::not_compared;
-use crate::model::{Cause, FileViolation, with_slashes};
+use crate::model::{Cause, ErrorKind, FileViolation, OldNew, Result, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::Extent;
 use crate::source::context::LoadContext;
@@ -24,13 +25,20 @@ pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts:
     else {
         return;
     };
+    let location = |version: &PlannedVersion| version.source.place().map(TreePath::location);
     let versions = parts.jobs.iter().flat_map(|job| &job.versions);
-    let places = versions.filter_map(|version| version.source.place());
-    let claimed: HashSet<_> = places.map(TreePath::location).collect();
+    let claimed: HashSet<_> = versions.filter_map(location).collect();
+    let proposed = parts.jobs.iter().filter_map(Job::proposed);
+    let compared_with_past: HashSet<_> = proposed.filter_map(location).collect();
     let name = |path: &Path| path.strip_prefix(checked).ok().map(Path::to_owned);
 
     for (path, change) in diff.files.below(checked) {
         let file = diff.roots.new.join(path);
+        // The job of a history compares an edited version with its neighbors, but not with what it was.
+        let claimed = match change {
+            FileChange::Edited => &compared_with_past,
+            FileChange::Added | FileChange::Deleted => &claimed,
+        };
         let change = match change {
             _ if path == checked || context.is_exempt(path, checked) => None,
             FileChange::Added | FileChange::Edited if is_upload_at(&file) => {
@@ -59,6 +67,39 @@ pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts:
         }
         parts.covered.extend(name(path));
     }
+}
+
+/// Makes both versions of the `whole` job empty if its directory has uploads, and no sources. Such a directory cannot be
+/// read as one schema, and need not be: [`add`] gives each upload that changed a job.
+pub(super) fn empty_if_only_uploads(whole: &mut Job, followed: &FollowedPath) -> Result<()> {
+    let lacks_sources = |version: &PlannedVersion| {
+        matches!(&version.source, VersionSource::Unavailable(error)
+            if matches!(error.kind, ErrorKind::NoSchema | ErrorKind::InvalidInput))
+    };
+    let Some(scope) = &followed.changes else {
+        return Ok(());
+    };
+    let OldNew { old, new } = scope
+        .diff
+        .roots
+        .as_ref()
+        .map(|root| root.join(&scope.checked));
+    if !whole.versions.iter().all(lacks_sources) || !new.is_dir()? {
+        return Ok(());
+    }
+
+    let listing = followed.new.all_files()?;
+    let mut files = listing.below(&scope.checked);
+    if files.any(|file| is_upload_at(&scope.diff.roots.new.join(file))) {
+        whole.versions.drain(..whole.versions.len() - 1);
+        whole.versions[0].source = VersionSource::Emptied(new);
+        let baseline = PlannedVersion {
+            commit: whole.provenance.base.clone(),
+            ..PlannedVersion::emptied(old)
+        };
+        whole.versions.insert(0, baseline);
+    }
+    Ok(())
 }
 
 /// Git need not see this move: a set can be compressed now, or have changed places with its sources.

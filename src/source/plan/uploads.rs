@@ -1,30 +1,24 @@
-//! Recognizes the files for `pulsar-admin schemas upload`.
+//! Finds the files that a team sends to its registry: to `pulsar-admin schemas upload`, or as the body of a request to
+//! Confluent's API.
 //!
-//! Such a file wraps the schema of one topic in JSON. A directory is read as a collection of types, in which an
+//! Such a file wraps the schema of one topic or subject in JSON. A directory is read as a collection of types, in which an
 //! upload is at best a reference to a type called `AVRO`. So each needs a job of its own.
 
 use std::path::Path;
 
-use serde_json::Value;
-
-use crate::registry::pulsar::envelope::to_utf8;
-use crate::source::formats::is_upload;
+use crate::source::formats::is_request;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
 pub(super) fn may_be_upload(file: &Path) -> bool {
     is_file_of_type(file, ".json") || is_file_of_type(file, ".avsc")
 }
 
-/// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files. Neither does a
-/// `schema` that is no string, as in many a configuration with `"type": "JSON"`.
+/// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files.
 pub(super) fn is_upload_at(file: &TreePath) -> bool {
-    let has_text = |text: &[u8]| {
-        serde_json::from_slice::<Value>(&to_utf8(text)).is_ok_and(|json| json["schema"].is_string())
-    };
     may_be_upload(&file.path)
         && file
             .read(MaxSize::default())
-            .is_ok_and(|text| is_upload(&text) && has_text(&text))
+            .is_ok_and(|text| is_request(&text))
 }
 
 /// Returns the path that the upload at `old` has after the change. It can have moved with an edit, which git does not

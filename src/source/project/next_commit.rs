@@ -10,7 +10,7 @@ use crate::lang::avro::may_hold_avro;
 use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
-use crate::source::formats::{is_json_schema, is_pointer_to_set, is_upload};
+use crate::source::formats::{is_json_schema, is_pointer_to_set, is_request, is_upload};
 use crate::vfs::{ChangedPath, Repository, Workspace};
 
 /// The staged commit in the current repository.
@@ -144,6 +144,7 @@ impl<'a> NextCommit<'a> {
 fn is_schema_data(bytes: &[u8]) -> bool {
     is_json_schema(bytes)
         || is_upload(bytes)
+        || is_request(bytes)
         || matches!(
             InputType::detect(bytes, &Origin::Stdin),
             Ok(InputType::Avro | InputType::Native | InputType::DescriptorSet)

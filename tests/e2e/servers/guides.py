@@ -64,7 +64,7 @@ class Team(unittest.TestCase):
         self.env |= {f"GIT_{role}_{key}": "a" for role in ["AUTHOR", "COMMITTER"] for key in ["NAME", "EMAIL"]}
 
         self.write("protoward.toml", settings)
-        for subject in guide.subjects:
+        for subject in tomllib.loads(settings)["subject"]:
             self.write(subject["proposed"], schema(subject))
             if ":" not in subject["against"]:
                 for version in ["v1", "v2"]:
@@ -79,7 +79,7 @@ class Team(unittest.TestCase):
 
     def shell(self, script, status=0):
         # A page offers a comparison with git to teams that cannot reach the server.
-        env = self.env if "--against origin/" in script else self.env | self.addresses
+        env = self.env if "--against origin/" in script or "--staged" in script else self.env | self.addresses
         script = f'protoward() {{ "$PROTOWARD" "$@"; }}\n{script}'
         done = subprocess.run(["bash", "-ec", script], cwd=self.folder, env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         self.assertEqual(done.returncode, status, f"{script}\n{done.stdout}")
@@ -126,7 +126,7 @@ class Pulsar(Team):
         data = {"fileDescriptorSet": files, "rootMessageTypeName": subject["root"], "rootFileDescriptorName": name}
         return {"type": "PROTOBUF_NATIVE", "schema": json.dumps(data)}
 
-    def test_directories_of_versions(self):
+    def test_live_topics(self):
         self.clone(self.guide, self.guide.settings)
         self.follow(self.guide, self.guide.commands)
 
@@ -135,10 +135,10 @@ class Pulsar(Team):
         [command] = re.findall(r"^curl .*", Path("docs/guides/pulsar.md").read_text(), re.M)
         self.shell(f"PULSAR_TOKEN=any\n{command} | grep Advanced")
 
-    def test_live_topics(self):
+    def test_directories_of_versions(self):
         # The page shows the alternative once, in a comment.
-        directory, namespace = re.search(r'against = "(\S+/)\w+" +# or "(pulsar:\S+/)\w+"', self.guide.settings).groups()
-        self.clone(self.guide, self.guide.settings.replace(f'against = "{directory}', f'against = "{namespace}'))
+        namespace, directory = re.search(r'against = "(pulsar:\S+/)\w+" +# or "(\S+/)\w+"', self.guide.settings).groups()
+        self.clone(self.guide, self.guide.settings.replace(f'against = "{namespace}', f'against = "{directory}'))
         self.follow(self.guide, self.guide.commands)
 
 

@@ -61,6 +61,10 @@ def native(data):
     return {"type": "PROTOBUF_NATIVE", "schema": json.dumps(data)}
 
 
+def timestamp(unit):
+    return {"type": "long", "logicalType": f"timestamp-{unit}"}
+
+
 def avro(kind):
     return {"type": "AVRO", "schema": record(kind), "properties": {}}
 
@@ -311,6 +315,35 @@ class Pulsar(Case):
         self.connect().create_producer("persistent://shop/rare/idle-partition-01").close()
         code, report = self.run_program("audit", "pulsar:shop/rare/*", "--strategy", "FULL")
         self.assertEqual((code, [it["name"] for it in report["subjects"]]), (1, ["shop/rare/idle", "shop/rare/idle-partition-01"]))
+
+    def test_harm_fails_although_the_broker_accepts_it(self):
+        client, topic = self.connect(), "persistent://shop/prod/timed"
+        servers.create_topic(self.broker, "shop/prod/timed", [avro(timestamp("millis"))], "FULL")
+        files = {"user.avsc": record(timestamp("micros"))}
+        self.check(files, topic, 1, '"registry_accepts": true')
+        self.check(files, topic, 0, '"registry_accepts": true', "--profile", "pulsar")
+        self.assertFalse(is_refused(lambda schema: client.create_producer(topic, schema=schema), avro(timestamp("micros"))))
+        self.check({"user.avsc": record(timestamp("millis"))}, topic, 0, '"reused_version": 0')
+
+    def test_scalable_topics(self):
+        servers.create_namespace(self.broker, "scaled")
+        for name, history in [("fresh", []), ("users", [avro("int"), avro("string")])]:
+            self.broker.call("PUT", f"/scalable/shop/scaled/{name}")
+            for schema in history:
+                self.broker.call("POST", f"/schemas/shop/scaled/{name}/schema", schema)
+        self.broker.call("PUT", "/namespaces/shop/scaled/schemaCompatibilityStrategy", "FORWARD")
+
+        code, report = self.run_program("audit", "pulsar:shop/scaled/*")
+        verdicts = {subject["name"]: subject["verdict"] for subject in report["subjects"]}
+        self.assertEqual((code, verdicts), (1, {"topic://shop/scaled/fresh": "compatible", "topic://shop/scaled/users": "incompatible"}))
+
+        files = {"user.avsc": record("boolean")}
+        for name in ["topic://shop/scaled/users", "pulsar:shop/scaled/users"]:
+            self.check(files, name, 1, '"strategy": "FORWARD"')
+        self.check(files, "pulsar:shop/scaled/fresh", 0, "has no schema yet")
+        self.check(files, "topic://shop/scaled/frsh", 3, "did you mean `topic://shop/scaled/fresh`")
+        with self.assertRaises(urllib.error.HTTPError):
+            self.broker.call("POST", "/schemas/shop/scaled/users/schema", avro("boolean"))
 
     def test_auto_update_is_off(self):
         self.deploy("int", "manual/empty", 1, "auto-update is off")

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 
-use super::impact;
+use super::{Severity, impact};
 use crate::model::{Finding, Profile, SubjectResult, UsedBy};
 use crate::output::parts::words::{self, Detail};
 use crate::wording;
@@ -19,7 +19,8 @@ pub(super) fn finding_details(subject: Option<&SubjectResult>, finding: &Finding
         details.push(Detail::new("difference", difference));
     }
     if let Some(reason) = finding.accepted() {
-        details.push(Detail::new("accepted", reason.to_string()));
+        let keyword = Severity::from_finding(finding).word();
+        details.push(Detail::new(keyword, reason.to_string()));
     }
     details.extend(essential_details(subject, finding));
     if let Some(reasons) = registry_reasons(finding) {

@@ -70,7 +70,7 @@ impl<'a> Entry<'a> {
         Self {
             severity,
             message: &finding.description.message,
-            hides_help: severity == Severity::Accepted,
+            hides_help: severity.is_suppressed(),
             input,
             location,
             related: &[],
@@ -114,7 +114,7 @@ impl<'a> Entry<'a> {
         matches!(self.source, EntrySource::Finding(Some(result), _) if result.matrix().is_some())
     }
 
-    /// Returns `accepted in FILE: REASON` or `accepted: REASON` if the finding is accepted.
+    /// Returns `accepted in FILE: REASON` or `allowed: REASON` if the finding is suppressed.
     pub fn accepted_reason(&self) -> Option<String> {
         Some(self.finding()?.accepted()?.describe())
     }

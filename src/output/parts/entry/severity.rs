@@ -14,8 +14,10 @@ pub enum Severity {
     Undecided,
     /// A finding that is shown, but does not fail the check.
     Warning,
-    /// An accepted finding of any level.
+    /// A finding of any level that an accept file lets through.
     Accepted,
+    /// A finding of any level that the settings, buf's files or a test directory let through.
+    Allowed,
     /// A compatible change.
     Info,
     /// A note about the run.
@@ -25,7 +27,8 @@ pub enum Severity {
 impl Severity {
     pub fn from_finding(finding: &Finding) -> Self {
         match (&finding.status, finding.level) {
-            (Status::Accepted(_), _) => Self::Accepted,
+            _ if finding.is_in_accept_file() => Self::Accepted,
+            (Status::Accepted(_), _) => Self::Allowed,
             (Status::Undecided, Level::Error) => Self::Undecided,
             (Status::Open, Level::Error) => Self::Error,
             (_, Level::Warning) => Self::Warning,
@@ -39,8 +42,12 @@ impl Severity {
         match self {
             Self::Invalid | Self::Error | Self::Undecided => Level::Error,
             Self::Warning => Level::Warning,
-            Self::Accepted | Self::Info | Self::Note => Level::Info,
+            Self::Accepted | Self::Allowed | Self::Info | Self::Note => Level::Info,
         }
+    }
+
+    pub fn is_suppressed(self) -> bool {
+        matches!(self, Self::Accepted | Self::Allowed)
     }
 
     /// Whether entries of this severity are shown at `verbosity`.
@@ -59,6 +66,7 @@ impl Severity {
             Self::Undecided => "undecided",
             Self::Warning => "warning",
             Self::Accepted => "accepted",
+            Self::Allowed => "allowed",
             Self::Info => "info",
             Self::Note => "note",
         }
@@ -69,7 +77,7 @@ impl Severity {
             Self::Invalid | Self::Error => Color::Red,
             Self::Undecided => Color::Magenta,
             Self::Warning => Color::Yellow,
-            Self::Accepted | Self::Info | Self::Note => Color::Cyan,
+            Self::Accepted | Self::Allowed | Self::Info | Self::Note => Color::Cyan,
         }
     }
 }

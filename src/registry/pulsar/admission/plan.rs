@@ -17,7 +17,7 @@ pub struct RegistryPlan {
 }
 
 /// One comparison or rejection.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct PlannedStep {
     /// The index of the existing version involved, if any.
     pub existing: Option<usize>,
@@ -27,7 +27,7 @@ pub struct PlannedStep {
 }
 
 /// The action performed by a [`PlannedStep`].
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Action {
     /// The checker is called with this strategy.
     Compare(Strategy),

@@ -32,8 +32,8 @@ pub enum RejectionReason {
     NoSchema,
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
-    /// A live topic rejects the schema under its own settings, which differ from the user's profile
-    /// or strategy. The verdict is unknown if a missing import may hide that the schema is registered,
+    /// A live topic rejects the schema under its own strategy, which differs from the
+    /// user's. The verdict is unknown if a missing import may hide that the schema is registered,
     /// and for a topic's first consumer.
     TopicSettings(Strategy, Box<Rejection>, RegistryVerdict),
 }
@@ -88,7 +88,7 @@ impl RejectionReason {
                     },
                     rejection.cause()
                 ),
-                format!("for details, check with `--profile pulsar --strategy {strategy}`"),
+                format!("for details, check with `--strategy {strategy}`"),
             ),
         }
     }

@@ -23,6 +23,8 @@ use crate::wording;
 pub struct StoredSchema {
     /// The schema's origin and registry version number.
     pub version: Arc<Version>,
+    /// Whether this is native schema data by itself, without the registry's response around it.
+    pub is_bare: bool,
     inner: Arc<StoredSchemaInner>,
 }
 
@@ -76,7 +78,10 @@ impl StoredSchema {
 
     /// Wraps native schema data without validating it.
     pub fn from_native_data(version: Arc<Version>, data: Vec<u8>) -> Self {
-        Self::from_data(version, SchemaType::PROTOBUF_NATIVE, data)
+        Self {
+            is_bare: true,
+            ..Self::from_data(version, SchemaType::PROTOBUF_NATIVE, data)
+        }
     }
 
     /// Creates a schema from a root message in files from outside a registry.
@@ -124,7 +129,11 @@ impl StoredSchema {
             source_info: OnceLock::new(),
             fingerprint: OnceLock::new(),
         });
-        Self { version, inner }
+        Self {
+            version,
+            is_bare: false,
+            inner,
+        }
     }
 }
 
