@@ -65,19 +65,19 @@ const CASES: &[Case] = &[
     (&[BROKEN], "--exclude drafts", 0, "all files are excluded"),
     (&[USES_BROKEN, BROKEN], "--exclude drafts", 1, "Idea.id"),
     (&[USES_BROKEN, BROKEN], "--exclude api/gen/", 1, "Idea.id"),
-    (&[STABLE, FIXTURE], "", 0, "1 accepted break"),
+    (&[STABLE, FIXTURE], "", 0, "1 allowed break"),
     (&[FIXTURE], "", 1, "Sample.id"),
     (&[STABLE, FIXTURE], "--exclude shop", 1, "Sample.id"),
     (&[STABLE, TEST_PACKAGE], "", 1, "Probe.id"),
-    (&[STABLE, MAVEN_FIXTURE], "", 0, "1 accepted break"),
-    (&[STABLE, TEST_USER, VENDORED], "", 0, "1 accepted break"),
+    (&[STABLE, MAVEN_FIXTURE], "", 0, "1 allowed break"),
+    (&[STABLE, TEST_USER, VENDORED], "", 0, "1 allowed break"),
     (&[USES_VENDORED, TEST_USER, VENDORED], "", 1, "1 breaking change"),
     (&[STABLE, INVALID], "", 2, "api/Cart"),
     (&[STABLE, INVALID_FIXTURE], "", 0, "FILE_SKIPPED"),
     (&[STABLE, DELETED], "--profile api", 1, "MESSAGE_REMOVED"),
     (&[STABLE, DELETED], "--profile api --exclude old", 0, "no schema changes"),
     (&[STABLE, DELETED, MOVED], "--exclude drafts/", 1, "Fax.id"),
-    (&[STABLE, DELETED_FIXTURE], "--profile api", 0, "accepted"),
+    (&[STABLE, DELETED_FIXTURE], "--profile api", 0, "allowed"),
 ];
 
 #[derive(Clone, Copy, PartialEq)]

@@ -28,6 +28,9 @@ const OLD: &str =
 
 /// Mocks both the Pulsar and Confluent APIs, with one version per topic or subject.
 fn registry(request: &Request, out: &mut dyn Write) -> io::Result<()> {
+    if request.line.contains("/scalable/") {
+        return answer(out, 404, "", "");
+    }
     let last_segment = request.line.rsplit('/').next().unwrap_or_default();
     let body = match last_segment {
         "schemas" => {
@@ -473,6 +476,9 @@ fn audit(
     handler: impl Fn(usize, &Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
 ) -> (Value, Vec<Request>) {
     let server = Server::start(None, move |request, out| {
+        if request.line.contains("/scalable/") {
+            return answer(out, 404, "", "");
+        }
         // Per-topic paths end in a suffix like `/TOPIC/schemas`.
         let name = request.line.rsplit('/').nth(1).unwrap_or_default();
         if let Some(index) = topics.iter().position(|topic| topic == name) {

@@ -3,41 +3,9 @@
 //! The broker reuses that version without a check, even if current consumers cannot read it.
 
 use super::topic::TopicHistory;
-use crate::lang::{AnyViolation, ComparisonResult, Mode};
-use crate::model::{Broker, LevelPolicy, Operation, RuleClass, Strategy};
+use crate::lang::{AnyViolation, ComparisonResult};
+use crate::model::{Broker, RuleClass, Strategy};
 use crate::registry::request::CheckRequest;
-
-/// Returns the index of the version that a producer with the proposed schema would reuse. Failing such a schema would
-/// block the way back from a bad release, and every later build of an unchanged schema.
-///
-/// A consumer harms only itself, and an audit or a commit has no deployment to undo.
-pub(super) fn registered_version(topic: &TopicHistory, request: &CheckRequest) -> Option<usize> {
-    let options = topic.options();
-    let is_consumer = request.broker.operation == Some(Operation::Consume);
-    if options.mode != Mode::Check || !options.has_verdict || is_consumer {
-        return None;
-    }
-    let mut producer = request.clone();
-    producer.broker.operation = Some(Operation::Register);
-    topic.plan(&producer).reused
-}
-
-/// Turns the breaks of a [registered](registered_version) schema into warnings, and returns whether it had any. The
-/// broker's rejections stand.
-pub(super) fn lower_breaks(results: &mut [ComparisonResult], levels: &LevelPolicy) -> bool {
-    let mut has_break = false;
-    for result in results {
-        let directions = result.directions();
-        for violation in &mut result.violations {
-            let is_own = violation.pulsar_rejection.is_none() && !violation.is_undecided;
-            if is_own && levels.is_break(violation, directions) {
-                violation.class = RuleClass::Warning;
-                has_break = true;
-            }
-        }
-    }
-    has_break
-}
 
 /// Returns the problems that consumers on later versions would have reading version `reused`.
 pub(super) fn warnings(

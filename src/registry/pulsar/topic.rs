@@ -1,24 +1,19 @@
 //! Compares a topic's versions in the same order as the registry.
-//!
-//! The broker and a profile such as `standard` each object to changes that the other lets through: the broker
-//! accepts milliseconds that become microseconds, and rejects an extension range. So outside the `pulsar` profile,
-//! a topic's versions are compared twice, and one result has the objections of both.
 
 use std::sync::Arc;
 
-use foldhash::HashSet;
-
 use super::admission::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::line::LineContext;
+use super::objections::{lower_breaks, with_rejections};
 use super::stored::StoredSchema;
-use super::{line, notes, rollback};
+use super::{line, notes};
 use crate::compiler::schema::{ElementId, Schema};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
 use crate::lang::protobuf::{FileSet, ProtobufEngine, ProtobufVersion, RootedSchema};
 use crate::lang::{
-    AnyViolation, ComparisonRequest, ComparisonResult, EngineOptions, Engines, Language,
+    AnyViolation, ComparisonRequest, ComparisonResult, EngineOptions, Engines, Language, Mode,
 };
-use crate::model::{Component, Fingerprint, Location, Profile};
+use crate::model::{Component, Fingerprint, Location, Operation, Profile};
 use crate::registry::compare_language;
 use crate::registry::request::{CheckRequest, SelectedComparisons};
 
@@ -96,12 +91,27 @@ impl TopicHistory {
 
         // Unless the request is a registration, a version that the topic already has is compared like a new one.
         if self.broker.is_some()
-            && let Some(registered) = rollback::registered_version(self, request)
-            && rollback::lower_breaks(&mut results, &self.options().levels)
+            && let Some(registered) = self.registered_version(request)
+            && lower_breaks(&mut results, &self.options().levels)
         {
             reused = Some(registered);
         }
         SelectedComparisons { results, reused }
+    }
+
+    /// Returns the index of the version that a producer with the proposed schema would reuse. Failing such a schema would
+    /// block the way back from a bad release, and every later build of an unchanged schema.
+    ///
+    /// A consumer harms only itself, and an audit or a commit has no deployment to undo.
+    fn registered_version(&self, request: &CheckRequest) -> Option<usize> {
+        let options = self.options();
+        let is_consumer = request.broker.operation == Some(Operation::Consume);
+        if options.mode != Mode::Check || !options.has_verdict || is_consumer {
+            return None;
+        }
+        let mut producer = request.clone();
+        producer.broker.operation = Some(Operation::Register);
+        self.plan(&producer).reused
     }
 
     /// Returns notes about changes that the broker overlooks, or that it will reject later.
@@ -210,35 +220,6 @@ impl TopicHistory {
                 }
             }
         }
-    }
-}
-
-/// Adds the rejections in the `broker`'s result to the profile's `own`. They come first, in the broker's order, and
-/// replace the violations that they repeat.
-fn with_rejections(own: ComparisonResult, broker: ComparisonResult) -> ComparisonResult {
-    let combine = |mut rejections: Vec<AnyViolation>, mut others: Vec<AnyViolation>| {
-        rejections.retain(|violation| violation.pulsar_rejection.is_some());
-        let key = |violation: &AnyViolation| {
-            let AnyViolation {
-                element, changes, ..
-            } = violation;
-            (
-                violation.rule,
-                violation.direction,
-                element.clone(),
-                changes.clone(),
-            )
-        };
-        let known: HashSet<_> = rejections.iter().map(key).collect();
-        others.retain(|violation| !known.contains(&key(violation)));
-        rejections.extend(others);
-        rejections
-    };
-    ComparisonResult {
-        violations: combine(broker.violations, own.violations),
-        opposite: combine(broker.opposite, own.opposite),
-        work: broker.work,
-        ..own
     }
 }
 

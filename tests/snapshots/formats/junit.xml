@@ -16,7 +16,7 @@ refused (BACKWARD): text that is not valid UTF-8 cannot be parsed here
 help: accept it: it was introduced in v2.proto</failure>
         </testcase>
         <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
-            <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
+            <skipped message="allowed: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
         </testcase>
         <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="files" file="order, next.proto">
             <failure message="oneof `shop.Order.payment` now contains fields that could previously be set together" type="ONEOF_CONFLICT">oneof `shop.Order.payment` now contains fields that could previously be set together
@@ -24,7 +24,7 @@ existing: history/v2.proto:11:3
 lost (BACKWARD): {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 help: keep existing fields outside the oneof and add only new fields to it</failure>
         </testcase>
-        <system-out>files: 3 breaking changes, 1 accepted break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
+        <system-out>files: 3 breaking changes, 1 allowed break and 2 warnings against 2 versions (FULL_TRANSITIVE); 1 fixable with `--fix`
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3

@@ -1,0 +1,55 @@
+//! Combines the objections of a profile with those of the broker.
+//!
+//! Each objects to changes that the other lets through: the broker accepts milliseconds that become microseconds, and
+//! rejects an extension range. So outside the `pulsar` profile, a topic's versions are compared twice, and one result
+//! has the objections of both.
+
+use foldhash::HashSet;
+
+use crate::lang::{AnyViolation, ComparisonResult};
+use crate::model::{LevelPolicy, RuleClass};
+
+/// Adds the rejections in the `broker`'s result to the profile's `own`. They come first, in the broker's order, and
+/// replace the violations that they repeat.
+pub(super) fn with_rejections(own: ComparisonResult, broker: ComparisonResult) -> ComparisonResult {
+    let combine = |mut rejections: Vec<AnyViolation>, mut others: Vec<AnyViolation>| {
+        rejections.retain(|violation| violation.pulsar_rejection.is_some());
+        let key = |violation: &AnyViolation| {
+            let AnyViolation {
+                element, changes, ..
+            } = violation;
+            (
+                violation.rule,
+                violation.direction,
+                element.clone(),
+                changes.clone(),
+            )
+        };
+        let known: HashSet<_> = rejections.iter().map(key).collect();
+        others.retain(|violation| !known.contains(&key(violation)));
+        rejections.extend(others);
+        rejections
+    };
+    ComparisonResult {
+        violations: combine(broker.violations, own.violations),
+        opposite: combine(broker.opposite, own.opposite),
+        work: broker.work,
+        ..own
+    }
+}
+
+/// Turns the profile's breaks into warnings, and returns whether there were any. The broker's rejections stand.
+pub(super) fn lower_breaks(results: &mut [ComparisonResult], levels: &LevelPolicy) -> bool {
+    let mut has_break = false;
+    for result in results {
+        let directions = result.directions();
+        for violation in &mut result.violations {
+            let is_own = violation.pulsar_rejection.is_none() && !violation.is_undecided;
+            if is_own && levels.is_break(violation, directions) {
+                violation.class = RuleClass::Warning;
+                has_break = true;
+            }
+        }
+    }
+    has_break
+}
