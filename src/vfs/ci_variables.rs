@@ -2,7 +2,8 @@
 //! event payloads, to choose the baseline.
 
 use CiFact::{
-    CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, ReusesClone, Tag, TargetBranch,
+    CommitBefore, DefaultBranch, IsCi, MergeBase, PushedBranch, Ref, ReusesClone, Tag,
+    TargetBranch, TargetIf,
 };
 
 /// What a variable holds.
@@ -17,6 +18,9 @@ pub(crate) enum CiFact {
     ReusesClone,
     /// The target branch of a pull request.
     TargetBranch,
+    /// The target branch if the named variable shows a pull request, and otherwise the pushed branch. A push that
+    /// counted as a pull request would be compared with itself.
+    TargetIf(&'static str),
     /// The commit that a pull request should be compared with.
     MergeBase,
     DefaultBranch,
@@ -51,8 +55,9 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("JENKINS_URL", IsCi),
     ("JENKINS_URL", ReusesClone),
     ("CHANGE_TARGET", TargetBranch),
-    // Its plugins for GitHub's pull requests and Gerrit's changes.
+    // Its plugins for GitHub, GitLab and Gerrit.
     ("ghprbTargetBranch", TargetBranch),
+    ("gitlabTargetBranch", TargetIf("gitlabMergeRequestIid")),
     ("GERRIT_BRANCH", TargetBranch),
     ("GIT_PREVIOUS_SUCCESSFUL_COMMIT", CommitBefore),
     // https://learn.microsoft.com/en-us/azure/devops/pipelines/build/variables
@@ -73,6 +78,26 @@ pub(super) const CI_VARIABLES: &[(&str, CiFact)] = &[
     ("BUILDKITE_PIPELINE_DEFAULT_BRANCH", DefaultBranch),
     ("BUILDKITE_BRANCH", PushedBranch),
     ("BUILDKITE_TAG", Tag),
+    // https://woodpecker-ci.org/docs/usage/environment. Its pushed branch and tag have GitLab's names.
+    ("CI_COMMIT_TARGET_BRANCH", TargetIf("CI_PIPELINE_EVENT")),
+    ("CI_REPO_DEFAULT_BRANCH", DefaultBranch),
+    // https://docs.drone.io/pipeline/environment/reference/drone-target-branch
+    ("DRONE_TARGET_BRANCH", TargetIf("DRONE_BUILD_EVENT")),
+    ("DRONE_TAG", Tag),
+    // Travis CI, Semaphore, AppVeyor, Prow, Bitrise, Cirrus CI and Codefresh
+    ("TRAVIS_BRANCH", TargetIf("TRAVIS_PULL_REQUEST")),
+    ("TRAVIS_TAG", Tag),
+    ("SEMAPHORE_GIT_BRANCH", TargetIf("SEMAPHORE_GIT_PR_NUMBER")),
+    ("SEMAPHORE_GIT_REF", Ref),
+    (
+        "APPVEYOR_REPO_BRANCH",
+        TargetIf("APPVEYOR_PULL_REQUEST_NUMBER"),
+    ),
+    ("APPVEYOR_REPO_TAG_NAME", Tag),
+    ("PULL_BASE_REF", TargetIf("PULL_NUMBER")),
+    ("BITRISEIO_GIT_BRANCH_DEST", TargetBranch),
+    ("CIRRUS_BASE_BRANCH", TargetBranch),
+    ("CF_PULL_REQUEST_TARGET", TargetBranch),
     // CircleCI, TeamCity and AWS CodeBuild
     ("CIRCLECI", IsCi),
     ("CIRCLE_BRANCH", PushedBranch),

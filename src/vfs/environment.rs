@@ -46,8 +46,21 @@ impl Environment {
     pub(crate) fn ci_values(&self, fact: CiFact) -> impl Iterator<Item = &str> {
         CI_VARIABLES
             .iter()
-            .filter(move |(_, held)| *held == fact)
+            .filter(move |(_, held)| self.in_this_build(*held) == fact)
             .filter_map(|(name, _)| self.get(name))
+    }
+
+    fn in_this_build(&self, fact: CiFact) -> CiFact {
+        let CiFact::TargetIf(variable) = fact else {
+            return fact;
+        };
+        // The value is the number of a pull request, or an event. For a push, Travis CI has `false`.
+        let value = self.get(variable).unwrap_or_default();
+        if value.parse::<u64>().is_ok() || value.starts_with("pull_request") {
+            CiFact::TargetBranch
+        } else {
+            CiFact::PushedBranch
+        }
     }
 
     /// Whether the program is running in CI.

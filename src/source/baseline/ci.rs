@@ -97,15 +97,8 @@ impl<'e> CiContext<'e> {
             .variable(CiFact::TargetBranch)
             .or_else(|| self.event_field("/pull_request/base/ref"))
             .or_else(|| self.event_field("/merge_group/base_ref"))
-            .or_else(|| self.target_of_gitlab_plugin())
             .or_else(|| self.target_of_queue())?;
         Some(branch.trim_start_matches("refs/heads/"))
-    }
-
-    /// Jenkins's plugin for GitLab also sets its variable for a push, to the pushed branch.
-    fn target_of_gitlab_plugin(&self) -> Option<&str> {
-        self.environment.get("gitlabMergeRequestIid")?;
-        self.environment.get("gitlabTargetBranch")
     }
 
     /// Other CI systems see an entry of GitHub's merge queue as a push to `gh-readonly-queue/TARGET/pr-7-SHA`.
