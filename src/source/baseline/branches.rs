@@ -227,8 +227,8 @@ impl<'r> Branches<'r> {
 ///
 /// A CI checkout or a shallow clone came from a remote, even if it has no remote branches.
 fn may_have_used_remote(repository: &Repository) -> Result<bool> {
-    let fetch_head = repository.git_dir.join("FETCH_HEAD");
-    let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
+    let fetch = repository.last_fetch()?.unwrap_or_default();
+    let has_fetched = !fetch.commits.is_empty() || !fetch.tags.is_empty();
     if has_fetched || repository.environment.is_ci() {
         return Ok(true);
     }

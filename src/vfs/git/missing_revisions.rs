@@ -4,8 +4,10 @@
 //! are only displayed, never run.
 
 use std::fmt::Display;
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use itertools::Itertools;
 
@@ -43,13 +45,31 @@ pub struct LastFetch {
 }
 
 impl Repository {
+    /// Returns the newest `FETCH_HEAD` of the clone, and when it was written. Each working tree has its own, although
+    /// all of them share the refs that a fetch updates: <https://git-scm.com/docs/gitrepository-layout>.
+    pub(super) fn fetch_head(&self) -> Result<Option<(PathBuf, SystemTime)>> {
+        let link = fs::read_to_string(self.git_dir.join("commondir")).unwrap_or_default();
+        let shared = self.git_dir.join(link.trim_end());
+        let linked = disk::list(&shared.join("worktrees")).unwrap_or_default();
+        let linked = linked.into_iter().map(|child| child.path);
+
+        let mut files = Vec::new();
+        // Among equally new files, the last one wins.
+        for directory in linked.chain([shared, self.git_dir.clone()]) {
+            let file = directory.join("FETCH_HEAD");
+            if let Some(metadata) = disk::symlink_metadata(&file)? {
+                files.push((file, metadata.modified().unwrap_or(UNIX_EPOCH)));
+            }
+        }
+        Ok(files.into_iter().max_by_key(|(_, written)| *written))
+    }
+
     /// Reads `FETCH_HEAD`, which is described in <https://git-scm.com/docs/git-fetch>. Returns `None`
     /// if the clone has never fetched.
     pub fn last_fetch(&self) -> Result<Option<LastFetch>> {
-        let file = self.git_dir.join("FETCH_HEAD");
-        if !disk::exists(&file)? {
+        let Some((file, _)) = self.fetch_head()? else {
             return Ok(None);
-        }
+        };
 
         let mut fetch = LastFetch::default();
         let bytes = disk::read(&file, MaxSize::default())?;

@@ -7,7 +7,6 @@ use std::time::UNIX_EPOCH;
 
 use super::repository::Repository;
 use crate::model::Result;
-use crate::vfs::disk;
 
 /// The longest time, in seconds, from a build's first fetch to its last. An older command was part of an earlier build.
 const MAX_BUILD_SECONDS: u64 = 60 * 60;
@@ -45,8 +44,7 @@ impl Repository {
     pub fn was_fetched_after(&self, tracking: &str, branch: &str, commit: &str) -> Result<bool> {
         let mut entries = self.reflog(&format!("refs/remotes/{tracking}"))?;
         if entries.is_empty() {
-            entries = self.reflog("HEAD")?;
-            entries.retain(ReflogEntry::is_clone);
+            entries.extend(self.creation()?);
         }
         let Some(fetch) = entries.first() else {
             return Ok(false);
@@ -69,17 +67,27 @@ impl Repository {
 
     /// Whether this build created the clone.
     pub fn was_just_cloned(&self) -> Result<bool> {
-        let entries = self.reflog("HEAD")?;
-        let clone = entries.iter().find(|entry| entry.is_clone());
-        clone.map_or(Ok(false), |clone| self.is_of_this_build(clone))
+        let clone = self.creation()?;
+        clone.map_or(Ok(false), |clone| self.is_of_this_build(&clone))
+    }
+
+    /// Returns the entry of `git clone`. Only the main working tree has it, whose `HEAD` can be a missing branch.
+    fn creation(&self) -> Result<Option<ReflogEntry>> {
+        let head = "main-worktree/HEAD";
+        if self
+            .query(&["rev-parse", "--quiet", "--verify", head])?
+            .is_none()
+        {
+            return Ok(None);
+        }
+        Ok(self.reflog(head)?.into_iter().find(ReflogEntry::is_clone))
     }
 
     /// Every build fetches, so the last fetch dates this one. If a commit is built again a week later, its first build's
     /// `origin/main` lacks the numbers that were taken since.
     fn is_of_this_build(&self, entry: &ReflogEntry) -> Result<bool> {
-        let metadata = disk::symlink_metadata(&self.git_dir.join("FETCH_HEAD"))?;
-        let fetched =
-            metadata.and_then(|metadata| metadata.modified().ok()?.duration_since(UNIX_EPOCH).ok());
+        let fetch_head = self.fetch_head()?;
+        let fetched = fetch_head.and_then(|(_, written)| written.duration_since(UNIX_EPOCH).ok());
         Ok(fetched.is_none_or(|fetched| {
             fetched.as_secs().saturating_sub(entry.time) <= MAX_BUILD_SECONDS
         }))
