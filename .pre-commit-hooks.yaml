@@ -8,8 +8,8 @@
   always_run: true
   # Shows warnings, too.
   verbose: true
-  # These names of stages are new in pre-commit 3.2.
-  stages: [pre-commit, pre-merge-commit, pre-push, manual]
+  # These names of stages are new in pre-commit 3.2. `pre-push` is left out, because pre-commit only passes the first pushed ref.
+  stages: [pre-commit, pre-merge-commit, manual]
   minimum_pre_commit_version: 3.2.0
 - id: protoward-system
   name: protoward (installed)
@@ -19,5 +19,5 @@
   pass_filenames: false
   always_run: true
   verbose: true
-  stages: [pre-commit, pre-merge-commit, pre-push, manual]
+  stages: [pre-commit, pre-merge-commit, manual]
   minimum_pre_commit_version: 3.2.0

@@ -11,7 +11,7 @@ inputs:
     description: Whether to keep a comment with the report on the pull request. This needs the permission `pull-requests` to be `write`
     default: "false"
   token:
-    description: The token for the comment, and for fetching the history of a shallow clone
+    description: The token for the comment, and for fetching what a shallow or sparse checkout lacks
     default: ${{ github.token }}
 runs:
   using: composite
@@ -21,13 +21,29 @@ runs:
       env:
         TOKEN: ${{ inputs.token }}
       run: |
-        # Only the history shows whether a new number was used before. The merge commit of a pull request is on no branch.
-        [[ $(git rev-parse --is-shallow-repository 2> /dev/null) = true ]] || exit 0
         # shellcheck disable=SC2016
         helper='!credentials() { echo username=x-access-token; echo "password=$TOKEN"; }; credentials'
-        git -c "credential.$GITHUB_SERVER_URL.helper=$helper" fetch --quiet --unshallow --force --tags --no-recurse-submodules \
-          origin '+refs/heads/*:refs/remotes/origin/*' "$(git rev-parse HEAD)" ||
-          echo "::warning title=protoward::Cannot fetch the history. Set 'fetch-depth: 0' in the checkout step."
+        git() { command git -c "credential.$GITHUB_SERVER_URL.helper=$helper" "$@"; }
+
+        # Only the history shows whether a new number was used before. The merge commit of a pull request is on no branch.
+        if [[ $(git rev-parse --is-shallow-repository 2> /dev/null) = true ]]; then
+          git fetch --quiet --unshallow --force --tags --no-recurse-submodules \
+            origin '+refs/heads/*:refs/remotes/origin/*' "$(git rev-parse HEAD)" ||
+            echo "::warning title=protoward::Cannot fetch the history. Set 'fetch-depth: 0' in the checkout step."
+        fi
+
+        # With `sparse-checkout` or `filter`, the clone only has the contents of the files that are checked out.
+        git config remote.origin.partialclonefilter > /dev/null || exit 0
+        versions() {
+          git log -m --raw --no-abbrev --no-renames --format= "${@:2}" | { grep -iE "$1" || true; } | cut -d' ' -f3,4 | tr ' ' '\n'
+        }
+        {
+          # Symlinks, sources and settings are small. Other files can be large, so only those of this change are fetched.
+          versions ' 120000 |\.protoward/|(\.proto|\.av(sc|dl|pr)|protoward\.toml|buf\.[a-z.]+)"?$' --all
+          versions '\.(json|yaml|binpb|txtpb|pb|bin|desc|descriptor|dsc|fds|protoset|protobin)(\.gz|\.zst)?"?$' -1 --first-parent
+        } | sed '/^0*$/d' | sort -u |
+          git -c fetch.negotiationAlgorithm=noop fetch --quiet --no-tags --no-write-fetch-head --no-recurse-submodules --stdin origin ||
+          echo "::warning title=protoward::Cannot fetch the earlier schemas. Remove 'sparse-checkout' and 'filter' from the checkout step."
 
     - name: Run protoward
       shell: bash

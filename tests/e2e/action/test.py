@@ -98,29 +98,44 @@ class Action(unittest.TestCase):
         self.assertIn("::error file=", check.stdout)
         self.assertRegex(summary, r"\(https://github.com/shop/schemas/blob/abc123/.*order.proto#L7\)")
 
-    def test_a_shallow_merge_commit_gets_its_history(self):
+    def check_merge_commit(self, fields, fetch):
+        """Checks a pull request that adds `fields`, in a clone that `fetch` makes as `actions/checkout` does."""
         script = """
-            git init -qb main origin && cd origin
-            commit() { echo "syntax = 'proto3'; message Pot { $1 }" > pot.proto; git add -A; git commit -qm edit; }
+            git init -qb main origin && cd origin && git config uploadpack.allowFilter true && mkdir proto
+            commit() {
+              echo "syntax = 'proto3'; message Pot { $1 }" > proto/pot.proto
+              printf 'version: v2\\nmodules: [path: proto]\\n# %s' "$1" > buf.yaml
+              printf 'extends = "buf.yaml"\\n# %s' "$1" > protoward.toml
+              echo '{"type": "record", "name": "Lid", "doc": "'"$1"'", "fields": []}' > lid.json
+              git add -A; git commit -qm edit
+            }
             commit 'int32 grams = 1;'; commit ''
-            git checkout -qb topic; commit 'int32 cents = 1;'
+            git checkout -qb topic; commit "$FIELDS"
             git checkout -q --detach main; git merge -q --no-ff --no-edit topic; git update-ref refs/pull/7/merge HEAD
             git checkout -q main
-            git init -q ../job && cd ../job && git remote add origin "$(dirname "$PWD")/origin"
-            git fetch -q --depth 1 origin refs/pull/7/merge && git checkout -q FETCH_HEAD
+            git init -q ../job && cd ../job && git remote add origin "file://$(dirname "$PWD")/origin"
+            eval "$CHECKOUT +refs/pull/7/merge:refs/remotes/pull/7/merge" && git checkout -q pull/7/merge
             bash -eo pipefail -c "$FETCH"
             GITHUB_SHA=$(git rev-parse HEAD) protoward check
         """
         identity = {f"GIT_{role}_{part}": "a" for role in ("AUTHOR", "COMMITTER") for part in ("NAME", "EMAIL")}
         env = identity | dict(
             PATH=f"{self.tools}:{os.environ['PATH']}", FETCH=FETCH["run"], CI="true", GITHUB_BASE_REF="main",
-            GITHUB_REF="refs/pull/7/merge", GITHUB_SERVER_URL="https://github.com",
+            GITHUB_REF="refs/pull/7/merge", GITHUB_SERVER_URL="https://github.com", FIELDS=fields, CHECKOUT=fetch,
         )
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        check = subprocess.run(["bash", "-ec", script], cwd=directory, env=env, capture_output=True, text=True)
-        self.assertEqual(check.returncode, 1, check.stderr)
-        self.assertIn("which was `grams`", check.stdout)
-        self.assertNotIn("shallow", check.stdout + check.stderr)
+        return subprocess.run(["bash", "-ec", script], cwd=directory, env=env, capture_output=True, text=True)
+
+    def test_a_merge_commit_gets_its_history(self):
+        sparse = "git sparse-checkout set --cone proto; git fetch -q --filter=blob:none"
+        for fetch in ["git fetch -q --depth 1 origin", f"{sparse} --depth 1 origin", f"{sparse} origin '+refs/heads/*:refs/remotes/origin/*'"]:
+            with self.subTest(fetch):
+                safe = self.check_merge_commit("int32 cents = 2;", fetch)
+                self.assertEqual(safe.returncode, 0, safe.stdout + safe.stderr)
+                check = self.check_merge_commit("int32 cents = 1;", fetch)
+                self.assertEqual(check.returncode, 1, check.stderr)
+                self.assertIn("which was `grams`", check.stdout)
+                self.assertNotRegex(check.stdout + check.stderr, "shallow|partial|::warning")
 
     def test_a_verified_release_is_not_built(self):
         check = self.run_action(args=PASSES)[0]

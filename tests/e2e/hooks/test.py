@@ -57,6 +57,10 @@ class Hooks(unittest.TestCase):
                     self.folder.mkdir()
                     self.follow_advice(installation, commit)
 
+    def test_no_hook_offers_to_check_a_push(self):
+        # pre-commit only passes the first pushed ref, so `git push origin safe broken` would push the break.
+        self.assertNotRegex(HOOKS.read_text(), "stages: .*push")
+
     def test_all_files_needs_the_history_or_a_skip(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "shop")
         self.folder.mkdir()
