@@ -13,7 +13,6 @@ mod policy;
 mod document;
 mod extends;
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use document::{Bases, Document, ModuleSubject};
@@ -140,8 +139,7 @@ fn subject_for(
     notes: &mut TranslationNotes,
 ) -> ModuleSubject {
     let policy = Policy::new(module, notes);
-    let ignore = module.breaking.ignore.iter();
-    let mut ignored: BTreeSet<PathBuf> = ignore.chain(&policy.ignored).cloned().collect();
+    let mut ignored = policy.ignored.clone();
     let excluded = ignored.iter().chain(&module.excludes).cloned().collect();
 
     // If the whole module is ignored, no remaining file can use its types.
@@ -163,7 +161,7 @@ fn subject_for(
         proposed: coverage::checked_directories(module, &excluded, schemas, inputs),
         excluded,
         ignored,
-        ignores_unstable_packages: module.breaking.ignore_unstable_packages,
+        ignores_unstable_packages: module.checks().all(|check| check.ignore_unstable_packages),
         policy,
     }
 }

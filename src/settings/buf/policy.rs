@@ -1,5 +1,8 @@
 //! Translates a module's buf rules to a profile, rule levels and allow entries.
 //!
+//! A buf rule occurs once for `breaking`, and once for each of buf's `policies`. So an exception only counts if all of
+//! them have it.
+//!
 //! The buf categories determine the profile. Then, for each of our counterparts of a buf rule:
 //!
 //! - If any matching buf rule is enabled, it must fail, unless we know that no data is affected.
@@ -19,7 +22,7 @@ use crate::lang::protobuf::rules::{
 };
 use crate::model::rules::{name_reused, number_reused};
 use crate::model::{ChangeClass, Level, Profile, Rule, RuleClass};
-use crate::vfs::buf::BufModule;
+use crate::vfs::buf::{BreakingSection, BufModule};
 use crate::wording;
 
 /// The category that buf uses if `use` is empty.
@@ -59,7 +62,7 @@ pub struct Policy {
     pub levels: BTreeMap<&'static Rule, Level>,
     /// Exemptions too narrow to express as a level.
     pub waivers: Vec<Waiver>,
-    /// Paths for which `ignore_only` disables every rule.
+    /// Paths for which `ignore` and `ignore_only` disable every rule.
     pub ignored: BTreeSet<PathBuf>,
 }
 
@@ -95,7 +98,7 @@ enum WaiverCause {
 struct ConfiguredRule<'m> {
     rule: BufRule,
     state: RuleState,
-    /// The rule's `ignore_only` paths.
+    /// The rule's `ignore_only` paths, and those in `ignore` that another check of the module does not ignore.
     ignored: BTreeSet<&'m Path>,
 }
 
@@ -119,18 +122,26 @@ type RulesByCounterpart<'r, 'm> = BTreeMap<Counterpart, Vec<&'r ConfiguredRule<'
 impl Policy {
     /// Translates the rules of a module, and notes where the result is stricter.
     pub fn new(module: &BufModule, notes: &mut TranslationNotes) -> Self {
-        note_unknown_names(module, notes);
-        let used = used_names(module);
-        let rules: Vec<ConfiguredRule<'_>> = BufRule::in_version(module.version)
-            .map(|rule| ConfiguredRule::new(rule, &used, module))
-            .collect();
+        let (mut used, mut rules) = (Vec::new(), Vec::new());
+        let ignored = paths_ignored_by_each_check(module);
+        for check in module.checks() {
+            note_unknown_names(check, notes);
+            let names = used_names(check);
+            let ignored_here = check.ignore.iter().filter(|path| !ignored.contains(*path));
+            let ignored_here: BTreeSet<_> = ignored_here.map(PathBuf::as_path).collect();
+            let all = BufRule::in_version(module.version);
+            rules.extend(
+                all.map(|rule| ConfiguredRule::new(rule, &names, check, ignored_here.clone())),
+            );
+            used.extend(names);
+        }
         let by_counterpart = group_by_counterpart(&rules);
 
         let mut policy = Self {
             profile: profile_for(&used),
             levels: BTreeMap::new(),
             waivers: Vec::new(),
-            ignored: paths_ignored_by_all(rules.iter()),
+            ignored: &ignored | &paths_ignored_by_all(rules.iter()),
         };
 
         // Set the levels first, since only findings that are still reported need waivers.
@@ -149,8 +160,13 @@ impl Policy {
         policy.turn_off_excepted_rules(&by_counterpart);
 
         for (counterpart, buf_rules) in &by_counterpart {
-            if let Some(waiver) = policy.waiver_for(*counterpart, buf_rules) {
-                policy.add_waiver(waiver);
+            match policy.waiver_for(*counterpart, buf_rules) {
+                // An `[[allow]]` entry needs a condition besides its rule.
+                Some(waiver) if waiver.is_unconditional() => {
+                    policy.levels.insert(counterpart.rule, Level::Warning);
+                }
+                Some(waiver) => policy.add_waiver(waiver),
+                None => {}
             }
         }
         policy.add_waivers_for_classes(&rules);
@@ -219,10 +235,10 @@ impl Policy {
                 .filter(|other| other.state != RuleState::Unused)
         };
         for (id, class) in CLASSES {
-            let Some(main) = used().find(|other| other.rule.id == id) else {
+            let mut buf_rules = used().filter(|other| other.rule.id == id).collect_vec();
+            if buf_rules.is_empty() {
                 continue;
-            };
-            let mut buf_rules = vec![main];
+            }
             // buf's `PACKAGE_*` rules still report the declarations that leave their package with such a file.
             if id.starts_with("FILE_") {
                 buf_rules.extend(used().filter(|other| other.rule.id.starts_with("PACKAGE_")));
@@ -333,6 +349,10 @@ impl Waiver {
         }
     }
 
+    fn is_unconditional(&self) -> bool {
+        self.kinds.is_empty() && self.properties.is_empty() && self.paths.is_empty()
+    }
+
     /// Whether the two waivers differ only in their kinds, or only in their properties.
     fn can_absorb(&self, other: &Self) -> bool {
         self.target == other.target
@@ -343,8 +363,12 @@ impl Waiver {
 }
 
 impl<'m> ConfiguredRule<'m> {
-    fn new(rule: BufRule, used: &[&str], module: &'m BufModule) -> Self {
-        let breaking = &module.breaking;
+    fn new(
+        rule: BufRule,
+        used: &[&str],
+        breaking: &'m BreakingSection,
+        mut ignored: BTreeSet<&'m Path>,
+    ) -> Self {
         let state = if !used.iter().any(|name| rule.is_meant_by(name)) {
             RuleState::Unused
         } else if breaking.except.iter().any(|name| rule.is_meant_by(name)) {
@@ -355,7 +379,6 @@ impl<'m> ConfiguredRule<'m> {
             RuleState::InCategory
         };
 
-        let mut ignored = BTreeSet::new();
         for (name, paths) in &breaking.ignore_only {
             if rule.is_meant_by(name) {
                 ignored.extend(paths.iter().map(PathBuf::as_path));
@@ -391,6 +414,15 @@ fn group_by_counterpart<'r, 'm>(rules: &'r [ConfiguredRule<'m>]) -> RulesByCount
 fn state_of(rules: &[&ConfiguredRule<'_>]) -> RuleState {
     let states = rules.iter().map(|rule| rule.state);
     states.max().unwrap_or(RuleState::Unused)
+}
+
+fn paths_ignored_by_each_check(module: &BufModule) -> BTreeSet<PathBuf> {
+    let lists = module
+        .checks()
+        .map(|check| check.ignore.iter().cloned().collect());
+    lists
+        .reduce(|common, list| &common & &list)
+        .unwrap_or_default()
 }
 
 /// Returns the paths that `ignore_only` exempts from every enabled rule in `rules`.
@@ -446,8 +478,8 @@ fn profile_for(used: &[&str]) -> Profile {
 
 /// Returns the recognized names in `use`. Falls back to the default if there are none, so that a
 /// misspelled category cannot weaken the check.
-fn used_names(module: &BufModule) -> Vec<&str> {
-    let names = module.breaking.used.iter().map(String::as_str).unique();
+fn used_names(breaking: &BreakingSection) -> Vec<&str> {
+    let names = breaking.used.iter().map(String::as_str).unique();
     let known: Vec<&str> = names.filter(|name| is_known(name)).collect();
     if known.is_empty() {
         return vec![DEFAULT_CATEGORY];
@@ -456,8 +488,7 @@ fn used_names(module: &BufModule) -> Vec<&str> {
 }
 
 /// Adds a note for each unrecognized name, such as a plugin rule.
-fn note_unknown_names(module: &BufModule, notes: &mut TranslationNotes) {
-    let breaking = &module.breaking;
+fn note_unknown_names(breaking: &BreakingSection, notes: &mut TranslationNotes) {
     let names = breaking.used.iter().chain(&breaking.except);
     for name in names.chain(breaking.ignore_only.keys()) {
         if !is_known(name) {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use encoding_rs::UTF_8;
-use itertools::Itertools;
+use itertools::{Either, Itertools, chain};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_saphyr::UserMessageFormatter;
@@ -20,12 +20,19 @@ pub const MODULE_FILES: [&str; 2] = ["buf.yaml", "buf.mod"];
 /// The names of all of buf's files, in order of precedence within a directory.
 pub const BUF_FILES: [&str; 4] = ["buf.work.yaml", "buf.work", "buf.yaml", "buf.mod"];
 
-/// The maximum size of each file.
-const MAX_KIB: usize = 64;
+/// The maximum size of a file together with those that it names. That is room for 60,000 lint exceptions.
+const MAX_MIB: usize = 4;
 
-/// The maximum number of YAML nodes, and of their bytes in KiB, after expanding the aliases.
-const MAX_EXPANDED_NODES: usize = 100_000;
-const MAX_EXPANDED_KIB: usize = 1024;
+/// The limits of the YAML parser, after expanding the aliases. It keeps a copy of each event for each anchor around
+/// it, so its memory is the product of the two. The keys of buf are at most six levels deep.
+const MAX_EVENTS: usize = 200_000;
+const MAX_DEPTH: usize = 12;
+
+/// The limit on the work to translate all modules. Its unit is a path that turns out to be in another module.
+const MAX_WORK: usize = 1_000_000;
+/// So there can be 2,000 modules, or 20,000 rules and paths in their `breaking` sections.
+const WORK_PER_SECTION: usize = 500;
+const WORK_PER_ENTRY: usize = 50;
 
 /// Keys that do not affect `buf breaking`.
 const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
@@ -38,6 +45,9 @@ pub struct BufConfig {
     pub modules: Vec<BufModule>,
     /// Describes the keys and paths that were left out.
     pub notes: Vec<String>,
+    /// The totals so far, for [`MAX_MIB`] and [`MAX_WORK`].
+    bytes: usize,
+    work: usize,
 }
 
 /// The `version` of a `buf.yaml`, which determines the rules in each category.
@@ -74,6 +84,9 @@ pub struct BufModule {
     pub includes: Vec<PathBuf>,
     pub excludes: Vec<PathBuf>,
     pub breaking: BreakingSection,
+    /// The rules of each [policy](https://buf.build/docs/bsr/checks/policies). buf runs each as a check of its own, to
+    /// which nothing in `breaking` applies.
+    pub policies: Vec<BreakingSection>,
 }
 
 /// The `breaking` section of `buf.yaml`. Names refer to rules or categories.
@@ -102,8 +115,22 @@ struct BufFile {
     /// The single module of a v1 or v1beta1 `buf.yaml`.
     build: BuildSection,
     breaking: BreakingSection,
+    policies: Vec<PolicyEntry>,
     #[serde(flatten)]
     others: OtherKeys,
+}
+
+#[derive(Deserialize)]
+#[serde(expecting = "keys such as `policy`")]
+struct PolicyEntry {
+    /// A file, or a name in buf's registry.
+    policy: PathBuf,
+    /// Only has `ignore` and `ignore_only`. In buf 1.76, their paths are relative to each module.
+    #[serde(flatten)]
+    exceptions: BreakingSection,
+    /// What the file says, if it could be read.
+    #[serde(skip)]
+    rules: Option<BreakingSection>,
 }
 
 #[derive(Default, Deserialize)]
@@ -147,16 +174,17 @@ impl BufConfig {
                 .all(|module| module.version == BufVersion::V2)
     }
 
-    /// Parses the file at `path`. For a `buf.work.yaml`, `read` returns the file of each module, or `None` if
-    /// there is no such file.
+    /// Parses the file at `path`. `read` returns the file of a module or a policy, or `None` if there is no such
+    /// file. The path of a policy can lead anywhere.
     pub fn parse(
         path: &Path,
         bytes: &[u8],
         read: impl Fn(&Path) -> Result<Option<Vec<u8>>>,
     ) -> Result<Self> {
         let mut config = Self::default();
-        let file = config.read(path, bytes)?;
+        let mut file = config.read(path, bytes)?;
         if file.directories.is_empty() {
+            config.read_policies(path, &mut file.policies, read)?;
             config.add_modules(path, file)?;
             return Ok(config);
         }
@@ -184,36 +212,79 @@ impl BufConfig {
 
     /// Parses a configuration file, records its path, and notes any untranslated keys.
     fn read(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
-        if bytes.len() > MAX_KIB * 1024 {
-            return Err(invalid(path, format!("exceeds the limit of {MAX_KIB} KiB")));
-        }
+        let file = self.decode(path, bytes)?;
+        self.note_keys(&file.others);
+        self.note_keys(&file.build.others);
+        Ok(file)
+    }
+
+    fn decode(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
+        self.bytes += bytes.len();
+        self.check_limits(path)?;
         let limits = serde_saphyr::options! {
             with_snippet: false,
+            emit_comments: false,
             budget: serde_saphyr::budget! {
-                max_nodes: MAX_EXPANDED_NODES,
-                max_total_scalar_bytes: MAX_EXPANDED_KIB * 1024,
+                max_events: MAX_EVENTS,
+                max_depth: MAX_DEPTH,
+                max_total_scalar_bytes: MAX_MIB << 20,
             },
         };
         let (text, ..) = UTF_8.decode(bytes);
         let file: Option<BufFile> = serde_saphyr::from_str_with_options(&text, limits)
             // The default wording advises programmers on the parser's options.
             .map_err(|error| invalid(path, error.render_with_formatter(&UserMessageFormatter)))?;
-        let file = file.unwrap_or_default();
-
         self.files.push(path.to_owned());
-        self.note_keys(&file.others);
-        self.note_keys(&file.build.others);
-        Ok(file)
+        Ok(file.unwrap_or_default())
+    }
+
+    /// Reads the files of the `policies` in the `buf.yaml` at `path`.
+    ///
+    /// Their errors are not shown, because a branch could name any file in order to have it quoted.
+    fn read_policies(
+        &mut self,
+        path: &Path,
+        policies: &mut [PolicyEntry],
+        read: impl Fn(&Path) -> Result<Option<Vec<u8>>>,
+    ) -> Result<()> {
+        for entry in policies {
+            let place = path.with_file_name("").join(&entry.policy);
+            let place = without_dots(&place).unwrap_or(place);
+            if let Ok(Some(bytes)) = read(&place) {
+                entry.rules = self.decode(&place, &bytes).ok().map(|file| file.breaking);
+            }
+            self.work += WORK_PER_SECTION;
+            self.check_limits(path)?;
+            if entry.rules.is_none() {
+                let policy = entry.policy.display();
+                self.notes.push(format!(
+                    "cannot read the policy `{policy}`, so the exceptions under `breaking` do not apply"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    fn check_limits(&self, path: &Path) -> Result<()> {
+        if self.bytes <= MAX_MIB << 20 && self.work <= MAX_WORK {
+            return Ok(());
+        }
+        let message = format!(
+            "buf's files exceed {MAX_MIB} MiB, or have too many modules, breaking rules and paths"
+        );
+        Err(invalid(path, message).help("in long lists, name directories instead of their files"))
     }
 
     /// Adds the modules of the `buf.yaml` at `path`.
-    fn add_modules(&mut self, path: &Path, mut file: BufFile) -> Result<()> {
+    fn add_modules(&mut self, path: &Path, file: BufFile) -> Result<()> {
         // Only version 2 lists its modules, and even there the list is optional.
-        if file.modules.is_empty() {
-            file.modules = file.build.into_modules(&file.breaking);
-        }
+        let sections = if file.modules.is_empty() {
+            Either::Left(file.build.into_modules(&file.breaking))
+        } else {
+            Either::Right(file.modules.into_iter())
+        };
 
-        for section in file.modules {
+        for section in sections {
             // A module's `breaking` section replaces the top-level section rather than extending
             // it.
             let mut breaking = section.breaking;
@@ -221,22 +292,41 @@ impl BufConfig {
                 breaking = file.breaking.clone();
             }
             self.note_keys(&section.others);
-            self.note_keys(&breaking.others);
 
             let directory = resolve(path, &section.path)?;
-            for paths in breaking.path_lists() {
-                *paths = self.paths_in(&directory, path, paths)?;
+            let mut policies = Vec::new();
+            for entry in &file.policies {
+                let rules = entry.rules_for(&section.path, &breaking);
+                policies.push(self.resolve_rules(rules, &directory, path)?);
             }
             let module = BufModule {
                 version: file.version,
                 includes: self.paths_in(&directory, path, &section.includes)?,
                 excludes: self.paths_in(&directory, path, &section.excludes)?,
-                breaking,
+                breaking: self.resolve_rules(breaking, &directory, path)?,
+                policies,
                 path: directory,
             };
             self.modules.push(module);
         }
         Ok(())
+    }
+
+    fn resolve_rules(
+        &mut self,
+        mut rules: BreakingSection,
+        module: &Path,
+        file: &Path,
+    ) -> Result<BreakingSection> {
+        self.note_keys(&rules.others);
+        let names =
+            rules.used.len() + rules.except.len() + rules.ignore_only.len() + rules.others.len();
+        self.work += WORK_PER_SECTION + WORK_PER_ENTRY * names;
+        for paths in rules.path_lists() {
+            *paths = self.paths_in(module, file, paths)?;
+        }
+        self.check_limits(file)?;
+        Ok(rules)
     }
 
     /// Resolves `paths` relative to `file`, keeping only the paths that buf applies to `module`.
@@ -252,6 +342,7 @@ impl BufConfig {
                 applied.push(path);
             }
         }
+        self.work += paths.len() + WORK_PER_ENTRY * applied.len();
         Ok(applied)
     }
 
@@ -265,7 +356,30 @@ impl BufConfig {
     }
 }
 
+impl PolicyEntry {
+    /// Returns the rules for the module at `directory`. A team leaves to a policy what it excepts from its own
+    /// `breaking` section, so that section without its exceptions stands for a policy that cannot be read.
+    fn rules_for(&self, directory: &Path, breaking: &BreakingSection) -> BreakingSection {
+        let mut rules = self.rules.clone().unwrap_or_else(|| BreakingSection {
+            used: breaking.used.clone(),
+            ..BreakingSection::default()
+        });
+        rules.ignore.clone_from(&self.exceptions.ignore);
+        rules.ignore_only.clone_from(&self.exceptions.ignore_only);
+        rules.below(directory)
+    }
+}
+
 impl BufModule {
+    /// Returns the module's own rules and its policies. A change must pass each of them.
+    pub fn checks(&self) -> impl Iterator<Item = &BreakingSection> {
+        chain([&self.breaking], &self.policies)
+    }
+
+    fn checks_mut(&mut self) -> impl Iterator<Item = &mut BreakingSection> {
+        chain([&mut self.breaking], &mut self.policies)
+    }
+
     /// Whether buf builds `file` as part of this module.
     pub fn contains(&self, file: &Path) -> bool {
         let is_in = |paths: &[PathBuf]| paths.iter().any(|path| file.starts_with(path));
@@ -292,17 +406,21 @@ impl BufModule {
                 .collect_vec()
         };
         self.excludes.extend(gone(&earlier.excludes));
-        self.breaking.ignore.extend(gone(&earlier.breaking.ignore));
+        for (now, then) in self.checks_mut().zip(earlier.checks()) {
+            now.ignore.extend(gone(&then.ignore));
+        }
     }
 
     /// Makes this module and the `earlier` one that it was moved from share its rules, for both of their paths.
     pub fn share_rules_with(&mut self, earlier: &mut Self) {
-        for paths in self.breaking.path_lists() {
-            let inside = paths.iter().flat_map(|path| path.strip_prefix(&self.path));
+        let directory = self.path.clone();
+        for paths in self.checks_mut().flat_map(BreakingSection::path_lists) {
+            let inside = paths.iter().flat_map(|path| path.strip_prefix(&directory));
             paths.extend(inside.map(|path| earlier.path.join(path)).collect_vec());
         }
         earlier.version = self.version;
         earlier.breaking = self.breaking.clone();
+        earlier.policies.clone_from(&self.policies);
     }
 }
 
@@ -311,30 +429,29 @@ impl BreakingSection {
     fn path_lists(&mut self) -> impl Iterator<Item = &mut Vec<PathBuf>> {
         self.ignore_only.values_mut().chain([&mut self.ignore])
     }
+
+    /// Puts `directory` before each path.
+    fn below(mut self, directory: &Path) -> Self {
+        for path in self.path_lists().flatten() {
+            *path = directory.join(&*path);
+        }
+        self
+    }
 }
 
 impl BuildSection {
     /// Converts to v2 modules, one per root.
-    fn into_modules(mut self, breaking: &BreakingSection) -> Vec<ModuleSection> {
+    fn into_modules(mut self, breaking: &BreakingSection) -> impl Iterator<Item = ModuleSection> {
         if self.roots.is_empty() {
             self.roots.push(PathBuf::new());
         }
-
-        let mut modules = Vec::new();
-        for root in self.roots {
+        self.roots.into_iter().map(move |root| ModuleSection {
             // Unlike `excludes`, the paths in `breaking` are relative to the import root.
-            let mut breaking = breaking.clone();
-            for path in breaking.path_lists().flatten() {
-                *path = root.join(&*path);
-            }
-            modules.push(ModuleSection {
-                path: root,
-                excludes: self.excludes.clone(),
-                breaking,
-                ..ModuleSection::default()
-            });
-        }
-        modules
+            breaking: breaking.clone().below(&root),
+            path: root,
+            excludes: self.excludes.clone(),
+            ..ModuleSection::default()
+        })
     }
 }
 

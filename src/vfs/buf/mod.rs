@@ -9,12 +9,12 @@ mod superseded;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use config::{BUF_FILES, BufConfig, BufModule, BufVersion, MODULE_FILES};
+pub use config::{BUF_FILES, BreakingSection, BufConfig, BufModule, BufVersion, MODULE_FILES};
 pub(super) use superseded::switched_files;
 
 use super::cache::{Cache, memoized};
 use super::max_size::MaxSize;
-use super::paths::absolute_path;
+use super::paths::{absolute_path, without_dots};
 use super::tree::TreePath;
 use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
 
@@ -62,7 +62,9 @@ impl BufWorkspaces {
     fn read(&self, directory: &Path) -> Option<BufConfig> {
         let text = |file: &Path| {
             // Most directories have none of these files, and a failed read inspects all of its parents.
-            let file = self.top.join(file);
+            let file = self
+                .top
+                .join(without_dots(file).filter(|file| !file.has_root())?);
             if !file.exists().ok()? {
                 return None;
             }
@@ -88,12 +90,10 @@ pub fn is_enforced_by_buf(file: OldNew<TreePath>, package: &str) -> bool {
         let config = BufWorkspaces::below(tree.at(top)).around(&path)?;
         let module = config.module_of(&path)?;
 
-        let breaking = &module.breaking;
-        let is_ignored = breaking
-            .ignore
-            .iter()
-            .any(|ignored| path.starts_with(ignored))
-            || (breaking.ignore_unstable_packages && is_unstable(package));
+        let is_ignored = module.checks().all(|check| {
+            check.ignore.iter().any(|ignored| path.starts_with(ignored))
+                || (check.ignore_unstable_packages && is_unstable(package))
+        });
         let mut names = module
             .directories()
             .iter()
