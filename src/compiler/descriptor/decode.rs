@@ -27,14 +27,22 @@ pub const MAX_DECLARED: usize = 2_000_000;
 pub const TOO_MANY: &str =
     "more than 2000000 messages, fields and values (long names count several times)";
 
+/// The limit for encoded descriptors, in which two bytes declare an element that takes up to a kilobyte to check.
+/// googleapis has about 550,000.
+const MAX_ENCODED: usize = 900_000;
+
+/// The error for descriptors that exceed [`MAX_ENCODED`].
+pub const TOO_MANY_ENCODED: &str =
+    "more than 900000 messages, fields, values and options (long names count several times)";
+
 /// Decodes all files in a `FileDescriptorSet`, in order.
 ///
 /// # Errors
 ///
-/// Fails if the input is malformed or declares more than [`MAX_DECLARED`] elements. Error offsets
+/// Fails if the input is malformed or declares more than [`MAX_ENCODED`] elements. Error offsets
 /// are relative to the enclosing message.
 pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
-    let mut budget = MAX_DECLARED;
+    let mut budget = MAX_ENCODED;
     let mut decoder = DescriptorDecoder::new(bytes, &mut budget);
 
     let mut files = Vec::new();
@@ -54,10 +62,10 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
 ///
 /// See [`decode_set`].
 pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize), WireError> {
-    let mut budget = MAX_DECLARED;
+    let mut budget = MAX_ENCODED;
     let file = read_file(DescriptorDecoder::new(bytes, &mut budget))?;
 
-    let spent = MAX_DECLARED - budget;
+    let spent = MAX_ENCODED - budget;
     let declared = spent.saturating_add(file.cost_of_long_names());
     Ok((file, declared))
 }
@@ -87,7 +95,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
     /// Deducts `count` from the budget, failing if it would be exceeded.
     fn spend(&mut self, count: usize) -> Result<(), WireError> {
         if count > *self.budget {
-            return Err(self.wire.error(TOO_MANY));
+            return Err(self.wire.error(TOO_MANY_ENCODED));
         }
         *self.budget -= count;
         Ok(())
@@ -109,6 +117,26 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
 
         list.push(element);
         Ok(())
+    }
+
+    /// Adds the numbers in one record of a repeated `int32` field to `list`.
+    fn push_int32s(&mut self, list: &mut Vec<i32>, value: WireValue<'_>) -> Result<(), WireError> {
+        for number in value.int32_values() {
+            self.spend(1)?;
+            list.push(number?);
+        }
+        Ok(())
+    }
+
+    /// Returns a reader for the options in `bytes`. Four of them take about as much memory as a declaration.
+    fn options(&mut self, bytes: &'a [u8]) -> Result<WireReader<'a>, WireError> {
+        self.spend(
+            WireReader::new(bytes)
+                .well_formed_records()
+                .count()
+                .div_ceil(4),
+        )?;
+        self.wire.nested(bytes)
     }
 
     /// Decodes the nested message in `bytes` using `read`, and passes the result to [`Self::push`].
@@ -135,7 +163,7 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
                 file.edition = Some(to_int32(edition));
             }
             (file::OPTIONS, Bytes(bytes)) => {
-                read_file_options(decoder.wire.nested(bytes)?, &mut file)?;
+                read_file_options(decoder.options(bytes)?, &mut file)?;
             }
 
             // Imports.
@@ -145,8 +173,12 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
             (file::OPTION_DEPENDENCY, Bytes(bytes)) => {
                 decoder.push(&mut file.option_dependencies, number, text(bytes))?;
             }
-            (file::PUBLIC_DEPENDENCY, _) => append_int32s(&mut file.public_dependencies, value)?,
-            (file::WEAK_DEPENDENCY, _) => append_int32s(&mut file.weak_dependencies, value)?,
+            (file::PUBLIC_DEPENDENCY, _) => {
+                decoder.push_int32s(&mut file.public_dependencies, value)?
+            }
+            (file::WEAK_DEPENDENCY, _) => {
+                decoder.push_int32s(&mut file.weak_dependencies, value)?
+            }
 
             // Declarations.
             (file::MESSAGE_TYPE, Bytes(bytes)) => {
@@ -178,7 +210,7 @@ fn read_message<'a>(
         let Bytes(bytes) = value else { continue };
         match number {
             message::NAME => message.name = text(bytes),
-            message::OPTIONS => read_message_options(decoder.wire.nested(bytes)?, &mut message)?,
+            message::OPTIONS => read_message_options(decoder.options(bytes)?, &mut message)?,
             message::FIELD => {
                 decoder.read_and_push(&mut message.fields, number, bytes, read_field)?;
             }
@@ -196,6 +228,9 @@ fn read_message<'a>(
             }
             message::EXTENSION_RANGE => {
                 decoder.read_and_push(&mut message.extension_ranges, number, bytes, read_range)?;
+                for options in bytes_fields(bytes, range::OPTIONS) {
+                    decoder.options(options)?;
+                }
                 keep_options_of_last_range(bytes, &mut message);
             }
             message::RESERVED_RANGE => {
@@ -249,7 +284,7 @@ fn read_field<'a>(
             (field::ONEOF_INDEX, Varint(index)) => field.oneof_index = Some(to_int32(index)),
             (field::PROTO3_OPTIONAL, Varint(flag)) => field.proto3_optional = flag != 0,
             (field::OPTIONS, Bytes(bytes)) => {
-                read_field_options(decoder.wire.nested(bytes)?, &mut field)?;
+                read_field_options(decoder.options(bytes)?, &mut field)?;
             }
 
             // An unknown enum value is treated as unset and does not overwrite an earlier value.
@@ -276,7 +311,7 @@ fn read_oneof<'a>(
         match (record.number, record.value) {
             (oneof::NAME, Bytes(bytes)) => oneof.name = text(bytes),
             (oneof::OPTIONS, Bytes(bytes)) => {
-                read_oneof_options(decoder.wire.nested(bytes)?, &mut oneof)?;
+                read_oneof_options(decoder.options(bytes)?, &mut oneof)?;
             }
             _ => {}
         }
@@ -294,7 +329,7 @@ fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescripto
         match number {
             enumeration::NAME => enumeration.name = text(bytes),
             enumeration::OPTIONS => {
-                read_enum_options(decoder.wire.nested(bytes)?, &mut enumeration)?;
+                read_enum_options(decoder.options(bytes)?, &mut enumeration)?;
             }
             enumeration::VALUE => {
                 decoder.read_and_push(&mut enumeration.values, number, bytes, read_enum_value)?;
@@ -325,7 +360,7 @@ fn read_enum_value<'a>(
             (enum_value::NAME, Bytes(bytes)) => value.name = text(bytes),
             (enum_value::NUMBER, Varint(number)) => value.number = to_int32(number),
             (enum_value::OPTIONS, Bytes(bytes)) => {
-                read_enum_value_options(decoder.wire.nested(bytes)?, &mut value)?;
+                read_enum_value_options(decoder.options(bytes)?, &mut value)?;
             }
             _ => {}
         }
@@ -345,7 +380,7 @@ fn read_service<'a>(
                 decoder.read_and_push(&mut service.methods, number, bytes, read_method)?;
             }
             service::OPTIONS => {
-                read_service_options(bytes, &mut service);
+                read_service_options(decoder.options(bytes)?.whole_message(), &mut service);
             }
             _ => {}
         }
@@ -365,7 +400,7 @@ fn read_method<'a>(
             (method::CLIENT_STREAMING, Varint(flag)) => method.client_streaming = flag != 0,
             (method::SERVER_STREAMING, Varint(flag)) => method.server_streaming = flag != 0,
             (method::OPTIONS, Bytes(bytes)) => {
-                read_method_options(bytes, &mut method);
+                read_method_options(decoder.options(bytes)?.whole_message(), &mut method);
             }
             _ => {}
         }
@@ -636,14 +671,6 @@ fn visibility(varint: u64) -> Option<Visibility> {
         symbol_visibility::EXPORT => Some(Visibility::Exported),
         _ => None,
     }
-}
-
-/// Adds the numbers in one record of a repeated `int32` field to `list`.
-fn append_int32s(list: &mut Vec<i32>, value: WireValue<'_>) -> Result<(), WireError> {
-    for number in value.int32_values() {
-        list.push(number?);
-    }
-    Ok(())
 }
 
 /// Converts an enum number for `from_repr`. Negative numbers wrap around and match no variant.

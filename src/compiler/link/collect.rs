@@ -12,7 +12,7 @@ use itertools::Itertools;
 use super::declarations::{
     Declarations, UnresolvedExtension, UnresolvedField, UnresolvedMethod, full_name,
 };
-use super::error::ElementError;
+use super::error::{ElementError, MAX_ERRORS_PER_FILE};
 use super::fields::{FieldBuilder, PartialField};
 use crate::compiler::descriptor::features::{self, DefaultVisibility, Features, PROTO2};
 use crate::compiler::descriptor::{
@@ -254,7 +254,7 @@ impl FileCollector {
                     let subject = format!("field `{}.{}`", scope.name, field.name);
                     let path = self.path_to(&[numbers::message::FIELD, index]);
                     let error = error.into_link_error(self.declarations.name(), &path, &subject);
-                    self.declarations.errors.push(error);
+                    self.add_error(error);
                 }
             }
         }
@@ -360,7 +360,7 @@ impl FileCollector {
             Err(error) => {
                 let subject = format!("extension `{}`", descriptor.name);
                 let error = error.into_link_error(self.declarations.name(), &self.path, &subject);
-                self.declarations.errors.push(error);
+                self.add_error(error);
             }
         }
     }
@@ -512,7 +512,13 @@ impl FileCollector {
     /// Reports an error at `subpath`, relative to the current element.
     fn report(&mut self, subpath: &[u32], message: String) {
         let error = LinkError::new(self.declarations.name(), &self.path_to(subpath), message);
-        self.declarations.errors.push(error);
+        self.add_error(error);
+    }
+
+    fn add_error(&mut self, error: LinkError) {
+        if self.declarations.errors.len() < MAX_ERRORS_PER_FILE {
+            self.declarations.errors.push(error);
+        }
     }
 
     fn path_to(&self, subpath: &[u32]) -> Vec<u32> {

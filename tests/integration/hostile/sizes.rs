@@ -88,15 +88,15 @@ fn declarations_are_counted_before_they_are_stored() {
         scratch.write_bytes("a.binpb", descriptor_set(&[tag, 0].repeat(2_000_000)));
         scratch
             .inspect("a.binpb")
-            .rejects("more than 2000000 messages, fields and values");
+            .rejects("more than 900000 messages");
     }
     scratch.write_bytes("a.binpb", [0x0a, 0].repeat(2_000_001));
     scratch
         .inspect("a.binpb")
-        .rejects("more than 2000000 messages, fields and values");
+        .rejects("more than 900000 messages");
     // The limit includes the program itself, whose debug build has about 60 MiB.
     #[cfg(target_os = "linux")]
-    inspect_within(&scratch, 80, "a.binpb").rejects("more than 2000000 messages");
+    inspect_within(&scratch, 80, "a.binpb").rejects("more than 900000 messages");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use super::file_set::FileSet;
 use super::source_info::SourceInfo;
 use crate::compiler::descriptor::FileDescriptor;
-use crate::compiler::descriptor::decode::{TOO_MANY, decode_set};
+use crate::compiler::descriptor::decode::{TOO_MANY_ENCODED, decode_set};
 use crate::compiler::descriptor::numbers::{file, set};
 use crate::compiler::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
 use crate::compiler::{self, Declarations, OPTION_FILES, link};
@@ -101,7 +101,7 @@ fn drop_foreign_extensions(descriptors: &mut [FileDescriptor<'_>], share: &Share
 }
 
 fn decoding_error(error: WireError, input: &Origin) -> InputError {
-    if error.problem == TOO_MANY {
+    if error.problem == TOO_MANY_ENCODED {
         return InputError::new(ErrorKind::TooLarge, input, format!("declares {error}"));
     }
     invalid_set(&format!("not a valid descriptor set: {error}"), input)

@@ -28,6 +28,9 @@ const MIN_PATH_LENGTH: usize = 1;
 /// A span consists of at most two line numbers and two columns.
 const MAX_SPAN_NUMBERS: usize = 4;
 
+/// How many locations of a file are indexed. The largest real files have about 100,000.
+const MAX_LOCATIONS: usize = 2_000_000;
+
 /// The lazily decoded source info of a descriptor set.
 #[derive(Debug)]
 pub struct SourceInfo {
@@ -166,7 +169,9 @@ impl SourceInfo {
 
         let mut locations = Vec::new();
         for info in bytes_fields(encoded_file, file::SOURCE_CODE_INFO) {
-            for encoded in bytes_fields(info, source_code_info::LOCATION) {
+            for encoded in
+                bytes_fields(info, source_code_info::LOCATION).take(MAX_LOCATIONS - locations.len())
+            {
                 locations.push(EncodedLocation {
                     top_level: TopLevelPath::new(repeated_int32(encoded, location::PATH)),
                     range: self.range_of(encoded),
