@@ -67,6 +67,8 @@ pub struct InputError {
     /// Whether the schema may have been valid with another version of a file that is not part of the
     /// input, such as a library in an `-I` directory.
     pub(crate) may_be_from_dependency: bool,
+    /// Whether Git LFS has not downloaded the file, whose contents are probably valid.
+    pub(crate) is_lfs_pointer: bool,
 }
 
 impl InputError {
@@ -86,6 +88,7 @@ impl InputError {
             input: input.clone(),
             location: None,
             may_be_from_dependency: false,
+            is_lfs_pointer: false,
         }
     }
 

@@ -46,7 +46,7 @@ pub use file_names::{Child, FileFilter, FileTypes, is_file_of_type, is_macos_met
 pub use git::{
     BranchTip, ChangedFile, ChangedPath, CheckedRevision, FetchDepth, LocatedPath, LoggedCommit,
     OtherBranches, RemoteRefs, RenamedFile, Repository, Snapshot, fetch_branch_command,
-    is_commit_id, is_lfs_pointer, short_id,
+    is_commit_id, is_lfs_pointer, lfs_pointer_error, short_id,
 };
 pub use history_search::{
     Archive, ArchivedText, CommitRange, Followed, Originals, Presence, ReadPurpose, Trace,

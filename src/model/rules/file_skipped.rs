@@ -27,6 +27,7 @@ pub fn had_errors(name: &str, error: &InputError) -> FileViolation {
 pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
     let (error, problem) = match errors.iter().find(|error| error.may_be_from_dependency) {
         Some(error) => (error, "may need older dependencies"),
+        None if errors[0].is_lfs_pointer => (&errors[0], "was not downloaded"),
         None => (&errors[0], "has errors"),
     };
     // `accept` takes a file by its path, and not by its name in an import.
@@ -38,7 +39,10 @@ pub fn baseline_had_errors(name: &str, errors: &[InputError]) -> FileViolation {
         "`{name}` was not compared because its old version {problem}: {}",
         error.message
     );
-    let help = "review its changes by hand, and accept this";
+    let help = match &error.help {
+        Some(download) if error.is_lfs_pointer => download,
+        _ => "review its changes by hand, and accept this",
+    };
     not_compared::change(Cause::InvalidBaseline, name, message, help)
         .located(error.location.clone())
 }

@@ -9,7 +9,7 @@ mod reader;
 pub mod accept_file;
 
 pub use detect::{is_request, is_saved_response};
-pub use lfs::is_pointer_to_set;
+pub use lfs::{is_pointer_to_set, name_shows_set};
 pub use reader::Reader;
 
 pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};

@@ -3,7 +3,6 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use super::lfs;
 use crate::client;
 use crate::history::{Content, History, LoadedVersion};
 use crate::lang::avro::is_json_avro;
@@ -12,11 +11,13 @@ use crate::lang::{
     DirectoryInput, DirectoryListing, FileInput, Language, LoadSelection, SchemaDirectory, Schemas,
     VersionRoot, is_schema,
 };
-use crate::model::{InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::context::LoadContext;
-use crate::vfs::{DirectoryFile, FileTree, conceal, disk};
+use crate::vfs::{
+    DirectoryFile, FileFilter, FileTree, conceal, disk, is_file_of_type, lfs_pointer_error,
+};
 
 /// The versions in a file or directory, or the errors that prevented reading it.
 type HistoryOrErrors = Result<History, Vec<InputError>>;
@@ -60,8 +61,12 @@ impl<'a> Reader<'a> {
         // Errors in source files quote whole lines, so an untracked file needs a schema extension before
         // they are shown. Accepting any input extension would expose a secret such as `key.json`, which is
         // named like a registry response.
-        let is_named_like_input = match input_type.language() {
+        let is_named_like_input: FileFilter = match input_type.language() {
             Some(_) => is_schema,
+            // Its first key has shown that this is no other kind of YAML.
+            None if input_type == InputType::DescriptorSet => {
+                |path| is_input_name(path) || is_file_of_type(path, ".yaml")
+            }
             None => is_input_name,
         };
         match self.parse(bytes, input_type, Some(path), version) {
@@ -76,8 +81,9 @@ impl<'a> Reader<'a> {
         let chosen = self.context.inputs.input_type;
         if matches!(chosen, None | Some(InputType::DescriptorSet))
             && !is_schema(origin.path().as_ref())
+            && let Some(error) = lfs_pointer_error(bytes, origin, ErrorKind::InvalidInput)
         {
-            lfs::reject_pointer(bytes, origin)?;
+            return Err(error);
         }
         match chosen {
             Some(input_type) => Ok(input_type),

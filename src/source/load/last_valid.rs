@@ -142,7 +142,7 @@ fn last_valid(
 /// Whether a version with this `error` can be passed over. One that only lacks today's dependencies, or that git
 /// cannot supply, may have been deployed, and an older version would lack its fields.
 fn was_never_valid(error: &InputError) -> bool {
-    error.kind == ErrorKind::InvalidSchema && !error.may_be_from_dependency
+    error.kind == ErrorKind::InvalidSchema && !error.may_be_from_dependency && !error.is_lfs_pointer
 }
 
 /// Loads `file` alone. The errors of its imports do not count, because those files are replaced themselves.

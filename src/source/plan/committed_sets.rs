@@ -11,11 +11,12 @@ use super::job::PlannedVersion;
 use crate::compiler::schema::File;
 use crate::lang::Language;
 use crate::lang::protobuf::FileSet;
+use crate::lang::protobuf::image::names_proto_file;
 use crate::model::{OldNew, is_for_tests};
 use crate::source::arguments::is_set_name;
 use crate::source::context::LoadContext;
-use crate::source::formats::is_pointer_to_set;
-use crate::vfs::{FileChange, TreeDiff, TreePath, is_file_of_type};
+use crate::source::formats::name_shows_set;
+use crate::vfs::{FileChange, TreeDiff, TreePath, is_file_of_type, is_lfs_pointer};
 
 /// The other extensions that teams give to sets. Only the contents of such a file show that it is one.
 const RARE_EXTENSIONS: [&str; 5] = [".dsc", ".fds", ".descriptor", ".json", ".yaml"];
@@ -39,7 +40,8 @@ pub(super) fn may_be_set(path: &Path) -> bool {
             .any(|extension| is_file_of_type(path, extension))
 }
 
-/// Returns `None` unless the changed file at `path` is a set without sources that has an earlier version.
+/// Returns `None` unless the changed file at `path` is a set without sources that has an earlier version, or a set that
+/// cannot be decoded.
 pub(super) fn classify(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
@@ -49,15 +51,25 @@ pub(super) fn classify(
     if !may_be_set(path) {
         return None;
     }
+    let roots = diff.roots.as_ref();
+    let files = roots.map(|root| root.join(path));
+    let is_set = |file| shows_set(context, file);
     if change == FileChange::Added {
+        if is_set(&files.new) == Some(true) && read(context, &files.new).is_none() {
+            return Some(SetChange::Unreadable);
+        }
         return replaced_sources(context, diff, path);
     }
-    let roots = diff.roots.as_ref();
-    let sets = roots.map(|root| read(context, &root.join(path)));
-    // Without any version of the set, nothing shows whether the repository has its sources.
-    if sets.old.is_none() && sets.new.is_none() && change == FileChange::Edited {
-        let bytes = roots.new.join(path).read(context.inputs.max_size).ok()?;
-        return is_pointer_to_set(path, &bytes).then_some(SetChange::Unreadable);
+    let sets = files.as_ref().map(|file| read(context, file));
+    // Nothing shows whether the repository has the sources of a set that cannot be decoded.
+    if sets.new.is_none() {
+        let is_unknown_set =
+            sets.old.is_none() && change == FileChange::Edited && name_shows_set(path);
+        if is_set(&files.new).unwrap_or(is_unknown_set)
+            || (sets.old.is_none() && is_set(&files.old) == Some(true))
+        {
+            return Some(SetChange::Unreadable);
+        }
     }
     let (set, root) = match &sets {
         OldNew { new: Some(new), .. } => (new, roots.new),
@@ -138,6 +150,16 @@ fn after_deletion(
 /// `None` if the file is missing or no set. Many other formats use `.bin` and `.pb`, too.
 fn read(context: &LoadContext<'_>, place: &TreePath) -> Option<FileSet> {
     PlannedVersion::at(place).read_set(context)
+}
+
+/// Whether a file starts like a set, even if the rest is damaged. `None` if its start is unknown, because it is
+/// missing, too large, only a pointer of Git LFS, or cannot be decompressed.
+fn shows_set(context: &LoadContext<'_>, file: &TreePath) -> Option<bool> {
+    let bytes = file.read(context.inputs.max_size).ok()?;
+    if is_lfs_pointer(&bytes) {
+        return None;
+    }
+    names_proto_file(&bytes)
 }
 
 /// Finds the directory below `top` that has the source of a set's `file`. A fixture is none, and neither is a

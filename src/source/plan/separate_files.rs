@@ -125,7 +125,7 @@ fn unreadable_set(diff: &TreeDiff, path: &Path) -> FileViolation {
     );
     let help = format!("review it by hand and accept this, or leave it out with `{exclude}`");
     let mut violation = not_compared::change(Cause::InvalidBaseline, file.path(), message, help);
-    let fetch = "or if it is in Git LFS, run `git lfs fetch --all && git lfs checkout`";
+    let fetch = "if it is in Git LFS, run `git lfs fetch --all && git lfs checkout`";
     violation.node.description.help.extend([fetch.to_owned()]);
     violation.in_file(&file)
 }

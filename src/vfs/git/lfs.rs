@@ -6,12 +6,30 @@
 //! [pointer]: https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md#the-pointer
 
 use super::repository::Repository;
-use crate::model::{Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::disk;
 use crate::vfs::max_size::MaxSize;
 
 pub fn is_lfs_pointer(bytes: &[u8]) -> bool {
     bytes.starts_with(b"version https://git-lfs.github.com/spec/")
+}
+
+/// Returns the error for a `file` whose `bytes` are a pointer. For a source, it takes the place of the syntax errors,
+/// and has their `kind`.
+pub fn lfs_pointer_error(bytes: &[u8], file: &Origin, kind: ErrorKind) -> Option<InputError> {
+    if !is_lfs_pointer(bytes) {
+        return None;
+    }
+    let help = match kind {
+        _ if !file.is_in_git() => "download the file with `git lfs pull`",
+        ErrorKind::InvalidSchema => "download the contents with `git lfs fetch --all`",
+        _ => "download the contents with `git lfs fetch --all`, or compare with the sources",
+    };
+    let error = InputError::new(kind, file, "this is a Git LFS pointer, not the file itself");
+    Some(InputError {
+        is_lfs_pointer: true,
+        ..error.help(help)
+    })
 }
 
 /// Returns the SHA-256 in a pointer. It becomes part of a path, so it must be nothing else.

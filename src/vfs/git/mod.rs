@@ -40,7 +40,7 @@ mod reflog;
 pub use branches::{BranchTip, CheckedRevision, OtherBranches};
 pub use changes::{ChangedPath, RenamedFile};
 pub use discovery::{LocatedPath, Repositories};
-pub use lfs::is_lfs_pointer;
+pub use lfs::{is_lfs_pointer, lfs_pointer_error};
 pub use listing::Listing;
 pub use logged::{ChangedFile, LoggedCommit};
 pub use missing_revisions::{FetchDepth, fetch_branch_command};

@@ -14,7 +14,7 @@ use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::compiler::{self, Declarations, Span, SyntaxError, import_root, link};
 use crate::lang::protobuf::{BrokenFile, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
-use crate::vfs::conceal;
+use crate::vfs::{conceal, lfs_pointer_error};
 use crate::{base_64, parallel, wording};
 
 /// The maximum number of files in one input, including imports.
@@ -584,6 +584,10 @@ fn locate_syntax_errors(
     }
 
     let lines = Lines::new(text);
+    if let Some(error) = lfs_pointer_error(text, file, ErrorKind::InvalidSchema) {
+        let location = Some(lines.locate(file, text, 0..0));
+        return vec![InputError { location, ..error }];
+    }
     let mut errors = Vec::with_capacity(diagnostics.len());
     for diagnostic in diagnostics {
         let help = diagnostic.help.as_deref();

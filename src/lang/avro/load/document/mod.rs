@@ -21,6 +21,7 @@ pub use self::root::AvroRoot;
 use crate::lang::avro::compiler::{AvroForm, AvroSchema, AvroType, Linking, ParseError};
 use crate::lang::resolution::Resolution;
 use crate::model::{ErrorKind, InputError, Location, Origin, Version};
+use crate::vfs::lfs_pointer_error;
 use crate::wording;
 
 /// The source of a possibly invalid Avro schema, plus the files that define the types it uses.
@@ -267,7 +268,11 @@ impl AvroDocument {
     /// Converts a parse error to a user-facing error with a source location.
     pub fn input_error(&self, error: &ParseError, version: &Version) -> InputError {
         let origin = &version.origin;
-        let mut input_error = InputError::new(ErrorKind::InvalidSchema, origin, &error.message);
+        let kind = ErrorKind::InvalidSchema;
+        let mut input_error = self
+            .file_at(error.offset)
+            .and_then(|(file, _)| lfs_pointer_error(&file.text, &file.origin, kind))
+            .unwrap_or_else(|| InputError::new(kind, origin, &error.message));
         input_error.location = self.locate(error.offset);
 
         // A numbered version is already registered, so adding a file would not help.

@@ -15,13 +15,22 @@ use super::files::{ImageFile, ImageReader};
 use super::schema::ImageSchema;
 use super::text_format::{self, MAX_DEPTH};
 use crate::compiler::descriptor::numbers::set;
+use crate::vfs::MaxSize;
 
-/// A decoded message takes several hundred bytes, even if its text is `{}`. An image of 5,000 messages with ten
-/// fields each, and with their source locations, has about 300,000.
-const MAX_MESSAGES: usize = 2_000_000;
+/// The limits for the default `--max-input-size`, with which they grow. They keep decoding within about 1 GiB.
+///
+/// | image | messages | values | MB |
+/// |---|---|---|---|
+/// | googleapis, without source locations | 530,000 | 2,300,000 | 65 |
+/// | 5,000 messages with ten fields each, and their locations | 300,000 | 3,000,000 | 50 |
+const MAX_MESSAGES: u64 = 600_000;
+const MAX_VALUES: u64 = 10_000_000;
+const MAX_BYTES: u64 = 96 << 20;
+/// Time limits YAML before memory does. A key and a value are one event each, and googleapis has under 5,000,000.
+const MAX_YAML_EVENTS: u64 = 5_500_000;
 
-/// A decoded number takes about 60 bytes, even if its text is `0,`. The same image has about 3,000,000.
-const MAX_VALUES: usize = 10_000_000;
+/// A decoded number takes about 60 bytes, even if its text is `0,`. A message takes over 700, if it has any field.
+const VALUES_PER_MESSAGE: usize = 8;
 
 /// How many bytes may precede the first key.
 const MAX_HEADER: usize = 4096;
@@ -54,25 +63,31 @@ impl Encoding {
         found.map(|(_, encoding)| *encoding)
     }
 
-    pub fn to_binary(self, bytes: &[u8]) -> Result<Vec<u8>, String> {
+    /// Whether the image would take too much time or memory to decode.
+    pub fn is_too_large(self, bytes: &[u8], max_size: MaxSize) -> bool {
+        if bytes.len() > scaled(MAX_BYTES, max_size) {
+            return true;
+        }
+        let (text, ..) = UTF_8.decode(bytes);
+        let messages = self.estimate_messages(&text);
+        let values = self.estimate_values(&text) + VALUES_PER_MESSAGE * messages;
+        messages > scaled(MAX_MESSAGES, max_size) || values > scaled(MAX_VALUES, max_size)
+    }
+
+    /// Decodes an image that is not [too large](Self::is_too_large).
+    pub fn to_binary(self, bytes: &[u8], max_size: MaxSize) -> Result<Vec<u8>, String> {
         let (text, _, is_malformed) = UTF_8.decode(bytes);
         if is_malformed {
             return Err("it is not Unicode text".to_owned());
-        }
-        if self.estimate_messages(&text) > MAX_MESSAGES {
-            return Err(format!("it has more than {MAX_MESSAGES} entries"));
-        }
-        if self.estimate_values(&text) > MAX_VALUES {
-            return Err(format!("it has more than {MAX_VALUES} values"));
         }
 
         let mut schema = ImageSchema::new()?;
         if let Some(declarations) = self.without_options(&text)? {
             let lenient = DeserializeOptions::new().deny_unknown_fields(false);
-            let files = self.decode(&declarations, &schema, &lenient)?;
+            let files = self.decode(&declarations, &schema, &lenient, max_size)?;
             schema.add_options_of(files)?;
         }
-        let files = self.decode(&text, &schema, &DeserializeOptions::new())?;
+        let files = self.decode(&text, &schema, &DeserializeOptions::new(), max_size)?;
         if self.may_be_cut_off(&files) {
             return Err("its last file looks incomplete".to_owned());
         }
@@ -108,7 +123,7 @@ impl Encoding {
     }
 
     /// Counts what can start a message, even inside strings. In YAML, that includes list items that are no plain
-    /// numbers, and commas: `[name: a, name: b]` has two messages.
+    /// numbers, explicit keys, and commas: `[name: a, name: b]` has two messages.
     fn estimate_messages(self, text: &str) -> usize {
         match self {
             Self::Json => count_bytes(text, b"{"),
@@ -117,7 +132,7 @@ impl Encoding {
                 let lines = text.split(['\n', '\r']);
                 let items = lines.filter_map(|line| line.trim().strip_prefix('-'));
                 let messages = items.filter(|item| item.trim().parse::<i32>().is_err());
-                count_bytes(text, b"{,") + messages.count()
+                count_bytes(text, b"{,?") + messages.count()
             }
         }
     }
@@ -146,6 +161,7 @@ impl Encoding {
         text: &str,
         schema: &ImageSchema,
         options: &DeserializeOptions,
+        max_size: MaxSize,
     ) -> Result<Vec<ImageFile>, String> {
         let file = &schema.message("FileDescriptorProto")?;
         let reader = ImageReader { file, options };
@@ -158,12 +174,12 @@ impl Encoding {
                 files.map_err(|error| error.to_string())
             }
             Self::Text => text_format::parse(text, schema.message("FileDescriptorSet")?),
-            Self::Yaml => {
-                serde_saphyr::with_deserializer_from_str_with_options(text, yaml_limits(), |yaml| {
-                    yaml.deserialize_map(reader)
-                })
-                .map_err(|error| error.to_string())
-            }
+            Self::Yaml => serde_saphyr::with_deserializer_from_str_with_options(
+                text,
+                yaml_limits(max_size),
+                |yaml| yaml.deserialize_map(reader),
+            )
+            .map_err(|error| error.to_string()),
         }
     }
 }
@@ -173,16 +189,24 @@ fn count_bytes(text: &str, wanted: &[u8]) -> usize {
     wanted.iter().map(count).sum()
 }
 
-/// buf writes no aliases. Without them, the size of the text bounds everything but the depth.
-fn yaml_limits() -> serde_saphyr::Options {
+/// A lower `max_size` only limits the size.
+fn scaled(limit: u64, max_size: MaxSize) -> usize {
+    let default = MaxSize::default();
+    usize::try_from(limit * max_size.max(default).bytes() / default.bytes()).unwrap_or(usize::MAX)
+}
+
+/// The parser would keep each comment, and a copy of the contents of each anchor and merge key. buf writes none of them.
+fn yaml_limits(max_size: MaxSize) -> serde_saphyr::Options {
     serde_saphyr::options! {
         with_snippet: false,
+        emit_comments: false,
         // To buf, the field name `y` and the value `no` are strings.
         strict_booleans: true,
+        merge_keys: serde_saphyr::MergeKeyPolicy::Error,
         budget: serde_saphyr::budget! {
-            max_aliases: 0,
+            max_anchors: 0,
             max_depth: MAX_DEPTH,
-            max_events: usize::MAX,
+            max_events: scaled(MAX_YAML_EVENTS, max_size),
             max_nodes: usize::MAX,
             max_total_scalar_bytes: usize::MAX,
         },

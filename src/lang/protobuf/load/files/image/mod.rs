@@ -12,18 +12,20 @@ mod schema;
 mod text_format;
 mod encoding;
 
-use std::io;
+use std::io::{self, Read};
 use std::sync::Arc;
 
 use compression::Compression;
 use encoding::Encoding;
+use encoding_rs::UTF_8;
+use regex_lite::Regex;
 
 use super::descriptor_set::{is_descriptor_set, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::vfs::{Cache, MaxSize, memoized};
 use crate::wording;
 
-/// How much [`holds_image`] decompresses.
+/// How much [`holds_image`] and [`names_proto_file`] look at.
 const PREVIEW_SIZE: u64 = 64 << 10;
 
 /// Larger contents are first decompressed only to measure them, so that a compression bomb takes no more memory than
@@ -72,6 +74,24 @@ pub fn holds_image(bytes: &[u8]) -> bool {
         || starts_like_image(&start)
 }
 
+/// Whether `bytes` start like an image of `.proto` files, whatever follows. An upload's `{"file": [{"name": "a.pdf"}]}`
+/// does not. Returns `None` if not even the start can be decompressed.
+pub fn names_proto_file(bytes: &[u8]) -> Option<bool> {
+    let mut start = Vec::new();
+    match Compression::of(bytes) {
+        // What precedes a damaged part is enough.
+        Some(compression) => _ = compression.decompress(bytes, PREVIEW_SIZE, &mut start),
+        None => _ = bytes.take(PREVIEW_SIZE).read_to_end(&mut start),
+    }
+    if start.is_empty() && !bytes.is_empty() {
+        return None;
+    }
+    let text = UTF_8.decode(&start).0;
+    let has_name =
+        || Regex::new(r#"name"?\s*:\s*\S+\.proto\b"#).is_ok_and(|name| name.is_match(&text));
+    Some(starts_like_descriptor_set(&start) || (Encoding::of(&start).is_some() && has_name()))
+}
+
 fn needs_conversion(bytes: &[u8]) -> bool {
     Compression::of(bytes).is_some() || text_encoding(bytes).is_some()
 }
@@ -88,7 +108,12 @@ fn convert(mut bytes: Vec<u8>, input: &Origin, max_size: MaxSize) -> Result<Vec<
     let Some(encoding) = text_encoding(&bytes) else {
         return Ok(bytes);
     };
-    encoding.to_binary(&bytes).map_err(|error| {
+    if encoding.is_too_large(&bytes, max_size) {
+        let message = format!("is too large for an image in {encoding}");
+        let help = "build it in binary with `buf build -o FILE.binpb`, or raise `--max-input-size`";
+        return Err(InputError::new(ErrorKind::TooLarge, input, message).help(help));
+    }
+    encoding.to_binary(&bytes, max_size).map_err(|error| {
         let error = wording::shorten(error);
         let message = format!("not a valid image in {encoding}: {error}");
         InputError::new(ErrorKind::InvalidInput, input, message)

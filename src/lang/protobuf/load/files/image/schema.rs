@@ -1,5 +1,6 @@
 //! The schema of an image: `descriptor.proto`, buf's addition to it, and the image's own custom options.
 
+use prost_reflect::prost::Message;
 use prost_reflect::{DescriptorPool, MessageDescriptor};
 
 use super::declarations::{self, ExtensionNumbers};
@@ -7,6 +8,12 @@ use super::files::ImageFile;
 
 /// The compiled form of our `descriptor.proto`, which a test generates. The one in prost-reflect predates Editions.
 const COMPILED: &[u8] = include_bytes!("schema.binpb");
+
+/// The total size of the backups of a pool, as encoded descriptors. In memory, they take up to 100 times as much.
+const MAX_COPIED: usize = 2 << 20;
+
+/// How many files can declare options. In a pool, even an empty file takes over a kilobyte.
+const MAX_FILES: usize = 40_000;
 
 pub struct ImageSchema(DescriptorPool);
 
@@ -28,22 +35,28 @@ impl ImageSchema {
     /// the value of an option, inside an `Any`.
     pub fn add_options_of(&mut self, files: Vec<ImageFile>) -> Result<(), String> {
         let mut taken = ExtensionNumbers::default();
-        for ImageFile { descriptor, .. } in files {
-            let mut file = descriptor
-                .transcode_to()
-                .map_err(|error| error.to_string())?;
+        let (mut loaded, mut copied) = (COMPILED.len(), 0);
+        for ImageFile { descriptor, .. } in files.into_iter().take(MAX_FILES) {
+            let encoded = descriptor.encode_to_vec();
+            drop(descriptor);
+            let mut file = Message::decode(&encoded[..]).map_err(|error| error.to_string())?;
             let earlier_extensions = taken.len();
             declarations::reduce(&mut file, &self.0, &mut taken)?;
 
             // After a failure, prost-reflect still refers to the extensions of the file, and panics when it looks
             // for one. A backup costs a copy of the pool, so other files do without.
-            let backup = (taken.len() > earlier_extensions).then(|| self.0.clone());
+            let has_extensions = taken.len() > earlier_extensions;
+            if has_extensions {
+                copied += loaded;
+            }
+            let backup = (has_extensions && copied <= MAX_COPIED).then(|| self.0.clone());
+            loaded += encoded.len();
             // A file fails if the image lacks its imports. That only matters if one of its options is used,
             // and the decoder then names that option.
-            if self.0.add_file_descriptor_proto(file).is_err()
-                && let Some(backup) = backup
+            if let Err(error) = self.0.add_file_descriptor_proto(file)
+                && has_extensions
             {
-                self.0 = backup;
+                self.0 = backup.ok_or_else(|| error.to_string())?;
             }
         }
         Ok(())
@@ -72,6 +85,15 @@ mod tests {
         }
         optional BufExtension buf_extension = 8042;";
 
+    /// What buf 1.76 adds to the source locations in text format, always without its fields.
+    const LOCATIONS_EXTENSION: &str = "syntax = 'proto2';
+        package buf.descriptor.v1;
+        import 'google/protobuf/descriptor.proto';
+        message SourceCodeInfoExtension {}
+        extend google.protobuf.SourceCodeInfo {
+          optional SourceCodeInfoExtension buf_source_code_info_extension = 536000000;
+        }";
+
     #[test]
     fn the_compiled_schema_is_up_to_date() {
         let directory = tempfile::tempdir().expect("a directory");
@@ -83,11 +105,20 @@ mod tests {
             text.replace("message FileDescriptorProto {", BUF_EXTENSION),
         )
         .expect("a file");
+        fs::write(
+            directory.path().join("locations-of-buf.proto"),
+            LOCATIONS_EXTENSION,
+        )
+        .expect("a file");
 
         let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
-        protoc
-            .current_dir(&directory)
-            .args(["-I.", "-o", "schema.binpb", NAME]);
+        protoc.current_dir(&directory).args([
+            "-I.",
+            "-o",
+            "schema.binpb",
+            NAME,
+            "locations-of-buf.proto",
+        ]);
         assert!(protoc.status().expect("protoc").success());
         let compiled = fs::read(directory.path().join("schema.binpb")).expect("a set");
 
