@@ -174,10 +174,10 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
                 decoder.push(&mut file.option_dependencies, number, text(bytes))?;
             }
             (file::PUBLIC_DEPENDENCY, _) => {
-                decoder.push_int32s(&mut file.public_dependencies, value)?
+                decoder.push_int32s(&mut file.public_dependencies, value)?;
             }
             (file::WEAK_DEPENDENCY, _) => {
-                decoder.push_int32s(&mut file.weak_dependencies, value)?
+                decoder.push_int32s(&mut file.weak_dependencies, value)?;
             }
 
             // Declarations.
