@@ -2,7 +2,8 @@
 
 use crate::compiler::descriptor::Kind;
 use crate::compiler::descriptor::features::PROTO3;
-use crate::compiler::schema::{Field, Message, MessageId, Pool, Target};
+use crate::compiler::schema::{Field, Message, MessageId, Pool, Target, is_short_for};
+use crate::model::WriterReader;
 use crate::wording::simple_name;
 
 /// Enums built into the registry. Their files may be unavailable to us, and any other type from a
@@ -64,6 +65,23 @@ impl RegistryType {
     pub(super) fn is_numeric(self) -> bool {
         matches!(self, Self::Scalar(family) if family != ScalarFamily::Bytes)
     }
+}
+
+/// Whether two fields name the same type, which only one version resolves. In the other, a placeholder message represents
+/// it, even if it is an enum.
+pub(super) fn is_same_missing_type(
+    pools: WriterReader<&Pool>,
+    fields: WriterReader<&Field>,
+) -> bool {
+    let sides = pools.zip(fields);
+    let names = sides.map(|(pool, field)| pool.target_name(field.target).unwrap_or_default());
+    let is_missing = sides.map(|(pool, field)| pool.is_unknown_type(field.target));
+    let (short, full) = match (is_missing.writer, is_missing.reader) {
+        (true, false) => (names.writer, names.reader),
+        (false, true) => (names.reader, names.writer),
+        _ => return false,
+    };
+    is_short_for(short, full)
 }
 
 /// Returns a message's name relative to its package.

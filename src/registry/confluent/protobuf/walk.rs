@@ -6,7 +6,8 @@
 use foldhash::{HashMap, HashSet};
 
 use super::fields::{
-    RegistryType, is_plain, name_in_package, plain_fields, visible_field, written_label,
+    RegistryType, is_plain, is_same_missing_type, name_in_package, plain_fields, visible_field,
+    written_label,
 };
 use super::reason::ConfluentReason;
 use super::scopes::MessageScopes;
@@ -225,6 +226,9 @@ impl<'a> RegistryWalk<'a> {
     /// Returns the reason two field types are incompatible, if any. Messages with the same name are
     /// queued for comparison.
     fn compare_types(&mut self, fields: WriterReader<&Field>) -> Option<ConfluentReason> {
+        if is_same_missing_type(self.pools, fields) {
+            return None;
+        }
         let types = self
             .pools
             .zip(fields)
