@@ -23,13 +23,19 @@ const MAX_STATES: usize = 200;
 
 /// Returns the changed files outside `checked` that types may have moved to or from: those that lost a
 /// type while `checked` gained one, or the reverse. Also returns those that lost a copy of a type that
-/// `checked` lost too, and symlinks into `checked`.
+/// `checked` lost too, symlinks into `checked`, and the added namesakes of its deleted files.
 pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
     checked: &Path,
     json: &JsonSchemas,
 ) -> Result<Vec<PathBuf>> {
+    let inside = diff.files.below(checked);
+    let deleted_names: BTreeSet<_> = inside
+        .filter(|(file, _)| diff.files.is_deleted(file))
+        .map(|(file, _)| file.file_name())
+        .collect();
+
     let mut crossing = Vec::new();
     for language in Language::all() {
         let is_relevant = |file: &Path| {
@@ -37,9 +43,17 @@ pub fn crossing_files(
                 && (is_schema(file) || json.contains(&diff.roots.new.join(file)))
         };
         let changed = diff.files.all().map(|(file, _)| file);
-        let outside = changed
+        let mut outside = changed
             .filter(|file| !file.starts_with(checked) && is_relevant(file))
             .collect_vec();
+        // A file that only has options or imports moves without any type.
+        crossing.extend(
+            outside
+                .extract_if(.., |file| {
+                    diff.files.is_added(file) && deleted_names.contains(&file.file_name())
+                })
+                .map(Path::to_owned),
+        );
         if outside.is_empty() {
             continue;
         }

@@ -43,6 +43,7 @@ pub(super) fn match_files(
     pairing.pair_in_same_place(&moves, places);
     pairing.pair_renamed(&moves);
     pairing.pair_by_same_name(places);
+    pairing.pair_in_other_modules();
     pairing.finish()
 }
 
@@ -119,6 +120,23 @@ impl FilePairing<'_> {
                 if self.are_unpaired(ids) && places.is_same(ids) {
                     self.add(ids);
                 }
+            }
+        }
+    }
+
+    /// Pairs the files that left the input for another buf module, but are still imported by the same path.
+    fn pair_in_other_modules(&mut self) {
+        let OldNew { old, new } = self.files;
+        let beside = new.pool().file_ids().filter(|&id| new.is_beside_input(id));
+        let by_import: HashMap<_, _> = beside
+            .filter_map(|id| Some((new.exact_import_path(id)?, id)))
+            .collect();
+        for id in self.unpaired().old {
+            if let Some(&new) = old
+                .exact_import_path(id)
+                .and_then(|path| by_import.get(path))
+            {
+                self.add(OldNew { old: id, new });
             }
         }
     }
