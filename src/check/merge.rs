@@ -92,7 +92,7 @@ impl LeveledViolation<'_> {
     /// Sort key that puts the most important violations first.
     fn priority(&self) -> (Reverse<Level>, bool, RuleClass) {
         // The broker stops at the first break or undecided comparison, so preserve their relative
-        // order. `NOT_COMPARED` is our own rule, and ranks below definite errors.
+        // order. `NOT_COMPARED` is our own rule, and ranks below definite errors about data.
         let rank = match self.violation.class {
             RuleClass::Undecided if *self.violation.rule != not_compared::RULE => RuleClass::Break,
             // An edit that is also a break in its own right keeps that rule.

@@ -687,15 +687,14 @@ fn has_name(name: &str, old_name: Option<&str>, patterns: &[String]) -> bool {
         || (is_matched(name) && old_name.is_none_or(is_matched))
 }
 
-/// Whether `group` is reported under `rule`. False if a definite violation hides an undecided one, which
-/// an entry for the definite rule must not allow.
+/// Whether `group` is reported under `rule`. False if it has both a definite and an undecided error, because an entry for
+/// one must not allow the other.
 fn has_rule(group: &ViolationGroup<'_>, rule: &Rule) -> bool {
     let main = group.main().violation;
-    main.rule == rule
-        && (main.is_undecided
-            || !group
-                .violations()
-                .any(|leveled| leveled.violation.is_undecided))
+    let mut errors = group
+        .violations()
+        .filter(|leveled| leveled.level == Level::Error);
+    main.rule == rule && errors.all(|leveled| leveled.violation.is_undecided == main.is_undecided)
 }
 
 fn has_class(group: &ViolationGroup<'_>, classes: &[ChangeClass]) -> bool {

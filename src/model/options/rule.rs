@@ -58,6 +58,9 @@ pub enum RuleClass {
     Json,
     /// An error in `api`, and a warning otherwise.
     Risk,
+    /// An incomplete comparison. Always an error, which can be accepted but not lowered. Ranks above the rules for
+    /// generated code, which would hide that the effect on data is unknown.
+    Undecided,
     /// An error in `api`, a warning in `json` and info otherwise. Types known to be read as JSON
     /// use [`Self::Risk`] instead.
     Removal,
@@ -67,8 +70,6 @@ pub enum RuleClass {
     Warning,
     /// Info in all profiles.
     Info,
-    /// An incomplete comparison. Always an error, which can be accepted but not lowered.
-    Undecided,
 }
 
 impl RuleClass {
