@@ -118,7 +118,21 @@ impl<'a> AvroReadingViolations<'a> {
             reading
                 .problems
                 .retain(|problem| !reported.contains(&problem.element));
-            violations.extend(collector.handle_reading(reading, direction));
+            let mut inside = collector.handle_reading(reading, direction);
+
+            // An aliased field that the reader fails on is not also lost. The two findings have different elements.
+            let renames = violations
+                .iter()
+                .filter_map(|known| known.node.rename.as_ref());
+            let aliased: HashSet<_> = renames
+                .filter(|rename| rename.has_alias())
+                .map(|rename| rename.edits)
+                .collect();
+            inside.retain(|inner| {
+                let rename = inner.node.rename.as_ref();
+                rename.is_none_or(|rename| !aliased.contains(&rename.edits))
+            });
+            violations.extend(inside);
         }
         self.problems.extend(violations);
     }

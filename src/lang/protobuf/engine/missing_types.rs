@@ -42,11 +42,13 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
 
     let pool = &**files.new.pool();
     let old_files = declaring_files(files);
+    let new_files = declaring_files(files.swapped());
     let old_uses = files_with_used_files(files.old.pool());
     let mut violations = Vec::new();
     for (UnknownUse { type_name, file }, user) in users {
         let mut meanings = possible_full_names(type_name, scope_of(pool, user));
-        let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
+        let Some((name, old_file)) = meanings.find_map(|name| old_files.get_key_value(&*name))
+        else {
             continue;
         };
         // If the file that declared the type now has errors, they explain why the type is missing
@@ -61,7 +63,14 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
             continue;
         }
 
-        let violation = report_formerly_declared(pool, user, type_name, existing, old_file);
+        let violation = match new_files.get(name) {
+            Some(new_file) if pool[pool.file(user)].describe_wrong_case().is_none() => {
+                let cause = format!(", but does not import its file, `{new_file}`");
+                let help = "correct the import, or add its directory with `-I DIR`".to_owned();
+                report(pool, user, type_name, &cause, help).caused_by(Cause::LostDefinition)
+            }
+            _ => report_formerly_declared(pool, user, type_name, existing, old_file),
+        };
         violations.push((user, violation.located(files.new.locate(user))));
     }
     violations

@@ -127,6 +127,11 @@ impl ProtobufEvidence {
         }
     }
 
+    /// Whether the example has two different fields, as opposed to one that may have been renumbered.
+    pub(super) fn is_about_oneof(&self) -> bool {
+        self.match_by == MatchBy::Number && self.field_numbers[0] != self.field_numbers[1]
+    }
+
     /// Returns the example's fields declared by `side`, deduplicated and sorted by number.
     pub(super) fn fields_in<'a>(&self, side: &'a PooledMessage) -> Vec<&'a Field> {
         let message = &side.pool[side.id];

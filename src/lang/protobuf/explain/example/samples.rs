@@ -72,6 +72,10 @@ impl Codec<'_> {
                 samples.set_in(&mut with_all_fields, SIMPLEST);
             }
         }
+        // One field alone shows no conflict, even if it is lost for another reason.
+        if evidence.is_about_oneof() {
+            messages.clear();
+        }
         messages.push(with_all_fields);
         messages.push(empty);
 
