@@ -5,14 +5,15 @@
 //! policies. This file defines the enums that dispatch on the language.
 //!
 //! `loader`, `schemas` and `resolution` have the input and output of loading, and `request` and `result` those
-//! of a comparison. Both languages use `copies` for names that several files declare, and `found` for commits
-//! that are loaded only in part.
+//! of a comparison. Both languages use `copies` for names that several files declare, `found` for commits
+//! that are loaded only in part, and `moved_fields` for fields that move into or out of a nested type.
 
 mod node;
 mod result;
 mod request;
 mod copies;
 mod found;
+mod moved_fields;
 mod resolution;
 mod loader;
 mod engine;

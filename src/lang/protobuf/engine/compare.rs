@@ -15,8 +15,8 @@ use crate::lang::node::AnyViolation;
 use crate::lang::protobuf::compare::diff::{Diff, Earlier, TypeDiff};
 use crate::lang::protobuf::compare::matching::{IncompleteMatching, Matching, Member};
 use crate::lang::protobuf::load::files::FileSet;
-use crate::lang::protobuf::rules::number_reused;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, ProtobufViolation, RuleOptions};
+use crate::lang::protobuf::rules::{field_number_changed, number_reused};
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::{added, not_compared};
@@ -133,6 +133,10 @@ impl ProtobufEngine {
         };
         let mut compared = checker(&diff, options);
         compared.violations.extend(hidden_pasts);
+        if request.is_latest() {
+            let moves = field_number_changed::check_moves(&diff);
+            compared.violations.extend(moves);
+        }
 
         let mut result = self.attach_all(request, diff.pools, compared.violations, diagnostics);
         result

@@ -24,7 +24,8 @@ pub(super) fn partial_diff<'a>(
     request: &ComparisonRequest<'_>,
     matching: &'a Matching<'a>,
 ) -> Option<Diff<'a>> {
-    if !request.is_only_about_reading(RULES) {
+    // Between neighbors, a new and a removed optional field can be one field that moved.
+    if request.is_latest() || !request.is_only_about_reading(RULES) {
         return None;
     }
     let sieve = Sieve::new(matching);

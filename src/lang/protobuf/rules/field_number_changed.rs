@@ -4,6 +4,7 @@
 
 use super::prelude::*;
 use super::violation::Renames;
+use crate::lang::moved_fields::{self, LoneField};
 
 pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
 
@@ -72,6 +73,85 @@ pub fn violation(
     reading
         .violation(&RULE, node, changes, Some(impact), describe)
         .with_evidence(reading.evidence(pair))
+}
+
+/// Reports the fields that [moved](moved_fields) into or out of a nested message.
+///
+/// Each violation has the element and the change of the removal, so that the two are one finding.
+pub fn check_moves(diff: &Diff<'_>) -> Vec<ProtobufViolation> {
+    let pools = diff.pools;
+    let children = pools.map(|pool| {
+        move |id: MessageId| {
+            let fields = pool[id].fields.iter();
+            fields
+                .filter_map(|field| pool.used_type(field).message())
+                .collect()
+        }
+    });
+
+    let lone = lone_fields(diff);
+    let mut violations = Vec::new();
+    for OldNew { old, new } in moved_fields::find(&lone, &children) {
+        let node = NodePair {
+            declarations: OldNew::only_old(old.member.id),
+            containers: OldNew::only_new(new.member.id),
+        };
+        let owner = old
+            .counterpart
+            .map_or(&pools.old[old.owner], |id| &pools.new[id]);
+        for direction in Direction::BOTH {
+            let changes = vec![Change::removed(Property::Number, old.member.number)];
+            let destination = pools.new.full_name(new.member.id);
+            let violation = Violation::about(&RULE, pools, node, changes, move |context| {
+                moved_fields::describe(context.element, &destination)
+            });
+            violations.push(
+                violation
+                    .named(format!("{}.{}", owner.name, old.member.name))
+                    .in_direction(direction)
+                    .with_impact(Some(Impact::Lost)),
+            );
+        }
+    }
+    violations
+}
+
+/// Returns the removed and the added fields, including those of removed and added messages.
+fn lone_fields<'a>(diff: &Diff<'a>) -> OldNew<Vec<LoneField<Member<'a>, MessageId>>> {
+    let lone = |pool, member: Member<'a>, owner, counterpart| LoneField {
+        member,
+        signature: [member.name.to_owned(), member.simple_type(pool)],
+        owner,
+        counterpart,
+    };
+
+    let mut fields: OldNew<Vec<_>> = OldNew::default();
+    for types in &diff.types {
+        let Some(OldNew { old, new }) = types.ids.map(Target::message).both() else {
+            continue;
+        };
+        for edit in &types.edits {
+            let members = diff.members_of(edit);
+            match (members.old, members.new) {
+                (Some(gone), None) => fields.old.push(lone(diff.pools.old, gone, old, Some(new))),
+                (None, Some(added)) => fields.new.push(lone(diff.pools.new, added, new, Some(old))),
+                _ => {}
+            }
+        }
+    }
+    if fields.old.is_empty() && fields.new.is_empty() {
+        return fields;
+    }
+
+    let sides = diff.pools.zip(diff.matching.one_sided_messages());
+    sides.zip(fields).map(|((pool, messages), mut fields)| {
+        for id in messages {
+            if let Some(members) = Members::of(pool, id.target()) {
+                fields.extend(members.iter().map(|member| lone(pool, member, id, None)));
+            }
+        }
+        fields
+    })
 }
 
 /// Describes a renumbering, taking the numbers from the violation's first change.

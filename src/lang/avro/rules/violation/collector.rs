@@ -9,7 +9,7 @@ use super::generated_code::{self, GeneratedCode};
 use super::leftovers::AvroLeftovers;
 use super::node::AvroNode;
 use super::switches::{self, FieldsByTypes, SwitchedFields};
-use super::{displaced_fields, unneeded_defaults};
+use super::{displaced_fields, moves, unneeded_defaults};
 use crate::lang::avro::compare::diff::{AvroDiff, AvroFieldRename};
 use crate::lang::avro::compare::matching::AvroMatching;
 use crate::lang::avro::compiler::TypeId;
@@ -223,6 +223,7 @@ impl<'a> AvroCollector<'a> {
     /// all remaining changes.
     pub fn handle_rest(mut self) -> Vec<Violation<AvroNode>> {
         let mut violations = displaced_fields::find(self.matching);
+        violations.extend(moves::find(self.matching.schemas, self.diff));
         for (key, mut violation) in unneeded_defaults::find(self.matching.schemas) {
             self.give_changes(&key, &mut violation);
             violations.push(violation);

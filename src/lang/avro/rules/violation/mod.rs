@@ -11,6 +11,7 @@ mod switches;
 mod node;
 mod unneeded_defaults;
 mod displaced_fields;
+mod moves;
 mod generated_code;
 mod leftovers;
 mod collector;

@@ -7,6 +7,7 @@ use crate::lang::avro::compare::diff::AvroFieldRename;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::readability::{Problem, ProblemKind};
 use crate::lang::avro::rules::{avro_default_missing, avro_values_affected};
+use crate::lang::moved_fields;
 use crate::model::rules::{
     added, comparison_limit_exceeded, edited, enum_value_removed, field_removed,
     generated_code_changed, option_changed,
@@ -89,6 +90,7 @@ impl AvroNode {
             AvroCause::Displaced { taker } => {
                 avro_values_affected::describe_displaced(element, taker)
             }
+            AvroCause::Moved { destination } => moved_fields::describe(element, destination),
             AvroCause::Added(noun) => added::describe(noun, element),
             AvroCause::SymbolAdded => added::describe("symbol", element),
             AvroCause::FieldsReordered => describe_change(describe_field_order),
@@ -111,10 +113,11 @@ impl AvroNode {
         self.problem_kind().is_some_and(ProblemKind::is_rejected)
     }
 
-    /// Returns whether the violation is a guessed rename. The guess can be wrong, since both fields
+    /// Returns whether the violation is a guessed rename or move. The guess can be wrong, since both fields
     /// may have coexisted in an intermediate version.
     pub fn is_guess(&self) -> bool {
         self.problem_kind() == Some(ProblemKind::RenamedField)
+            || matches!(self.words, AvroWords::OfRule(AvroCause::Moved { .. }))
     }
 
     /// Whether a field seems renamed but has no alias, so that new readers lose its values.
@@ -169,6 +172,10 @@ pub(super) enum AvroCause {
     Displaced {
         taker: String,
     },
+    /// The field was removed, and a record inside or around its own gained it under this full name.
+    Moved {
+        destination: String,
+    },
     /// A declaration was added. Holds its noun, such as `field`.
     Added(&'static str),
     SymbolAdded,
@@ -214,7 +221,9 @@ impl AvroCause {
     fn rule(&self) -> &'static Rule {
         match self {
             Self::Reading(problem) => rule_for(problem.kind).rule,
-            Self::UnneededDefault | Self::Displaced { .. } => &avro_values_affected::RULE,
+            Self::UnneededDefault | Self::Displaced { .. } | Self::Moved { .. } => {
+                &avro_values_affected::RULE
+            }
             Self::Added(_) | Self::SymbolAdded => &added::RULE,
             Self::FieldsReordered => &generated_code_changed::RULE,
             Self::FieldRemoved { .. } => &field_removed::RULE,

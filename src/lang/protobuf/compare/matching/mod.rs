@@ -113,6 +113,26 @@ impl<'p> Matching<'p> {
         all.copied()
     }
 
+    /// Returns the messages of the input, at any depth, that the other version lacks. Unlike [`Self::removed`] and
+    /// [`Self::added`], this is also known if there are roots.
+    pub fn one_sided_messages(&self) -> OldNew<Vec<MessageId>> {
+        let matched: OldNew<HashSet<_>> = OldNew {
+            old: self.compared_types().map(|types| types.old).collect(),
+            new: self.compared_types().map(|types| types.new).collect(),
+        };
+        let sides = self.pools.zip(self.pools.swapped()).zip(matched);
+        let sides = sides.zip(self.places.own_files());
+        sides.map(|(((pool, other), matched), files)| {
+            let messages = files.into_iter().flat_map(|file| pool.messages_of(file));
+            let mut unmatched: Vec<_> = messages
+                .filter(|id| !matched.contains(&id.target()))
+                .collect();
+            let names: HashSet<_> = other.type_names().collect();
+            unmatched.retain(|&id| !names.contains(&*pool[id].name));
+            unmatched
+        })
+    }
+
     /// Whether two types are known to be the same without a diff. The types that they use can still differ.
     pub fn have_same_shape(&self, types: OldNew<Target>) -> bool {
         let shapes = self.places.shapes();

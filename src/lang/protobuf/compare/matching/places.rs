@@ -155,6 +155,19 @@ impl<'p> Places<'p> {
             })
     }
 
+    /// Returns the files of each input, without its imports and libraries. With roots, imports cannot be told apart.
+    pub(super) fn own_files(&self) -> OldNew<Vec<FileId>> {
+        let sets = self.sets.map_or(OldNew::default(), |sets| sets.map(Some));
+        let sides = self.pools.zip(self.coverages.as_ref()).zip(sets);
+        sides.map(|((pool, coverages), set)| {
+            let is_own = |id: &FileId| {
+                coverages[id.index()] == Coverage::Everything
+                    && set.is_none_or(|set| set.is_own(*id))
+            };
+            pool.file_ids().filter(is_own).collect()
+        })
+    }
+
     /// Returns the shapes of the types in these files, if both versions have hashed them.
     pub(super) fn shapes(&self) -> Option<OldNew<&'p Shapes>> {
         self.sets?.map(FileSet::shapes).both()
