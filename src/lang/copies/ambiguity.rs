@@ -20,9 +20,8 @@ const MAX_COST: usize = 50_000_000;
 /// The minimum cost of a comparison, which also limits the number of comparisons of tiny schemas.
 const MIN_COST: usize = 2_500;
 
-/// The maximum number of uncertain renames to compare. Skipping the rest hides no removal, since their
-/// comparisons only add warnings.
-const MAX_UNCERTAIN_RENAMES: usize = 200;
+/// The maximum number of uncertain renames to compare.
+const MAX_UNCERTAIN_RENAMES: usize = 1_000;
 
 /// Differing old and new copies of one name. The files do not say which of them programs use.
 #[derive(Clone, Debug)]
@@ -54,19 +53,21 @@ pub struct Variant<D> {
 }
 
 impl<D> Ambiguity<D> {
-    /// Turns uncertain renames into ambiguities, up to [`MAX_UNCERTAIN_RENAMES`].
+    /// Turns uncertain renames into ambiguities. One more than [`MAX_UNCERTAIN_RENAMES`] shows that there are too many.
     pub fn of_renames(renames: impl Iterator<Item = OldNew<D>>) -> impl Iterator<Item = Self> {
-        renames.take(MAX_UNCERTAIN_RENAMES).map(|definitions| Self {
-            kind: AmbiguityKind::Renamed,
-            variants: definitions.map(|definition| {
-                vec![Variant {
-                    definition,
-                    digest: 0,
-                    count: 1,
-                }]
-            }),
-            is_service: false,
-        })
+        renames
+            .take(MAX_UNCERTAIN_RENAMES + 1)
+            .map(|definitions| Self {
+                kind: AmbiguityKind::Renamed,
+                variants: definitions.map(|definition| {
+                    vec![Variant {
+                        definition,
+                        digest: 0,
+                        count: 1,
+                    }]
+                }),
+                is_service: false,
+            })
     }
 
     /// Converts the old and the new definitions. Drops those for which `convert` returns `None`.
@@ -136,8 +137,7 @@ pub trait CopyComparer: Sized {
     fn site(&self, definition: &Self::Definition) -> CopySite;
 
     /// Compares the `ambiguities` under every reading, and adds the violations to `certain`, the result
-    /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`]. Uncertain renames are
-    /// then skipped silently, since they only add warnings.
+    /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`].
     fn settle(
         &self,
         ambiguities: &[Ambiguity<Self::Definition>],
@@ -155,16 +155,24 @@ pub trait CopyComparer: Sized {
             comparer: self,
             request,
             cost: 0,
+            rename_count: 0,
+            types_of_removed_calls: broken
+                .clone()
+                .flat_map(|violation| violation.node.types_of_removed_call())
+                .collect(),
             broken_elements: broken.map(|violation| violation.element.clone()).collect(),
             conflicting_files: HashSet::default(),
             results: Vec::new(),
         };
         for ambiguity in ambiguities {
             if readings.try_all(ambiguity).is_err()
-                && ambiguity.kind != AmbiguityKind::Renamed
                 && let Some(first) = ambiguity.variants.new.first()
             {
-                readings.report(copy_conflict::too_many(self.site(&first.definition)));
+                let site = self.site(&first.definition);
+                readings.report(match ambiguity.kind {
+                    AmbiguityKind::Renamed => message_removed::too_many_renames(site),
+                    _ => copy_conflict::too_many(site),
+                });
                 break;
             }
         }
@@ -182,8 +190,11 @@ struct Readings<'a, C> {
     comparer: &'a C,
     request: &'a ComparisonRequest<'a>,
     cost: usize,
+    rename_count: usize,
     /// The elements that already fail the check.
     broken_elements: HashSet<String>,
+    /// The types of the methods whose removal fails the check.
+    types_of_removed_calls: HashSet<String>,
     /// The pairs of files that already have a `COPY_CONFLICT`. Each pair is reported once.
     conflicting_files: HashSet<OldNew<String>>,
     results: Vec<ComparisonResult>,
@@ -221,14 +232,20 @@ impl<C: CopyComparer> Readings<'_, C> {
         Ok(())
     }
 
-    /// Warns if the members of a removed type would break, had it been renamed.
+    /// Reports a removed type whose members would break, had it been renamed.
     fn try_rename(&mut self, ambiguity: &Ambiguity<C::Definition>) -> Result<(), LimitExceeded> {
-        if !self.request.is_wanted(&message_removed::RULE) {
-            return Ok(());
-        }
         let Some(variants) = ambiguity.variants.as_ref().map(|side| side.first()).both() else {
             return Ok(());
         };
+        let mut sites = variants.map(|variant| self.comparer.site(&variant.definition));
+        let is_undecided = self.needs_answer_about(&sites.old.name);
+        if !is_undecided && !self.request.is_wanted(&message_removed::RULE) {
+            return Ok(());
+        }
+        self.rename_count += 1;
+        if self.rename_count > MAX_UNCERTAIN_RENAMES {
+            return Err(LimitExceeded);
+        }
 
         let mut reading = self.compare(variants)?;
         // Keep the violations about reading a member. The type itself is already reported as removed.
@@ -238,15 +255,30 @@ impl<C: CopyComparer> Readings<'_, C> {
                 && !matches!(kind, None | Some(ElementKind::Message | ElementKind::Enum))
         });
         if let Some(first) = self.first_break(&reading) {
-            let mut sites = variants.map(|variant| self.comparer.site(&variant.definition));
             sites.old.location = first.node.old_location().or(sites.old.location);
             sites.new.location = first.node.new_location().or(sites.new.location);
-            self.report(message_removed::possibly_renamed(
-                sites,
-                &first.node.describe(first).message,
-            ));
+            let first_break = first.node.describe(first).message;
+            self.report(if is_undecided {
+                message_removed::undecided_rename(sites, &first_break)
+            } else {
+                message_removed::possibly_renamed(sites, &first_break)
+            });
         }
         Ok(())
+    }
+
+    /// Whether only the user can settle a break in a possible successor of the `removed` type.
+    ///
+    /// If the removal fails anyway, accepting it is that answer. A broker asks no such question, and versions that
+    /// are not neighbors differ too much for the guess to be reliable.
+    fn needs_answer_about(&self, removed: &str) -> bool {
+        let request = self.request;
+        let removal_fails = request.levels.level_of_class(&message_removed::RULE) == Level::Error
+            || self.types_of_removed_calls.contains(removed);
+        request.is_latest()
+            && request.applies_edit_rules
+            && !request.levels.profile.mirrors_broker()
+            && !removal_fails
     }
 
     /// Compares each new variant with all old ones, and reports the reading with the fewest breaks. If

@@ -3,7 +3,7 @@
 //! Two candidates are *rivals* if they have the same old name or the same new name. Suppose that `Order`
 //! is removed, and `Purchase` and `Sale` are added with similar fields. If the evidence for both is
 //! equal, choosing by name or path would make the verdict arbitrary. Both stay *uncertain* instead, so
-//! that a break in either only warns.
+//! that a break in either leaves the check undecided.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -58,7 +58,7 @@ pub fn stands_out<F, C>(
 pub struct RenameChoice<T> {
     /// The renames that are treated as facts.
     pub settled: Vec<T>,
-    /// The renames that are reported as a removal and an addition, and in which a break only warns.
+    /// The renames that are reported as a removal and an addition, and in which a break is undecided.
     pub uncertain: Vec<T>,
 }
 

@@ -37,7 +37,7 @@ pub enum Cause {
     Symlink,
     /// A registry or a saved response lacks a subject or reference, or has one that cannot be read.
     Registry,
-    /// An Avro record was deleted, and a new one may be its successor or only share its header.
+    /// A type was removed, and a new one may be its successor.
     PossibleRename,
     /// No rule can judge this kind of change, such as that to a message of an Avro protocol.
     NoRule,

@@ -355,6 +355,19 @@ impl FileTree {
         Ok(head.map(|head| Archive::of_saved(repository, head.into())))
     }
 
+    /// Returns the files with one of the `suffixes` that git saw renamed, if both trees are in one repository, and the old
+    /// one is a commit.
+    pub fn renames(trees: OldNew<&Self>, suffixes: &BTreeSet<String>) -> Result<Vec<RenamedFile>> {
+        match (trees.old.snapshot(), trees.new.snapshot()) {
+            (Some(old), new)
+                if new.is_none_or(|new| Arc::ptr_eq(&old.repository, &new.repository)) =>
+            {
+                old.renames(new, suffixes)
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
     /// Returns the commit where two trees diverged, if the old one is a commit on another branch.
     pub fn fork_point(trees: OldNew<Option<&Self>>) -> Result<Option<Self>> {
         let (Some(old), Some(archive)) = (trees.old, Self::archive(trees)) else {

@@ -9,6 +9,7 @@
 //! | `deep_types` | selects the types that such a schema can be parsed without |
 //! | `broken_defaults` | selects the untouched schemas in which a default became invalid |
 //! | `surroundings` | finds such schemas outside the checked path |
+//! | `renamed_files` | asks git whether a removed record was renamed with its file |
 //! | `compare` | compares one pair of schemas |
 //! | `compared` | shares that result among the pairs of versions in a history |
 //! | `footprint` | shares a result with later versions that only differ in optional fields |
@@ -56,6 +57,7 @@ mod node;
 mod broken_defaults;
 mod deep_types;
 mod surroundings;
+mod renamed_files;
 mod plan;
 
 mod history_search;

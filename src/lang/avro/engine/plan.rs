@@ -11,10 +11,10 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::broken_defaults;
 use super::deep_types::DeepTypes;
 use super::node::{SchemaPair, TopLevelSchema};
 use super::surroundings::OutsideUsers;
+use super::{broken_defaults, renamed_files};
 use crate::lang::avro::compare::budget::AvroBudget;
 use crate::lang::avro::compare::changed_types::{
     AvroSuccessors, CollectionPair, PairedFile, RedirectedUse, TypeChanges, UnionFiles,
@@ -183,7 +183,10 @@ impl<'a> AvroPlanner<'a> {
         }
 
         let origin = &options.versions[self.versions.new.index].origin;
-        let changes = TypeChanges::new(&types, origin)?;
+        let mut changes = TypeChanges::new(&types, origin)?;
+        let indices = self.versions.map(|version| version.index);
+        let in_git = renamed_files::find(options.trees_of(indices), &changes)?;
+        changes.possible_renames.extend(in_git);
         self.keep_successors(&types.old, &changes.paired);
         self.plan.changes_union = changes_unshared_union(&files, &changes.paired);
         self.add_types(&changes, &types.old, &exclusive);
@@ -767,7 +770,7 @@ fn possible_rename(pairs: &[VersionedTypePair<'_>]) -> FileViolation {
     let name = old.element();
     let successors = wording::list(pairs.iter().map(|pair| pair.new.element()));
     let message = format!(
-        "`{name}` was removed and not compared, but its fields suggest a rename to: {successors}"
+        "`{name}` was removed and not compared, but it may have been renamed to: {successors}"
     );
     let help = format!("{}; otherwise, accept the removal", alias_if_renamed(&name));
     not_compared::change(Cause::PossibleRename, &name, message, help)

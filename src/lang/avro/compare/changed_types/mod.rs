@@ -48,7 +48,7 @@ pub struct TypeChanges<'a> {
     pub with_affected_defaults: Vec<VersionedTypePair<'a>>,
     /// The copies and renames that can be paired in more than one way.
     pub ambiguities: Vec<Ambiguity<&'a VersionedType<'a>>>,
-    /// The removed records that may have been renamed with their files, each with a possible successor. Sorted by
+    /// The removed records that may have been renamed with their files, each with a possible successor. Grouped by
     /// the old record.
     pub possible_renames: Vec<VersionedTypePair<'a>>,
     pub redirected: Vec<RedirectedUse<'a>>,

@@ -73,7 +73,7 @@ impl<'a> AvroPairing<'a> {
             .map(|types| types.iter().map(|avro_type| avro_type.path).collect());
         let renames = renames::find(types, &pairing.left, &paths)?;
         pairing.choose(renames.likely);
-        pairing.uncertain.extend(renames.by_header);
+        pairing.uncertain.extend(renames.weak);
         pairing.pair_in_renamed_namespaces();
         pairing.pair_leftovers(types);
         pairing.add_replaced(topics::replaced(types, &paths));

@@ -145,8 +145,9 @@ fn words(name: &str) -> Vec<String> {
 #[derive(Default)]
 pub(super) struct Renames<'a> {
     pub(super) likely: Vec<OldNew<TypeRef<'a>>>,
-    /// The records that would have been [renamed with their files](is_with_file), but only keep a header.
-    pub(super) by_header: Vec<OldNew<TypeRef<'a>>>,
+    /// The records that only keep their simple name, or would have been [renamed with their files](is_with_file) but only
+    /// keep a header.
+    pub(super) weak: Vec<OldNew<TypeRef<'a>>>,
 }
 
 /// Returns the possible renames among the `unpaired` types, or `None` if there are too many to compare.
@@ -183,7 +184,7 @@ pub(super) fn find<'a>(
     for old in candidates.old {
         let successors = search.successors(old);
         renames.likely.extend(successors.likely);
-        renames.by_header.extend(successors.by_header);
+        renames.weak.extend(successors.weak);
     }
     (search.steps <= MAX_STEPS).then_some(renames)
 }
@@ -226,12 +227,12 @@ impl<'a> RenameSearch<'a, '_> {
                 new: self.added[index],
             };
             match self.likeness(pair) {
-                Some(Likeness::Weak) => found.by_header.push(pair),
+                Some(Likeness::Weak) => found.weak.push(pair),
                 Some(_) => found.likely.push(pair),
                 None => {}
             }
         }
-        for pairs in [&mut found.likely, &mut found.by_header] {
+        for pairs in [&mut found.likely, &mut found.weak] {
             pairs.sort_by_cached_key(|pair| Reverse(evidence(*pair)));
             pairs.truncate(MAX_CANDIDATES);
         }
@@ -244,13 +245,16 @@ impl<'a> RenameSearch<'a, '_> {
         // A member that is replaced within its union is left to the comparison of that union.
         let is_within_union = pair.old.is_nested() && pair.old.path == pair.new.path;
         let shared: Vec<_> = shared_fields(fields).collect();
-        if is_within_union || shared.is_empty() || pair.old.role() != pair.new.role() {
+        if is_within_union || pair.old.role() != pair.new.role() {
             return None;
         }
         if keeps_most_fields(fields) && (shared == fields.old || !self.is_boilerplate(&shared)) {
             return Some(Likeness::Convincing);
         }
-        if !is_with_file(pair, self.paths) {
+        if pair.old.simple_name() == pair.new.simple_name() && pair.old.name != pair.new.name {
+            return Some(Likeness::Weak);
+        }
+        if shared.is_empty() || !is_with_file(pair, self.paths) {
             return None;
         }
 

@@ -135,7 +135,7 @@ impl<'a> VersionedType<'a> {
         self.field_names.get_or_init(|| parse().unwrap_or_default())
     }
 
-    pub(super) fn simple_name(&self) -> Option<&'a str> {
+    pub fn simple_name(&self) -> Option<&'a str> {
         self.name.map(simple_name)
     }
 
@@ -145,7 +145,7 @@ impl<'a> VersionedType<'a> {
     }
 
     /// Whether this is the only top-level type of its file.
-    pub(super) fn is_alone_in_file(&self) -> bool {
+    pub fn is_alone_in_file(&self) -> bool {
         self.name.is_some()
             && !self.is_nested()
             && self

@@ -1,7 +1,7 @@
 //! A minimal view of messages, enums and services for matching by name.
 
 use crate::compiler::schema::{ElementId, EnumId, File, FileId, ServiceId};
-use crate::lang::copies::{Definition, FileRole};
+use crate::lang::copies::{Definition, FileRole, version_of};
 use crate::lang::protobuf::FileSet;
 use crate::lang::protobuf::compare::equality;
 use crate::lang::protobuf::compare::matching::members::{Member, Members};
@@ -93,6 +93,13 @@ impl<'p> Candidate<'p> {
 
     pub(super) fn package(&self) -> &'p str {
         &self.file.package
+    }
+
+    /// Returns the package without its version: `shop` for `shop.v1`.
+    pub(super) fn api(&self) -> &'p str {
+        let package = self.package();
+        let version = version_of(package).unwrap_or_default();
+        package[..package.len() - version.len()].trim_end_matches('.')
     }
 
     /// Returns the package-relative name: `Order.Item` for `shop.Order.Item`.

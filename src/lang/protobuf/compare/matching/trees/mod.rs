@@ -469,6 +469,9 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             self.add_renamed(choice.settled, places);
             self.uncertain.extend(choice.uncertain);
         }
+        let unmatched = without_namesakes(self.unmatched());
+        self.uncertain
+            .extend(renamed_messages::namesakes(&unmatched, &mut self.budget));
     }
 
     /// Returns the sizes of all that [`Self::unmatched`] reads.
@@ -618,9 +621,15 @@ impl<'s, 'p> TreeSearch<'s, 'p> {
             .unmatched_in_input()
             .map(|candidates| candidates.iter().map(|candidate| candidate.id).collect());
 
-        let open: OldNew<HashSet<_>> = unmatched.as_ref().map(|ids| ids.iter().collect());
-        self.uncertain
-            .retain(|ids| open.old.contains(&ids.old) && open.new.contains(&ids.new));
+        // A type can be renamed into or out of the input.
+        let is_own: OldNew<HashMap<_, _>> = self
+            .unmatched()
+            .map(|open| open.iter().map(|open| (open.id, open.is_own)).collect());
+        self.uncertain.retain(|ids| {
+            let sides = is_own.as_ref().zip(*ids);
+            let open = sides.map(|(is_own, id)| is_own.get(&id).copied()).both();
+            open.is_some_and(|is_own| is_own.old || is_own.new)
+        });
         self.ambiguities
             .extend(Ambiguity::of_renames(self.uncertain.into_iter().unique()));
 

@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 use super::candidate::{Candidate, SearchBudget};
 use crate::compiler::schema::{ElementId, Pool, Target};
-use crate::lang::copies::{Definition, version_of};
+use crate::lang::copies::Definition;
 use crate::lang::protobuf::compare::matching::members::Members;
 use crate::lang::protobuf::compare::matching::places::Places;
 use crate::lang::protobuf::load::files::Package;
@@ -225,16 +225,12 @@ fn most_similar<'c, 'p>(
 fn similarity<'p>(pair: OldNew<&Candidate<'p>>, known: &KnownMoves<'p>) -> Similarity {
     let OldNew { old, new } = pair;
     let from_end = old.name.rsplit('.').zip(new.name.rsplit('.'));
-    let apis = pair.map(Candidate::package).map(|package| {
-        let version = version_of(package).unwrap_or_default();
-        package[..package.len() - version.len()].trim_end_matches('.')
-    });
 
     Similarity {
         equal_parts_at_end: from_end.take_while(|(old, new)| old == new).count(),
         only_package_differs: old.name_in_package() == new.name_in_package(),
         follows_others: known.contains_key(&pair.map(Candidate::package)),
-        is_same_api: apis.old == apis.new,
+        is_same_api: old.api() == new.api(),
     }
 }
 

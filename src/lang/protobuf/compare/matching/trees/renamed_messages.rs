@@ -173,6 +173,37 @@ fn evidence<'p>(
     }
 }
 
+/// Pairs each `unmatched` type that nothing uses with the new types of its name in other packages.
+///
+/// A name such as `Created` is too common to prove a move, so these stay uncertain. Another version of the same package
+/// is free to differ.
+pub(super) fn namesakes<'p>(
+    unmatched: &OldNew<Vec<Candidate<'p>>>,
+    budget: &mut SearchBudget,
+) -> Vec<OldNew<ElementId>> {
+    let key = |side: &Candidate<'p>| (side.id.noun(), side.name_in_package(), side.role());
+    let added = unmatched.new.iter().into_group_map_by(|new| key(new));
+    let mut removed = unmatched.old.clone();
+    removed.retain(|old| !old.is_service() && added.contains_key(&key(old)));
+    let Some(pool) = removed.first().map(|old| old.files.pool()) else {
+        return Vec::new();
+    };
+    let users = users_by_type(pool, &removed, &HashSet::default());
+    removed.retain(|old| users[&pool.owner(old.id)] == UsedIn::Nothing);
+
+    let mut pairs = Vec::new();
+    for old in &removed {
+        let successors = &added[&key(old)];
+        if !budget.try_spend(1, successors.len()) {
+            break;
+        }
+        for new in successors.iter().filter(|new| new.api() != old.api()) {
+            pairs.push([old.id, new.id].into());
+        }
+    }
+    pairs
+}
+
 /// Whether fields use only one of two messages, which have the same field names and numbers.
 fn only_changes_use(pair: OldNew<&Unmatched<'_>>) -> bool {
     let is_used = pair.map(|side| side.users != UsedIn::Nothing);
