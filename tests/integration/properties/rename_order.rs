@@ -58,7 +58,7 @@ fn the_verdict_does_not_depend_on_the_order_of_names() {
             seen.extend(verdicts);
         }
     });
-    assert!(seen.is_superset(&[Verdict::Compatible, Verdict::Incompatible].into()));
+    assert!(seen.is_superset(&[Verdict::Undecided, Verdict::Incompatible].into()));
 }
 
 fn plugin(random: &mut Random) -> Plugin {
