@@ -13,7 +13,8 @@ use itertools::Itertools;
 use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::rules::not_compared;
 use crate::model::{
-    Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location, RuleClass,
+    AcceptedBreak, Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location,
+    RuleClass,
 };
 
 /// Groups the violations whose level is not `off`.
@@ -234,6 +235,19 @@ impl<'a> ViolationGroup<'a> {
             .filter(|leveled| rule.is_none_or(|rule| leveled.violation.rule == rule))
             .min_by_key(|leveled| Reverse(leveled.result.existing))
             .unwrap_or(self.shown[0].leveled)
+    }
+
+    /// Whether `accepted` covers a `change` in this group. A number may have had another name in each version, and an
+    /// accepted break only lists one of them.
+    pub fn is_covered(&self, change: &Change, accepted: &AcceptedBreak) -> bool {
+        let is_same =
+            |other: &&Change| other.property == change.property && other.values == change.values;
+        let mut alike = self
+            .violations()
+            .flat_map(|leveled| &leveled.violation.changes)
+            .filter(is_same);
+        accepted.covers(change)
+            || (change.handover.is_some() && alike.any(|other| accepted.covers(other)))
     }
 
     /// Returns the main violation's location in the proposed version, falling back to the other

@@ -235,7 +235,9 @@ impl<'a> Suppressor<'a> {
         let breaks = self.matching_breaks(leveled, group);
         let mut covering = breaks.first()?;
         for change in &leveled.violation.changes {
-            covering = breaks.iter().find(|(_, known)| known.covers(change))?;
+            covering = breaks
+                .iter()
+                .find(|(_, known)| group.is_covered(change, known))?;
         }
         let applies = unlisted_fields(leveled.violation, &breaks).is_empty()
             && self.spent.count(leveled, &breaks) < breaks.len();
@@ -267,8 +269,9 @@ impl<'a> Suppressor<'a> {
             let mut rules = group.violations().map(|other| other.violation.rule);
             let mut changes = leveled.violation.changes.iter();
             rules.contains(&accepted.rule)
-                && changes
-                    .all(|change| node.can_accept_separately(change) || accepted.covers(change))
+                && changes.all(|change| {
+                    node.can_accept_separately(change) || group.is_covered(change, accepted)
+                })
                 && (!accepted.names_content()
                     || reviewed_content::of(self.history, leveled)
                         .is_none_or(|content| accepted.covers(&content)))

@@ -10,7 +10,7 @@ use foldhash::HashSet;
 
 use super::change::{Change, Property};
 use crate::model::origin::with_slashes;
-use crate::model::{Choice, Origin, Rule, parse_by_name};
+use crate::model::{Choice, OldNew, Origin, Rule, parse_by_name};
 
 /// The reason a finding was accepted, and where it is recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,9 +111,11 @@ impl AcceptedBreak {
             return true;
         }
         let (property, to) = (change.property.to_string(), change.values.new.as_deref());
-        self.changes
-            .iter()
-            .any(|known| known.covers(&property, to) || known.covers_smaller_oneof(change))
+        self.changes.iter().any(|known| {
+            known.covers(&property, to)
+                || known.covers_smaller_oneof(change)
+                || known.covers_handover(change)
+        })
     }
 }
 
@@ -160,6 +162,21 @@ impl AcceptedChange {
             [&change.values.old, &change.values.new, &self.to]
                 .map(|list| list.iter().flat_map(|names| names.split(", ")).collect());
         old.is_subset(&new) && new.is_subset(&accepted)
+    }
+
+    /// Whether this names the members between which the number in `change` passes. The first release recorded that, and
+    /// not the number: a reuse as a change of name, and a member of a switched type by how its successor differs.
+    fn covers_handover(&self, change: &Change) -> bool {
+        let Some(OldNew { old, new }) = change.handover.as_deref() else {
+            return false;
+        };
+        match change.property.element() {
+            Some(_) => self
+                .property
+                .rsplit_once('.')
+                .is_some_and(|(member, _)| member == new),
+            None => *self == Self::of(&Change::new(Property::Name, OldNew { old, new })),
+        }
     }
 
     /// Whether this accepts the new value `to` for a property.

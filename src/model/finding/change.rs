@@ -40,6 +40,8 @@ pub struct Change {
     /// For a large Avro union, the members that differ, as in "lost `A` and gained `B`". The `values` cannot
     /// tell, because they may be truncated.
     pub(crate) union_summary: Option<String>,
+    /// If a number passes from one member to another, their names. These are full names in a change of another declaration.
+    pub(crate) handover: Option<Box<OldNew<String>>>,
 }
 
 impl Change {
@@ -54,6 +56,7 @@ impl Change {
             property,
             values: values.map(|value| value.map(|value| value.to_string())),
             union_summary: None,
+            handover: None,
         }
     }
 
@@ -78,6 +81,12 @@ impl Change {
     /// Creates the precondition that the field or enum value with the simple `name` has a reused `number`, on this branch or another.
     pub(crate) fn holder_of_number(name: String, number: i32) -> Self {
         Self::new(Property::Number, OldNew::from([number, number])).inside(name)
+    }
+
+    /// Records the `names` of the members between which this number passes, if it does.
+    pub(crate) fn with_handover(self, names: Option<OldNew<String>>) -> Self {
+        let handover = names.map(Box::new);
+        Self { handover, ..self }
     }
 
     /// Qualifies this change's property with `element`, so that the change can be reported on a

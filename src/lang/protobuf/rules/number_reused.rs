@@ -187,7 +187,8 @@ fn misread(diff: &Diff<'_>, edit: &Edit, members: OldNew<Member<'_>>) -> Protobu
 
     // If the wire types differ, the rules about types know what happens to a value.
     let wire_types = members.map(|member| member.field.map(|field| field.kind.wire_type()));
-    let changes = vec![Change::added(Property::Number, number)];
+    let names = members.map(|member| member.name.to_owned());
+    let changes = vec![Change::added(Property::Number, number).with_handover(Some(names))];
     Violation {
         class: RuleClass::Loss,
         impact: (wire_types.old == wire_types.new).then_some(Impact::Misread),
@@ -209,15 +210,22 @@ impl AddedMember<'_, '_> {
     fn violation(self, diff: &Diff<'_>, used_members: &UsedMembers) -> Option<ProtobufViolation> {
         let conflict = self.find_conflict(diff.pools.new, used_members)?;
         let Member { name, number, .. } = self.member;
-        let mut changes = vec![Change::added(Property::Number, number)];
+        let history = used_members.of(&self.member);
+        let names = match &history.past().of_number {
+            Some(past) if history.rivals.is_empty() => {
+                Some([past.member.name.clone(), name.to_owned()].into())
+            }
+            _ => None,
+        };
+        let mut changes = vec![Change::added(Property::Number, number).with_handover(names)];
         // An accepted break lists who shares the number, or it would also cover a field that takes it on `main` later.
         // Past members are left out, because an audit of the same change can see more of them than `accept` did.
-        let rivals = used_members.of(&self.member).rivals.iter().cloned();
+        let rivals = history.rivals.iter().cloned();
         let holders = iter::once(name.to_owned()).chain(rivals);
         changes.extend(holders.map(|holder| Change::holder_of_number(holder, number)));
 
         let impact = conflict.is_harmful.then_some(Impact::Misread);
-        let describe = self.describer(used_members, conflict);
+        let describe = self.describer(diff.pools.new, used_members, conflict);
         let mut violation =
             Violation::about(&RULE, diff.pools, self.node, changes, describe).with_impact(impact);
         violation.harms_other_version = true;
@@ -258,6 +266,7 @@ impl AddedMember<'_, '_> {
     /// the data it needs.
     fn describer(
         self,
+        new_pool: &Pool,
         used_members: &UsedMembers,
         conflict: NumberConflict,
     ) -> impl Fn(&mut Context<'_, '_>) -> Description + use<> {
@@ -277,12 +286,18 @@ impl AddedMember<'_, '_> {
         let was_reserved = self.old_reserved.has_number(number)
             || history.past().reservation.is_some()
             || history.before_tips.reservation.is_some();
+        let as_on_branch = self.help_for_backport(new_pool, history);
 
         move |context| {
             let example = context.example_number_above(highest);
             let help = match &former_name {
                 Some(former) if context.needs_zero(number) => context.restore_zero(former),
-                _ => format!("use {needs}{example}{}", conflict.further_help),
+                _ => {
+                    let other_number = as_on_branch
+                        .clone()
+                        .unwrap_or_else(|| format!("{needs}{example}"));
+                    format!("use {other_number}{}", conflict.further_help)
+                }
             };
             let subject = context.subject();
             let reuse = format!("uses number {number}, which {}", conflict.reason);
@@ -301,6 +316,23 @@ impl AddedMember<'_, '_> {
                 None => description,
             }
         }
+    }
+
+    /// Names the number that another branch has given to the same member, if that is free here. With any other number, an
+    /// upgrade from a backport would lose the value.
+    fn help_for_backport(self, new_pool: &Pool, history: &MemberHistory) -> Option<String> {
+        history
+            .at_tips
+            .iter()
+            .find_map(|BranchPrecedent { branch, precedent }| {
+                let original = precedent.with_name.as_ref()?;
+                let number = original.number;
+                let is_free = self.siblings.numbered(number).is_none()
+                    && !self.siblings.reserved.has_number(number);
+                let is_same = name_if_different(original, self.member, new_pool).is_none();
+                (is_free && is_same)
+                    .then(|| format!("number {number}, which `{}` has on {branch}", original.name))
+            })
     }
 
     /// Whether another version uses or reserves the member's name. If so, changing only the number

@@ -185,9 +185,22 @@ fn violation(
     let type_names = pools.type_names(types).unwrap_or_default();
 
     let mut changes = vec![switch.change.clone()];
+    let successors = Members::of(pools.new, types.new);
     for LackingMember { name, number } in &lacking {
         let full_name = format!("{}.{name}", type_names.old);
-        changes.push(Change::removed(Property::Number, number).inside(full_name));
+        let successor = successors.as_ref().and_then(|new| new.numbered(*number));
+        let names = successor.map(|new| {
+            [
+                full_name.clone(),
+                format!("{}.{}", type_names.new, new.name),
+            ]
+            .into()
+        });
+        changes.push(
+            Change::removed(Property::Number, number)
+                .with_handover(names)
+                .inside(full_name),
+        );
     }
 
     // The list of missing members may be truncated, so also record each type's member count as a

@@ -41,6 +41,7 @@ impl OldNew<&AvroSchema> {
         }
         Change {
             union_summary: ids.both().and_then(|ids| self.union_summary(ids)),
+            handover: None,
             ..Change::optional(Property::Type, texts.map(|text| text.map(shorten_value)))
         }
     }
