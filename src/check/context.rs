@@ -10,7 +10,7 @@ use crate::model::{
     Strategy, Version,
 };
 use crate::registry::{CheckRequest, ComparedVersions, Registry, select_registry};
-use crate::source::{BRANCH_LOOKUP, Loaded, Source, is_released};
+use crate::source::{BRANCH_LOOKUP, Loaded, Source, is_released, saved_past};
 use crate::vfs::{Cache, memoized};
 use crate::vfs::{path_from_directory, repository_top};
 
@@ -58,6 +58,7 @@ impl<'a> CheckContext<'a> {
             .then(|| subject.broker.unwrap_or_default());
         let options = Arc::new(EngineOptions {
             branches: BRANCH_LOOKUP,
+            find_saved_past: saved_past,
             versions: history
                 .versions
                 .iter()

@@ -101,7 +101,7 @@ impl<'a> SpentBreaks<'a> {
         let spends = |made: &[MadeChange]| made.iter().any(|made| made.spends(&proposed, entries));
 
         let mut count = 0;
-        for index in 1..=existing {
+        for index in context.options.found.len() + 1..=existing {
             let changes = self
                 .by_version
                 .entry(index)
@@ -135,7 +135,7 @@ fn changes_made_by(context: &CheckContext<'_>, index: usize) -> Vec<MadeChange> 
 /// Returns the releases up to a baseline that is named alone. If nothing shows one, an accepted break applies, as it
 /// does to a baseline that is downloaded.
 fn earlier_releases(context: &CheckContext<'_>, accept_files: &[&Path]) -> Vec<Source> {
-    let [baseline, _] = &context.history.versions[..] else {
+    let [baseline, _] = context.history.full_versions() else {
         return Vec::new();
     };
     let place = baseline.place();

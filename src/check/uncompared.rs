@@ -134,6 +134,11 @@ pub fn missing_history(
              in protoward.toml"
                 .to_owned(),
         ),
+        HistoryGap::Untraceable => (
+            Cause::MissingHistory,
+            "git does not show how the checked schemas descend from the baseline".to_owned(),
+            "name all versions with a range or a pattern of tags: `--against 'git:v*:PATH'`".to_owned(),
+        ),
         HistoryGap::Tolerated => return None,
     };
     let is_changed = |result: &ComparisonResult| {

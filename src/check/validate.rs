@@ -2,12 +2,12 @@
 
 use super::context::CheckContext;
 use super::guessed_root;
-use crate::history::{Baseline, HistoryKind, LoadedVersion};
+use crate::history::Baseline;
 use crate::lang::Mode;
 use crate::model::{Diagnostic, Diagnostics, ErrorKind, InputError, Origin, operand};
 use crate::registry::CheckRequest;
 use crate::shell::CommandLine;
-use crate::source::{Source, is_named_like_version};
+use crate::source::is_named_like_version;
 use crate::vfs::{Revision, repository_top};
 
 /// Maximum number of file errors reported per audited version.
@@ -69,21 +69,6 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
             diagnostics.push(error.help(help));
         }
         Baseline::Versions([only])
-            if request.strategy.is_transitive() && names_one_commit(context, only) =>
-        {
-            let name = only.version.name();
-            // An input that is compared with another path may be built, and then needs `--against`. Without
-            // that option, the `against` of a subject applies, if there is one.
-            let remedy = match only.commit {
-                Some(_) => "omit `--against` and any `against` setting",
-                None => "also check the tracked sources on their own, without any `against`,",
-            };
-            diagnostics.note(format!(
-                "`_TRANSITIVE` has no effect, because only {name} is compared: name all \
-                 versions, or {remedy} to compare with the commits before this branch"
-            ));
-        }
-        Baseline::Versions([only])
             if request.strategy.is_transitive() && context.history.is_partial() =>
         {
             diagnostics.note(only.note_on_earlier_versions());
@@ -107,15 +92,6 @@ pub fn of_check(context: &CheckContext<'_>, request: &CheckRequest) -> Diagnosti
     }
     diagnostics.extend(guessed_root::note(context, request));
     diagnostics
-}
-
-/// Whether `--against` is a single commit, rather than a range, a pattern of tags or a history directory,
-/// which can gain versions. `baseline` is its only version, and is unreadable if the revision is unknown.
-fn names_one_commit(context: &CheckContext<'_>, baseline: &LoadedVersion) -> bool {
-    let is_commit = baseline.commit.is_some()
-        || (context.history.provenance.kind == HistoryKind::Commits && baseline.content.is_ok());
-    is_commit
-        && matches!(&context.subject.inputs.against[..], [Source::Git { revision, .. }] if !revision.is_list())
 }
 
 /// Returns the imports that the last version adds for its types, and that were not found.

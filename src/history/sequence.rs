@@ -161,6 +161,8 @@ pub enum HistoryGap {
     /// A transitive strategy needs older commits, but reading them would exceed a limit. `oldest` names the
     /// last one that was reached.
     TooLong { oldest: Arc<str> },
+    /// The baseline is one commit, but git cannot show which of its types the proposed version changes.
+    Untraceable,
 }
 
 impl HistoryGap {

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
 use super::found::FoundTypes;
 use super::loader::VersionRoot;
@@ -16,7 +16,7 @@ use crate::model::{
 use crate::vfs::buf::BufWorkspaces;
 use crate::vfs::{
     Archive, BranchTip, CheckedRevision, FileTree, MaxSize, OtherBranches, Repository, Snapshot,
-    TrackedPath,
+    TrackedPath, TreePath,
 };
 
 /// Compares the versions of a history in one language. Versions are identified by index, oldest
@@ -94,7 +94,12 @@ pub struct EngineOptions {
     pub import_paths: Vec<PathBuf>,
     pub max_size: MaxSize,
     pub branches: BranchLookup,
+    /// Searches the top of a commit for the saved versions of some of its files. No engine knows what a history looks like.
+    pub find_saved_past: fn(&TreePath, &[&str]) -> Result<SavedPast>,
 }
+
+/// For the path of a source file, the paths of its saved versions, newest first. All are relative to the repository.
+pub type SavedPast = HashMap<String, Vec<String>>;
 
 /// Finds the branches around the checked one. That depends on the CI system and the clone, of which no engine knows.
 #[derive(Clone, Copy)]
@@ -230,6 +235,14 @@ impl EngineOptions {
         match archive.baseline_commit() {
             Some(base) => (self.branches.others)(archive.repository(), archive.checked(), &base),
             None => Ok(OtherBranches::default()),
+        }
+    }
+
+    /// Returns the saved versions that the `baseline` has of its `sources`, if it is a commit.
+    pub fn saved_past(&self, baseline: usize, sources: &[&str]) -> Result<SavedPast> {
+        match &self.trees[baseline] {
+            Some(tree) if !tree.is_disk_or_index() => (self.find_saved_past)(&tree.at(""), sources),
+            _ => Ok(SavedPast::default()),
         }
     }
 

@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 pub use copies::is_archived;
 use engine::Engine;
-pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode};
+pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode, SavedPast};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
     DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportHints, ImportPathOwner, Loader,

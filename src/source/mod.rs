@@ -13,6 +13,7 @@
 //! | `earlier_releases` | finds the releases before a saved baseline that is named alone |
 //! | `forgotten_against` | recognizes proposed paths that are versions of each other |
 //! | `released` | recognizes the saved versions that `--fix` must not edit |
+//! | `saved_past` | finds the saved versions of a source file, which can show a reused number |
 //! | `skipped_versions` | points to the versions in a directory that a finished plan does not compare |
 //! | `load` | reads the versions of a plan |
 
@@ -26,6 +27,7 @@ mod contents;
 mod earlier_releases;
 mod forgotten_against;
 mod released;
+mod saved_past;
 mod skipped_versions;
 mod load;
 
@@ -48,3 +50,4 @@ pub use project::{
     default_baseline_commits, former_directory, head_commit, merged_commits, settings_place,
 };
 pub use released::is_released;
+pub use saved_past::saved_past;

@@ -148,7 +148,16 @@ impl<'a> JobLoader<'a> {
             Baseline::New(_) => None,
             Baseline::Versions(existing) => existing.last().map(|last| last.version.origin.clone()),
         };
-        let found = found::find(self.context, job, self.options.extent, baseline.as_ref());
+        let Some(proposed) = history.versions.last() else {
+            return;
+        };
+        let found = found::find(
+            self.context,
+            job,
+            self.options.extent,
+            baseline.as_ref(),
+            proposed,
+        );
         let names = found.versions.iter().map(|found| found.version.name());
         let lines = names.map(|name| format!("existing: {name}"));
         history.notes.log.splice(..0, lines);
@@ -218,6 +227,10 @@ impl<'a> JobLoader<'a> {
         ) else {
             return Ok(None);
         };
+        // The scan resolves imports alike for both versions.
+        if !old.preferred_imports.is_empty() || !new.preferred_imports.is_empty() {
+            return Ok(None);
+        }
         let roots = OldNew { old, new }.map(|version| version.root.as_ref());
 
         // Excluded files are counted by their paths in the new version.
@@ -287,7 +300,7 @@ impl<'a> JobLoader<'a> {
                 .notes
                 .diagnostics
                 .push(InputError::new(ErrorKind::InvalidInput, directory, message)),
-            (Some(message), _) if !self.context.inputs.against.is_empty() => {
+            (Some(message), _) if !Source::are_bare_revisions(&self.context.inputs.against) => {
                 history
                     .notes
                     .diagnostics
@@ -369,6 +382,7 @@ impl<'a> JobLoader<'a> {
             || !selection.omitted.is_empty()
             || !selection.json_schemas.is_empty()
             || !planned.files_of_other_versions.is_empty()
+            || !planned.preferred_imports.is_empty()
             || planned.commit.is_some()
             || planned.exclusions.is_some()
             || matches!(planned.source, VersionSource::Registry(_));
@@ -467,7 +481,12 @@ fn read(
     selection: &LoadSelection,
     query: RegistryQuery<'_>,
 ) -> History {
-    let context = &context.for_version(planned.exclusions.as_ref());
+    let mut context = context.for_version(planned.exclusions.as_ref());
+    if !planned.preferred_imports.is_empty() {
+        let shared = &context.loader.options.hints.preferred;
+        context = context.preferring([&shared[..], &planned.preferred_imports].concat());
+    }
+    let context = &context;
     let mut selection = Cow::Borrowed(selection);
     if !planned.files_of_other_versions.is_empty() {
         selection.to_mut().omitted = &selection.omitted | &planned.files_of_other_versions;

@@ -46,8 +46,10 @@ impl<'a> ReadingLoader<'a> {
 
     pub(super) fn load(&self, job: &Job) -> History {
         let mut history = self.load_with_saved_imports(job, &[]);
+        let redirected = saved_imports::redirect_to_sources(self.context, job, &history);
+        let job = redirected.as_ref().unwrap_or(job);
         let tie_breakers = rivals::tie_breakers(&history);
-        if !tie_breakers.is_empty() {
+        if redirected.is_some() || !tie_breakers.is_empty() {
             history = self.load_with_saved_imports(job, &tie_breakers);
         }
         let doubts = match rivals::find(self.context, &self.save_commits, job, &history) {

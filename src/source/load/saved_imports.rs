@@ -4,6 +4,8 @@
 //! then read the same text, and no comparison could find a break in it. Git still has the old text, so such a
 //! version is loaded again, as an [overlay](crate::vfs::FileTree::with_overlay) on the commit that saved it.
 
+use std::cell::LazyCell;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -15,9 +17,13 @@ use super::save_commits::{SaveCommits, Saved};
 use crate::history::{History, LoadedVersion};
 use crate::lang::{Choice, Import, Language, Resolution};
 use crate::model::rules::not_compared;
-use crate::model::{Cause, FileViolation, Result, is_test_or_third_party, with_slashes};
+use crate::model::{
+    Cause, FileViolation, Result, is_for_tests, is_test_or_third_party, shared_parts, with_slashes,
+};
 use crate::source::context::LoadContext;
-use crate::source::plan::{Job, SavedVersion, VersionSource};
+use crate::source::plan::{
+    Intent, Job, SavedVersion, Series, VersionSource, is_named_like_version,
+};
 use crate::vfs::{Snapshot, TrackedPath, TreePath, absolute_path, origin_of, relative_to_here};
 use crate::wording;
 
@@ -94,6 +100,72 @@ pub(super) fn restore(
     }
     history.notes.violations.extend(gaps);
     Ok(())
+}
+
+/// Returns the `job` with other imports, if a version in `history` has read a file of another version of its series,
+/// although the sources have that file too. For `history/v2/`, the copy in `history/v1/` is the nearest, but would hide
+/// every break since `v1`.
+pub(super) fn redirect_to_sources(
+    context: &LoadContext<'_>,
+    job: &Job,
+    history: &History,
+) -> Option<Job> {
+    let mut redirected = None;
+    for (index, planned) in job.versions.iter().enumerate() {
+        let mut versions = history.versions.iter();
+        if let Some(place) = planned.source.place()
+            && place.path.ancestors().any(is_named_like_version)
+            && let Some(loaded) = versions.find(|loaded| loaded.version == planned.version)
+            && let sources @ [_, ..] = &sources_behind_versions(context, place, loaded)[..]
+        {
+            let job = redirected.get_or_insert_with(|| job.clone());
+            job.versions[index].preferred_imports = sources.to_vec();
+        }
+    }
+    redirected
+}
+
+/// Returns the matches outside the series, nearest first, for each import that the version at `place` took from another one.
+fn sources_behind_versions(
+    context: &LoadContext<'_>,
+    place: &TreePath,
+    loaded: &LoadedVersion,
+) -> Vec<PathBuf> {
+    let location = place.location();
+    // A series that cannot be listed is reported by the planner, if the check needs it.
+    let versions = LazyCell::new(|| {
+        let tracked = place.tree.track(&place.path).ok().flatten()?;
+        let files = [&*tracked.path].into_iter();
+        let around = Series::around(context, &tracked.top(), files, |_| Some(Intent::Discovered));
+        let entries = around
+            .into_iter()
+            .flatten()
+            .flat_map(|(_, series)| series.entries);
+        Some(entries.map(|entry| entry.place.location()).collect_vec())
+    });
+    let version_of = |file: &Path| {
+        versions
+            .iter()
+            .flatten()
+            .find(|version| file.starts_with(version))
+    };
+
+    let mut sources = Vec::new();
+    for Resolution { file, choice, .. } in leading_out_of(&location, loaded.resolutions()) {
+        if let (Some(file), Choice::Guessed(matches)) = (file, choice)
+            && version_of(&file).is_some_and(|version| !location.starts_with(version))
+        {
+            sources.extend(
+                matches
+                    .iter()
+                    .filter(|file| version_of(file).is_none())
+                    .cloned(),
+            );
+        }
+    }
+    sources.retain(|file| !is_for_tests(&relative_to_here(file)));
+    sources.sort_by_key(|file| (Reverse(shared_parts(file, &location)), file.iter().count()));
+    sources
 }
 
 fn loaded<'h>(saved: &SavedVersion<'_>, history: &'h History) -> Option<&'h LoadedVersion> {

@@ -7,8 +7,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::directories::entries::{
-    compared_count, covered_histories, note_on_other_files, notes_on_unnumbered, other_entries,
-    plan_entry,
+    covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
 };
 use super::directories::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, VersionName, entries_of, in_version_order,
@@ -328,7 +327,7 @@ fn of_added_versions(
         let top = new.location();
         let scope = ChangeScope::from(TreeDiff::of_names(OldNew { old, new })?);
         for added in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
-            let earlier = &added.history.entries[..added.index];
+            let earlier = added.history.before(added.index);
             let (Some(previous), VersionChange::Added) = (earlier.last(), &added.change) else {
                 continue;
             };
@@ -340,7 +339,11 @@ fn of_added_versions(
             let path = location.strip_prefix(&top).ok();
             let known = path.and_then(|path| job_by_latest.remove(path));
             let index = known.unwrap_or_else(|| {
-                let count = compared_count(options, earlier);
+                let count = if options.is_transitive() {
+                    earlier.len()
+                } else {
+                    1
+                };
                 let mut job = Job::of(earlier.iter().tail(count).map(plan_entry).collect());
                 job.provenance.title = Some(added.history.title());
                 jobs.push(job);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::defaults::default_bases;
 use super::directories::baseline_directory::BaselineDirectory;
-use super::git::checked_commit::BaselinePath;
+use super::git::checked_commit::{BaselinePath, expects_changes};
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
@@ -314,7 +314,7 @@ impl<'a> BaselinePlanner<'a> {
         Ok(())
     }
 
-    /// Returns the build's default baselines if CI names the [checked commit](super::git::checked_commit) as
+    /// Returns the build's default baselines if CI or a range names the [checked commit](super::git::checked_commit) as
     /// the latest one. Adds to the `violations` if the build has none.
     pub(super) fn defaults_if_checked_commit(
         mut self,
@@ -346,12 +346,12 @@ impl<'a> BaselinePlanner<'a> {
         }
     }
 
-    /// Locates the `named` baseline, if CI compares the proposed schemas with themselves by using it.
+    /// Locates the `named` baseline, if it compares the proposed schemas with themselves by mistake.
     fn find_if_checked_commit(&mut self, named: &Source) -> Result<Option<TrackedPath>> {
         let Source::Git { revision, path, .. } = named else {
             return Ok(None);
         };
-        if !self.context.inputs.environment.is_ci() || self.options.is_changelog {
+        if !expects_changes(self.context.inputs) || self.options.is_changelog {
             return Ok(None);
         }
         let revision = match revision {

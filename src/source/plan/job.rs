@@ -162,6 +162,8 @@ pub struct PlannedVersion {
     /// The files that this directory leaves out because of [inner versions](super::inner_versions) or a copy
     /// that buf builds instead, relative to it. They are excluded, so unlike [`Job::omitted`], nothing else needs to account for them.
     pub files_of_other_versions: BTreeSet<PathBuf>,
+    /// The locations of the files that win a guess about an import of this version, best first.
+    pub preferred_imports: Vec<PathBuf>,
 }
 
 /// Where a version is read from.
@@ -348,6 +350,7 @@ impl PlannedVersion {
             root: None,
             exclusions: None,
             files_of_other_versions: BTreeSet::new(),
+            preferred_imports: Vec::new(),
         }
     }
 

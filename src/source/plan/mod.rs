@@ -15,6 +15,7 @@
 //! | a new `v2` is a new schema | `v1` with `v2` | fail if they share a simple name, and are otherwise undecided |
 //! | a new `order-7/`, `v1-hotfix` or `01-03-25` is a separate copy | it with `order-6/`, `v1` or each other date | are undecided |
 //! | a new `v3/order.avsc` or `order.avsc` is a separate copy | it with a file that has its types in an earlier version, such as `v1/order.avsc` | are undecided |
+//! | `003` follows `002_size` | it with `002_note` | fail |
 //! | an edited `v1` is out of use | `v1` with `v2` | fail if the edit adds them |
 //! | `--against DIR` is a history | the sources beside that history | are undecided |
 //! | `--against DIR` has the sources of a set | the version that the set continues | fail |
@@ -46,12 +47,13 @@ mod status;
 pub use directories::entries::{covered_histories, is_exempt, is_saved_history};
 pub use directories::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, VersionName, holds_histories, in_version_order,
-    is_named_like_version,
+    is_named_like_version, is_within,
 };
+pub use git::moves::movable_names;
 pub use git::renames::old_paths;
 pub use job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 pub use named_versions::SchemaPaths;
 pub use planner::SubjectPlan;
-pub use saved_copies::is_named_like_copy;
+pub use saved_copies::{is_named_like_copy, unless_unfetched};
 pub use saved_versions::SavedVersion;
 pub use status::{BranchChanges, Plan};

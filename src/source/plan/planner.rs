@@ -4,7 +4,7 @@
 //! 2. Each proposed source gets a job: its baseline, followed by itself. In the baseline, a
 //!    revision is one version per commit, a history directory is one per entry, and anything else is
 //!    one version. A revision without a path has the proposed path, or the one it was moved from.
-//!    For a transitive strategy, loading adds the commits before the default baseline.
+//!    For a transitive strategy, loading adds the commits before a baseline that is one commit.
 //! 3. Further jobs compare changed versions in history directories with their predecessors.
 //!    A path that moved only in part can get one, too. A history that is an argument, and is
 //!    excluded or is the configured baseline, only gets a job for its latest version.
@@ -526,10 +526,21 @@ impl Planner<'_> {
             job.is_always_new = followed.has_only_untracked_inputs()?
                 && proposed.missing_error(self.context).is_none();
         }
-        job.finds_earlier_commits =
-            job.provenance.kind == HistoryKind::Found && self.options.is_transitive();
+        job.finds_earlier_commits = self.options.is_transitive() && self.names_no_history(&job);
         self.plan.jobs.push(job);
         Ok(())
+    }
+
+    /// Whether the baseline of `job` is the default or a single commit. A range or a pattern of tags names a history, even
+    /// while it has one version.
+    fn names_no_history(&self, job: &Job) -> bool {
+        match (job.provenance.kind, &self.context.inputs.against[..]) {
+            (HistoryKind::Found, _) => true,
+            (HistoryKind::Commits, [Source::Git { revision, .. }]) => {
+                !revision.is_list() && !self.options.is_changelog
+            }
+            _ => false,
+        }
     }
 
     /// Fails if the subject needs a registry's verdict (it has a live registry, or an option such as `--as`), but its

@@ -600,7 +600,7 @@ pub fn is_named_like_copy(copy: &Path, source: &Path) -> bool {
 
 /// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
 /// Such a file stands in for nothing, and loading adds a note about it.
-fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
+pub fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
     if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
         return Ok(T::default());
     }

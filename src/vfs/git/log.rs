@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use chrono::DateTime;
 use foldhash::HashSet;
 use itertools::Itertools;
 
@@ -276,6 +277,18 @@ impl Repository {
     /// Returns the ID of the first parent, even if a shallow clone lacks that commit.
     pub fn first_parent(&self, commit: &str) -> Result<Option<String>> {
         self.commit_header(commit, "parent ")
+    }
+
+    /// Describes the time before `commit`: `until commit 71aa48a (March 2024)`. The month tells a team whether data from then
+    /// can still be around. It is that of the committer, in UTC, and is left out if the commit has none.
+    pub fn until(&self, commit: &str) -> String {
+        // The header ends with the time: `committer NAME <EMAIL> 1709251200 +0100`.
+        let header = self.commit_header(commit, "committer ").ok().flatten();
+        let seconds = header.and_then(|header| header.rsplit(' ').nth(1)?.parse().ok());
+        match seconds.and_then(|seconds| DateTime::from_timestamp(seconds, 0)) {
+            Some(time) => format!("until commit {commit:.7} ({})", time.format("%B %Y")),
+            None => format!("until commit {commit:.7}"),
+        }
     }
 
     /// Whether the object with this ID is a commit. A tag can also point to a tree or a blob.

@@ -445,7 +445,7 @@ impl FileTree {
         self.workspace().repositories()
     }
 
-    pub(super) fn snapshot(&self) -> Option<&Snapshot> {
+    pub fn snapshot(&self) -> Option<&Snapshot> {
         match &self.0.storage {
             Storage::Git(snapshot) => Some(snapshot),
             Storage::Disk | Storage::Memory(_) => None,

@@ -1,4 +1,4 @@
-//! Finds the history of a transitive strategy in git, if the user names none.
+//! Finds the history of a transitive strategy in git, if the user names none, or only one commit.
 //!
 //! The versions are the first-parent commits before the baseline. Loading each one would be slow, and
 //! mostly useless: only the breaks that the branch adds count, and most commits do not touch the types
@@ -46,7 +46,7 @@ use watch::Watch;
 use crate::history::{History, HistoryGap, LoadedVersion};
 use crate::lang::{FoundTypes, Language, LoadSelection, Schemas, SearchScope};
 use crate::model::{
-    ErrorKind, InputError, MissingData, Origin, Result, ScannedFile, Version, with_slashes,
+    ErrorKind, InputError, MissingData, OldNew, Origin, Result, ScannedFile, Version, with_slashes,
 };
 use crate::source::arguments::Extent;
 use crate::source::baseline::BaseCommit;
@@ -73,19 +73,22 @@ pub fn find(
     job: &Job,
     extent: Extent,
     baseline: Option<&Origin>,
+    proposed: &LoadedVersion,
 ) -> History {
-    let (Some(base), Some(changes)) = (&job.provenance.base, job.changes()) else {
+    let named = job.versions[0]
+        .source
+        .place()
+        .filter(|_| baseline.is_some());
+    let base = job.provenance.base.as_ref();
+    let Some(base) = base.or_else(|| named?.tree.snapshot()) else {
         return History::default();
     };
-    if !changes.has_changes_besides(&BTreeSet::new()) {
-        return History::default();
-    }
 
     let mut search = Search {
         context,
         extent,
         base,
-        scans: Scans::of(context, &changes.diff.roots.old),
+        scans: Scans::of(context, &context.workspace().snapshot(base).at("")),
         found: Vec::new(),
         skipped: Vec::new(),
         compared: HashSet::default(),
@@ -96,8 +99,30 @@ pub fn find(
         loaded_bytes: 0,
         scanned_bytes: 0,
     };
-    let outcome = search.run(job, &changes, baseline);
+    let outcome = search.run(job, baseline, proposed);
     search.finish(outcome)
+}
+
+/// Returns the changes to the repository since the baseline of `job`, which is in `base`. For a baseline at another
+/// path than the proposed version, these are the changes to that path in the working tree.
+fn changes_since(
+    context: &LoadContext<'_>,
+    job: &Job,
+    base: &Snapshot,
+) -> Result<Option<ChangeScope>> {
+    let (Some(proposed), false) = (job.proposed(), base.is_index()) else {
+        return Ok(None);
+    };
+    let (None, Some(old)) = (&proposed.changes, job.versions[0].source.place().cloned()) else {
+        return Ok(proposed.changes.clone());
+    };
+    let new = if job.provenance.base.is_some() {
+        proposed.source.place().cloned()
+    } else {
+        let on_disk = base.repository.display_path(&old.path);
+        on_disk.map(|path| context.workspace().disk().at(path))
+    };
+    new.map_or(Ok(None), |new| ChangeScope::between(&OldNew { old, new }))
 }
 
 /// The progress of one walk through the commits before `base`.
@@ -129,9 +154,18 @@ impl Search<'_> {
     fn run(
         &mut self,
         job: &Job,
-        changes: &ChangeScope,
         baseline: Option<&Origin>,
+        proposed: &LoadedVersion,
     ) -> Result<Option<HistoryGap>> {
+        let Some(changes) = &changes_since(self.context, job, self.base)? else {
+            return Ok(Some(HistoryGap::Untraceable));
+        };
+        let is_own_path = job.provenance.base.is_some();
+        let has_changes = changes.has_changes_besides(&BTreeSet::new());
+        if is_own_path && !has_changes {
+            return Ok(None);
+        }
+
         let repository = &self.base.repository;
         if repository.is_shallow()?
             && let Some(shallow) = BaseCommit::incomplete(repository, MissingData::EarlierVersions)?
@@ -146,6 +180,12 @@ impl Search<'_> {
             let states = repository.states_of_file(self.base_id(), with_slashes(path))?;
             // The newest state is the baseline, if there is one.
             return self.walk_file(states.into_iter().skip(usize::from(baseline.is_some())));
+        }
+
+        // The changes to its sources stand for those of a descriptor set. They say nothing about other sources, or about a
+        // set that differs although they do not.
+        if !is_own_path && (proposed.has_source_files() || !has_changes) {
+            return Ok(Some(HistoryGap::Untraceable));
         }
 
         let branch = BranchFiles::new(self.context, changes, &job.json_schemas)?;

@@ -33,12 +33,20 @@ pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
     planned
 }
 
-/// Returns how many of the `neighbors` on one side of a version the strategy compares it with.
-pub fn compared_count(options: LoadOptions<'_>, neighbors: &[VersionEntry]) -> usize {
+/// Groups the sorted `entries` that share a version.
+pub fn by_version(entries: &[VersionEntry]) -> impl DoubleEndedIterator<Item = &[VersionEntry]> {
+    entries.chunk_by(|one, other| one.name.order() == other.name.order())
+}
+
+/// Returns those of the `later` entries that the strategy compares a version with.
+pub fn compared_later<'e>(
+    options: LoadOptions<'_>,
+    later: &'e [VersionEntry],
+) -> &'e [VersionEntry] {
     if options.is_transitive() {
-        neighbors.len()
+        later
     } else {
-        1
+        by_version(later).next().unwrap_or_default()
     }
 }
 

@@ -8,8 +8,8 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{
-    compared_count, covered_histories, note_on_other_files, notes_on_unnumbered, plan_entry,
-    unread_versions,
+    by_version, compared_later, covered_histories, note_on_other_files, notes_on_unnumbered,
+    plan_entry, unread_versions,
 };
 use super::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, declare_same_name, entries_of, forms_of,
@@ -124,8 +124,8 @@ impl<'a> HistoryPlanner<'a> {
         let compared = jobs.iter().filter(|job| {
             !matches!(job.former_state, Some(FormerState::Unedited(_))) && job.proposed().is_none()
         });
-        let compared: HashSet<_> = compared.map(target).collect();
-        rivals.retain(|rival| !compared.contains(&target(&rival.job)));
+        let compared: HashSet<_> = compared.flat_map(comparisons).collect();
+        rivals.retain(|rival| !comparisons(&rival.job).all(|pair| compared.contains(&pair)));
 
         let namesakes = new_files::find(self.context, scope, &self.planned)?;
         self.planned.rivals.extend(namesakes);
@@ -175,7 +175,7 @@ impl<'a> HistoryPlanner<'a> {
             // latest version `v2.proto` and adds `v3.proto` with the same types, `v3.proto` stays in, so that
             // it is compared with `v2.proto` like a moved file.
             let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
-            if new.index > 0 && !lost.any(|old| new.history.overlaps(&old.entry().types)) {
+            if new.has_predecessor() && !lost.any(|old| new.history.overlaps(&old.entry().types)) {
                 self.planned.omitted.new.extend(scope.files_in(&new.path));
                 added.push(new);
             }
@@ -208,7 +208,7 @@ impl<'a> HistoryPlanner<'a> {
 
     /// Compares a version that the branch adds with those before it, and with those that already follow it.
     fn add_version(&mut self, new: &HistoryVersion<'_>, is_new: impl Fn(&VersionEntry) -> bool) {
-        let (earlier, later) = new.history.entries.split_at(new.index);
+        let (earlier, later) = (new.history.before(new.index), new.history.after(new.index));
         let predecessor = earlier.iter().rfind(|entry| !is_new(entry));
         if !earlier.is_empty() {
             let mut job = self.job(new.history, new.index);
@@ -221,8 +221,10 @@ impl<'a> HistoryPlanner<'a> {
 
         // If the branch inserts `v3` between `v2` and `v4`, also compare `v3` with `v4`. The breaks that
         // `v4` already had against `v2` are old.
-        let count = compared_count(self.options, later);
-        for following in later[1..].iter().take(count).filter(|entry| !is_new(entry)) {
+        for following in compared_later(self.options, later)
+            .iter()
+            .filter(|entry| !is_new(entry))
+        {
             self.planned.jobs.push(Job {
                 versions: vec![plan_entry(new.entry()), plan_entry(following)],
                 former_state: predecessor.map(plan_entry).map(FormerState::Predecessor),
@@ -248,19 +250,20 @@ impl<'a> HistoryPlanner<'a> {
             self.planned
                 .violations
                 .push(history_rewritten::edited(&new.path, &tree.editable(path)));
-
-            // The edit can also break the next version, if both are in use.
-            let pair = &new.history.entries[new.index..][..2];
-            let mut rival =
-                Rival::of_layout(Evidence::Strong, pair.iter().map(plan_entry).collect());
+        }
+        // The edit can also break the next version, if both are in use.
+        for next in by_version(new.history.after(new.index)).take(1).flatten() {
+            let mut rival = as_predecessor(new.entry(), next);
             rival.job.former_state = Some(FormerState::Predecessor(before.clone()));
             self.planned.rivals.push(rival);
         }
-        if new.index > 0 {
-            self.planned.jobs.push(Job {
-                former_state: Some(FormerState::Unedited(before)),
-                ..self.job(new.history, new.index)
-            });
+        if new.has_predecessor() {
+            let mut job = self.job(new.history, new.index);
+            job.former_state = Some(FormerState::Unedited(before));
+            for rival in &mut job.rivals {
+                rival.job.former_state.clone_from(&job.former_state);
+            }
+            self.planned.jobs.push(job);
         }
     }
 
@@ -274,7 +277,7 @@ impl<'a> HistoryPlanner<'a> {
             job.provenance.kind = HistoryKind::Explicit;
         }
         // A version may only hold what changed. Compared with `v2/user.avsc`, `v3/order.avsc` would rename the record.
-        let (earlier, latest) = (&history.entries[..index], &history.entries[index]);
+        let (earlier, latest) = (history.before(index), &history.entries[index]);
         let namesake = earlier
             .iter()
             .rposition(|old| old.types.shares_simple_name(&latest.types));
@@ -285,7 +288,7 @@ impl<'a> HistoryPlanner<'a> {
         };
         let end = namesake
             .filter(has_all_later)
-            .map_or(index, |position| position + 1);
+            .map_or(earlier.len(), |position| position + 1);
         for (age, entry) in earlier[..end].iter().chain([latest]).rev().enumerate() {
             let role = match age {
                 _ if needs_all || age < 2 => VersionRole::Required,
@@ -296,6 +299,10 @@ impl<'a> HistoryPlanner<'a> {
             job.versions.push(plan_entry(entry).with_role(role));
         }
         job.versions.reverse();
+        if let Some([others @ .., _]) = by_version(&earlier[..end]).next_back() {
+            job.rivals
+                .extend(others.iter().map(|other| as_predecessor(other, latest)));
+        }
         job.notes.violations = unread_versions(self.context, history, index);
         job
     }
@@ -351,9 +358,22 @@ impl<'a> HistoryPlanner<'a> {
     }
 }
 
+fn as_predecessor(old: &VersionEntry, new: &VersionEntry) -> Rival {
+    Rival::of_layout(Evidence::Strong, vec![plan_entry(old), plan_entry(new)])
+}
+
 /// Returns the location of the version that `job` checks.
 fn target(job: &Job) -> Option<PathBuf> {
     Some(job.versions.last()?.source.place()?.location())
+}
+
+/// Pairs the location of each version in `job` with that of its [`target`].
+fn comparisons(job: &Job) -> impl Iterator<Item = (PathBuf, Option<PathBuf>)> {
+    let places = job
+        .versions
+        .iter()
+        .filter_map(|version| version.source.place());
+    places.map(|place| (place.location(), target(job)))
 }
 
 /// Whether the user may mean a history by naming `directory`.

@@ -46,7 +46,7 @@ pub(super) fn find(
     let outside = LazyCell::new(|| names_outside(context, &checked, added));
 
     for version in added {
-        let earlier = &version.history.entries[..version.index];
+        let earlier = version.history.before(version.index);
         for file in scope.files_in(&version.path).filter(|file| is_schema(file)) {
             let place = checked.join(&file);
             // A moved type belongs to the first version that has it.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::entries::is_exempt;
+use super::entries::{by_version, is_exempt};
 use super::layout::{Intent, Series, TypeName, VersionEntry, is_within};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
@@ -48,8 +48,12 @@ impl<'h> HistoryVersion<'h> {
         &self.history.entries[self.index]
     }
 
+    pub fn has_predecessor(&self) -> bool {
+        !self.history.before(self.index).is_empty()
+    }
+
     pub fn is_superseded(&self) -> bool {
-        self.index + 1 < self.history.entries.len()
+        !self.history.after(self.index).is_empty()
     }
 
     /// Returns the keys by which a moved version is recognized: its version number, paired with each of
@@ -83,7 +87,9 @@ impl<'a> VersionChanges<'a> {
         let histories_around = |root, files: Vec<&Path>| -> Result<Vec<_>> {
             let inputs = files.into_iter().filter(is_input);
             let found = Series::around(context, root, inputs, intent_for).into_iter();
-            found.filter_ok(|(_, series)| series.is_history()).collect()
+            found
+                .filter_ok(|(_, series)| series.is_sequence())
+                .collect()
         };
 
         let changed = diff.files.below(checked).map(|(file, _)| file);
@@ -152,12 +158,18 @@ impl<'a> VersionChanges<'a> {
         Ok(outermost(changes))
     }
 
-    /// Returns the paths of the versions that have a predecessor, in the changed histories.
+    /// Returns the paths of the versions that have a predecessor, in the changed histories. Of two entries with one version,
+    /// either may follow the other, so both are left out.
     pub fn continued_versions(&self) -> HashSet<PathBuf> {
-        let histories = self.histories.new.iter();
-        histories
-            .flat_map(|(directory, history)| history.paths_from(directory).skip(1))
-            .collect()
+        let mut continued = HashSet::default();
+        for (directory, history) in &self.histories.new {
+            for same in by_version(&history.entries).skip(1) {
+                if let [only] = same {
+                    continued.insert(directory.join(&only.label));
+                }
+            }
+        }
+        continued
     }
 
     /// Lists the versions that have a changed file, and assumes that `change` for each.

@@ -1,7 +1,8 @@
 //! Handles a named baseline that turns out to be the checked commit.
 //!
 //! One CI job usually serves pull requests and pushes. On a push to `main`, its `--against origin/main` is the
-//! commit that it builds, so a break would be on both sides. Outside CI, a clean checkout simply has no changes.
+//! commit that it builds, so a break would be on both sides. Outside CI, a clean checkout simply has no changes,
+//! unless the baseline is a range: whoever writes `main..topic` on `topic` asks about those commits.
 
 use std::borrow::Cow;
 use std::path::Path;
@@ -11,7 +12,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::rules::not_compared;
 use crate::model::{Cause, FileViolation, InputError, OldNew, Result};
 use crate::shell::CommandLine;
-use crate::source::arguments::Source;
+use crate::source::arguments::{Inputs, Source};
 use crate::source::baseline::{BaseCommit, CheckedPath, NamedCommits};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::Against;
@@ -83,9 +84,10 @@ impl BaselinePath<'_> {
             let OldNew { old, new } = diff.roots.as_ref().map(|root| declarations(root, file));
             old.is_some() && old == new
         };
-        let is_ci = self.context.inputs.environment.is_ci();
+        let expects_changes = expects_changes(self.context.inputs);
         Ok(!files.any(|(file, change)| {
-            is_checked(file) && !(is_ci && (change == FileChange::Added || is_reformatted(file)))
+            is_checked(file)
+                && !(expects_changes && (change == FileChange::Added || is_reformatted(file)))
         }))
     }
 
@@ -93,7 +95,7 @@ impl BaselinePath<'_> {
     /// descriptor set. Outside CI, an untracked file may be a draft.
     fn may_be_source_of(&self, proposed: &Source) -> Result<bool> {
         let has_sources = is_schema(&self.tracked.path) || self.tracked.place().is_dir()?;
-        if !has_sources || !self.context.inputs.environment.is_ci() {
+        if !has_sources || !expects_changes(self.context.inputs) {
             return Ok(false);
         }
         let Some(path) = proposed.path() else {
@@ -136,6 +138,12 @@ impl BaselinePath<'_> {
         }
         Ok(violation)
     }
+}
+
+/// Whether it would be a mistake to compare the checked commit with itself.
+pub fn expects_changes(inputs: &Inputs) -> bool {
+    let latest = inputs.against.last().and_then(Source::revision);
+    inputs.environment.is_ci() || matches!(latest, Some(Revision::Range(..)))
 }
 
 fn with_revision(named: &Source, commit: &str) -> Source {

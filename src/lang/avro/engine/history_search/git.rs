@@ -9,6 +9,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::records::{EarlierSchema, ReusedNames, TrackedRecord};
+use crate::lang::SavedPast;
 use crate::lang::avro::compare::changed_types::keeps_most_fields;
 use crate::lang::avro::compiler::{
     AvroForm, AvroOutline, AvroSchema, AvroShape, AvroText, Linking,
@@ -17,19 +18,21 @@ use crate::lang::avro::load::{is_avro, may_hold_avro, scan_type_names};
 use crate::model::{Incomplete, OldNew, Origin, Result, shared_parts};
 use crate::vfs::{
     Archive, ArchivedText, BranchTip, ChangedFile, CommitRange, Followed, Originals, Presence,
-    ReadPurpose, Trace,
+    ReadPurpose, Repository, Trace,
 };
 use crate::wording::simple_name;
 
-/// Searches the commits before the baseline, and then the `releases`. If the search was incomplete, returns the reason.
+/// Searches the commits before the baseline, then the saved versions, and then the `releases`. If the search was incomplete, returns the reason.
 pub(super) fn search(
     mut archive: Archive,
     releases: &[BranchTip],
+    find_saved: impl Fn(&[&str]) -> Result<SavedPast>,
     records: Vec<TrackedRecord<'_>>,
     reused: &mut ReusedNames,
 ) -> Result<Option<Incomplete>> {
     let mut past = Past {
         reused,
+        repository: Arc::clone(archive.repository()),
         originals: Originals::new(scan_type_names),
         unmatched: BTreeMap::new(),
     };
@@ -40,14 +43,18 @@ pub(super) fn search(
             followed.push(Followed::new(record, &path));
         }
     }
+    let paths = followed.iter().map(|followed| &*followed.path);
+    let saved = find_saved(&paths.unique().collect_vec())?;
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut past, followed)?;
+    past.search_saved(&mut archive, &saved)?;
     past.search_releases(&mut archive, releases)?;
     Ok(archive.into_incomplete())
 }
 
 struct Past<'a> {
     reused: &'a mut ReusedNames,
+    repository: Arc<Repository>,
     originals: Originals,
     /// The records with the new fields that no commit has had so far, by their file and name in the baseline.
     unmatched: BTreeMap<(Origin, &'a str), Unmatched<'a>>,
@@ -157,6 +164,20 @@ impl<'a> Past<'a> {
         }
     }
 
+    /// Looks for the remaining fields in the `saved` versions of their files.
+    fn search_saved(&mut self, archive: &mut Archive, saved: &SavedPast) -> Result<()> {
+        let base = Arc::clone(&archive.base);
+        for Unmatched { record, paths } in self.unmatched.values_mut() {
+            for path in paths.iter().filter_map(|path| saved.get(path)).flatten() {
+                if let Some(schema) = archive.read_at(&base, path)?.as_ref().and_then(parse) {
+                    self.reused
+                        .check(record, &EarlierSchema::new(&schema, format!("in {path}")));
+                }
+            }
+        }
+        Ok(())
+    }
+
     /// Looks for the remaining fields in the releases of other branches, such as hotfixes. A record only counts under its own
     /// name: `shop.v2.Order` never reads what a later 1.x release added to `shop.v1.Order`.
     fn search_releases(self, archive: &mut Archive, releases: &[BranchTip]) -> Result<()> {
@@ -197,7 +218,7 @@ impl<'a> Past<'a> {
             return;
         };
 
-        let earlier = EarlierSchema::new(&schema, format!("until commit {commit:.7}"));
+        let earlier = EarlierSchema::new(&schema, self.repository.until(commit));
         for followed in records {
             let record = &mut followed.declaration;
             self.reused.check(record, &earlier);

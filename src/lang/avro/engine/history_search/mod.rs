@@ -60,7 +60,8 @@ pub(super) fn find_reused_names(
             .and_then(|archive| match archive {
                 Some(archive) => {
                     let releases = (options.branches.releases)(archive.repository())?;
-                    git::search(archive, &releases, records.clone(), &mut reused)
+                    let saved = |paths: &[&str]| options.saved_past(request.indices.old, paths);
+                    git::search(archive, &releases, saved, records.clone(), &mut reused)
                 }
                 None => Ok(None),
             });

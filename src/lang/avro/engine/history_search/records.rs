@@ -187,7 +187,7 @@ fn field_keys(record: &AvroType) -> Vec<FieldKey> {
 pub(super) struct EarlierSchema<'a> {
     schema: &'a AvroSchema,
     by_name: HashMap<&'a str, TypeId>,
-    /// Identifies this version in messages, such as `in v1.avsc` or `until commit 4f2a91c`.
+    /// Identifies this version in messages, such as `in v1.avsc` or `until commit 4f2a91c (March 2024)`.
     when: String,
 }
 

@@ -32,7 +32,7 @@ pub struct Earlier {
 #[derive(Clone, Debug)]
 pub enum Occasion {
     /// Before the old version. Holds a phrase for messages, such as `in v2.proto` or `until commit
-    /// 71aa48a`.
+    /// 71aa48a (March 2024)`.
     Past(Arc<str>),
     /// In the sources, up to the commit that saved the old version as a copy of them.
     BeforeSave,
@@ -50,13 +50,6 @@ pub enum Occasion {
     Landed,
     /// On the first-parent line of the branch, back to where it forked, which is before the old version if it has merged that.
     Own,
-}
-
-impl Occasion {
-    /// Just before `commit`, which is in the past of the old version.
-    pub fn until(commit: &str) -> Self {
-        Self::Past(format!("until commit {commit:.7}").into())
-    }
 }
 
 /// A field or enum value of an [`Earlier`] version.

@@ -12,7 +12,7 @@
 //! | `deleted` | finds the files that once declared an added type |
 //! | `sets` | traces types back through a committed descriptor set |
 //! | `tips` | finds types on the branches that the change will be merged with |
-//! | `releases` | finds types in the releases of other branches |
+//! | `releases` | finds types in the releases of other branches, and in saved versions |
 //! | `fork` | distinguishes the branch's removals from another branch's additions |
 
 mod texts;
@@ -132,8 +132,15 @@ impl Search<'_, '_> {
             }
             result.earlier.extend(before);
             let paths = tracked.iter().map(|tracked| &*tracked.place.file);
-            let saved = self.before_save(&mut archive, &paths.unique().collect_vec())?;
-            result.earlier.extend(saved.into_iter().chain(hotfixes));
+            let paths = paths.unique().collect_vec();
+            result
+                .earlier
+                .extend(self.before_save(&mut archive, &paths)?);
+            let saved = self.options.saved_past(self.indices.old, &paths)?;
+            result
+                .earlier
+                .extend(releases::in_saved(&mut archive, &saved, &tracked)?);
+            result.earlier.extend(hotfixes);
             if branches.is_merge_expected {
                 result.missing_past.clone_from(&branches.incomplete);
             }

@@ -17,7 +17,9 @@ use crate::compiler::{scan_file, scan_type_names};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::{Earlier, Occasion};
 use crate::model::{FullName, OldNew, Result};
-use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Originals, Presence, Trace};
+use crate::vfs::{
+    Archive, ArchivedText, CommitRange, Followed, Originals, Presence, Repository, Trace,
+};
 use crate::wording::simple_name;
 
 /// Returns the versions of `types` before the baseline, newest first for each type.
@@ -26,7 +28,7 @@ pub(super) fn before_baseline(
     types: &[TrackedType],
 ) -> Result<Vec<Earlier>> {
     let base = Arc::clone(&archive.base);
-    let mut past = Past::new(None);
+    let mut past = Past::new(archive, None);
     archive.walk(
         CommitRange::up_to(&base),
         &mut past,
@@ -43,7 +45,7 @@ pub(super) fn before_deletion(
     added: &[TrackedType],
     occasion: Option<Occasion>,
 ) -> Result<Vec<Earlier>> {
-    let mut past = Past::new(occasion);
+    let mut past = Past::new(archive, occasion);
     let followed = added
         .iter()
         .map(|tracked| follow(tracked).with_presence(Presence::Absent));
@@ -65,7 +67,7 @@ pub(super) fn within(
     types: &[TrackedType],
     occasion: &Occasion,
 ) -> Result<Vec<Earlier>> {
-    let mut past = Past::new(Some(occasion.clone()));
+    let mut past = Past::new(archive, Some(occasion.clone()));
     let mut followed = types.iter().map(follow).collect_vec();
     followed.sort_by(|left, right| left.path.cmp(&right.path));
     for in_file in followed.chunk_by_mut(|left, right| left.path == right.path) {
@@ -116,6 +118,7 @@ fn surviving_namesakes(
 pub(super) type TypeDigests = Vec<(FullName, u64)>;
 
 struct Past {
+    repository: Arc<Repository>,
     originals: Originals,
     earlier: Vec<Earlier>,
     /// The occasion of all versions, unless they are before the baseline.
@@ -170,8 +173,9 @@ impl Trace for Past {
 }
 
 impl Past {
-    fn new(occasion: Option<Occasion>) -> Self {
+    fn new(archive: &Archive, occasion: Option<Occasion>) -> Self {
         Self {
+            repository: Arc::clone(archive.repository()),
             originals: Originals::new(|_, text| scan_type_names(text)),
             earlier: Vec::new(),
             occasion,
@@ -244,7 +248,8 @@ impl Past {
             self.earlier.push(Earlier {
                 pool: Arc::clone(pool),
                 types,
-                occasion: occasion.unwrap_or_else(|| Occasion::until(commit)),
+                occasion: occasion
+                    .unwrap_or_else(|| Occasion::Past(self.repository.until(commit).into())),
             });
         }
     }

@@ -14,7 +14,7 @@ use crate::lang::protobuf::load::files::descriptor_set;
 use crate::lang::protobuf::{Earlier, FileSet, Matching, Occasion, PackageHistory};
 use crate::model::{OldNew, Origin, Result};
 use crate::vfs::MaxSize;
-use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Trace};
+use crate::vfs::{Archive, ArchivedText, CommitRange, Followed, Presence, Repository, Trace};
 
 /// Returns the versions of some types in the earlier contents of the file of `baseline` at `path`, newest first.
 pub(super) fn before_baseline(
@@ -27,7 +27,7 @@ pub(super) fn before_baseline(
     let followed = types
         .iter()
         .map(|start| follow(start, &start.name, path).with_presence(in_baseline));
-    let mut past = PastSets::new(baseline, None);
+    let mut past = PastSets::new(archive, baseline, None);
     let base = Arc::clone(&archive.base);
     archive.walk(CommitRange::up_to(&base), &mut past, followed)?;
     Ok(past.earlier)
@@ -48,7 +48,7 @@ pub(super) fn within(
         .iter()
         .map(|tracked| follow(&tracked.start, &tracked.place.name, path));
     let mut followed: Vec<_> = followed.collect();
-    let mut past = PastSets::new(set, Some(occasion.clone()));
+    let mut past = PastSets::new(archive, set, Some(occasion.clone()));
     past.search_version(text, &mut followed, commits.last);
     archive.walk(commits, &mut past, followed)?;
     Ok(past.earlier)
@@ -67,6 +67,7 @@ struct SetType {
 }
 
 struct PastSets<'a> {
+    repository: Arc<Repository>,
     /// The compared set, from which the walk starts.
     start: &'a FileSet,
     /// The set that was visited last, if any.
@@ -79,8 +80,9 @@ struct PastSets<'a> {
 }
 
 impl<'a> PastSets<'a> {
-    fn new(start: &'a FileSet, occasion: Option<Occasion>) -> Self {
+    fn new(archive: &Archive, start: &'a FileSet, occasion: Option<Occasion>) -> Self {
         Self {
+            repository: Arc::clone(archive.repository()),
             start,
             later: None,
             occasion,
@@ -104,7 +106,8 @@ impl<'a> PastSets<'a> {
         self.earlier.push(Earlier {
             pool: Arc::clone(set.pool()),
             types,
-            occasion: occasion.unwrap_or_else(|| Occasion::until(commit)),
+            occasion: occasion
+                .unwrap_or_else(|| Occasion::Past(self.repository.until(commit).into())),
         });
         true
     }

@@ -189,6 +189,27 @@ impl Series {
         self.kind != SeriesKind::Unrelated
     }
 
+    /// Like [`Self::is_history`], but several entries can share a version, as when two branches each added a `002`.
+    pub fn is_sequence(&self) -> bool {
+        self.is_related() && are_ordered(self.entries.iter())
+    }
+
+    /// Returns the entries with a lower version than the one at `index`.
+    pub fn before(&self, index: usize) -> &[VersionEntry] {
+        let own = self.entries[index].name.order();
+        &self.entries[..self
+            .entries
+            .partition_point(|entry| entry.name.order() < own)]
+    }
+
+    /// Returns the entries with a higher version than the one at `index`.
+    pub fn after(&self, index: usize) -> &[VersionEntry] {
+        let own = self.entries[index].name.order();
+        &self.entries[self
+            .entries
+            .partition_point(|entry| entry.name.order() <= own)..]
+    }
+
     pub fn latest(&self) -> &VersionEntry {
         &self.entries[self.entries.len() - 1]
     }

@@ -1,0 +1,102 @@
+//! Finds the saved versions of a source file, for the search for reused numbers and names.
+//!
+//! A team that imports its registered versions in one commit has a past that git never saw. Exclusions do not apply,
+//! because a history is often excluded just to keep it from being checked as sources.
+
+use std::cmp::Reverse;
+use std::path::Path;
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::arguments::Inputs;
+use super::context::LoadContext;
+use super::plan::{
+    Intent, Series, VersionName, is_named_like_copy, is_named_like_version, is_within,
+    movable_names, unless_unfetched,
+};
+use crate::lang::{Language, SavedPast};
+use crate::model::{Result, file_name, is_test_or_third_party, shared_parts};
+use crate::vfs::TreePath;
+
+/// Returns the saved versions that the commit at `top` has of its `sources`.
+pub fn saved_past(top: &TreePath, sources: &[&str]) -> Result<SavedPast> {
+    let inputs = Inputs {
+        workspace: Some(top.tree.workspace().clone()),
+        ..Inputs::default()
+    };
+    let context = LoadContext::with_exclusions(&inputs, Arc::default());
+    unless_unfetched(top, search(&context, top, sources))
+}
+
+fn search(context: &LoadContext<'_>, top: &TreePath, sources: &[&str]) -> Result<SavedPast> {
+    // Reading all schemas would take longer than the check. A saved file has the name of its source, or of its version.
+    let names: HashSet<_> = sources.iter().map(|source| file_name(source)).collect();
+    let languages: Vec<_> = sources.iter().map(Language::of_schema).dedup().collect();
+    let index = top.tree.index(&top.path)?.files;
+    let mut by_type: HashMap<String, Vec<&str>> = HashMap::default();
+    for file in index.files() {
+        if languages.contains(&Language::of_schema(file))
+            && (names.contains(file_name(file)) || is_named_like_version(file.as_ref()))
+            && !is_test_or_third_party(file, "")
+        {
+            for name in &*movable_names(context, &top.join(file))? {
+                by_type.entry(name.clone()).or_default().push(file);
+            }
+        }
+    }
+
+    let mut past = SavedPast::default();
+    for &source in sources {
+        let types = movable_names(context, &top.join(source))?;
+        let copies = types.iter().filter_map(|name| by_type.get(name)).flatten();
+        let copies = copies.copied().unique().collect_vec();
+        if copies.iter().any(|copy| *copy != source) {
+            past.insert(
+                source.to_owned(),
+                versions_among(context, top, source, copies)?,
+            );
+        }
+    }
+    Ok(past)
+}
+
+/// Returns those `copies` of `source` that are its versions, newest first.
+fn versions_among(
+    context: &LoadContext<'_>,
+    top: &TreePath,
+    source: &str,
+    copies: Vec<&str>,
+) -> Result<Vec<String>> {
+    let mut versions = HashSet::default();
+    for found in Series::around(context, top, copies.iter().map(Path::new), |_| {
+        Some(Intent::Discovered)
+    }) {
+        let (directory, series) = found?;
+        versions.extend(series.paths_from(&directory));
+    }
+    // A version has successors too, and is already compared with its predecessors.
+    if is_within(source.as_ref(), &versions) {
+        return Ok(Vec::new());
+    }
+
+    let (mut saved, live): (Vec<_>, Vec<_>) = copies.into_iter().partition(|copy| {
+        let copy = Path::new(copy);
+        is_within(copy, &versions)
+            || (is_named_like_copy(copy, source.as_ref())
+                && copy.ancestors().any(is_named_like_version))
+    });
+    // If `us/` and `eu/` each have the type, `us/history/` is not the past of the one in `eu/`.
+    saved.retain(|version| {
+        let nearness = |file: &str| shared_parts(file.as_ref(), version.as_ref());
+        live.iter().all(|other| nearness(other) <= nearness(source))
+    });
+    saved.sort_by_cached_key(|version| {
+        let parts = Path::new(version)
+            .iter()
+            .filter_map(|part| VersionName::of_path(part.as_ref()));
+        Reverse(parts.map(|name| name.order()).collect_vec())
+    });
+    Ok(saved.into_iter().map(str::to_owned).collect())
+}
