@@ -6,13 +6,12 @@ use std::path::{Path, PathBuf};
 use itertools::Itertools;
 
 use super::coverage::paths_outside;
-use super::document::Bases;
 use super::notes::TranslationNotes;
 use crate::lang::Language;
 use crate::model::{ErrorKind, InputError, OldNew, Result, is_test_or_third_party, with_slashes};
 use crate::source::{Inputs, SettingsFile, former_directory};
 use crate::vfs::buf::{BUF_FILES, BufConfig, BufModule, MODULE_FILES};
-use crate::vfs::{MaxSize, Snapshot, TreePath, disk, path_below, repository_top};
+use crate::vfs::{MaxSize, Snapshot, TreePath, absolute_path, disk, path_below, repository_top};
 
 /// Maximum directory depth when searching for these files.
 const MAX_DEPTH: u32 = 5;
@@ -61,7 +60,8 @@ impl<'a> BufWorkspace<'a> {
 
     /// Adds the modules of a `buf.yaml` or `buf.work.yaml`, which is from `commit` or else from the checkout.
     pub fn add_file(&mut self, path: &Path, bytes: &[u8], commit: Option<&Snapshot>) -> Result<()> {
-        let top = Bases::new(&self.root).top;
+        let root = absolute_path(&Path::new(".").join(&self.root)).unwrap_or_default();
+        let top = repository_top(&root).unwrap_or(root);
         let config = BufConfig::parse(path, bytes, |file| {
             // The path of a policy can leave the repository.
             if path_below(&top, file).is_none() {
