@@ -53,9 +53,7 @@ impl<'a> CheckContext<'a> {
             Some(locator) if gates_deployment => Some(history.live.registry(locator)),
             _ => None,
         };
-        let broker = roots
-            .has_broker(history)
-            .then(|| subject.broker.unwrap_or_default());
+        let broker = roots.broker_of(history);
         let options = Arc::new(EngineOptions {
             branches: BRANCH_LOOKUP,
             find_saved_past: saved_past,

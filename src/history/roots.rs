@@ -77,7 +77,7 @@ impl<'a> RootOptions<'a> {
         let name = self.name?;
         let is_for_registry = self.live.is_some()
             || self.profile(history) == Profile::Confluent
-            || self.has_broker(history);
+            || self.broker_of(history).is_some();
         let is_service = inputs.iter().any(|input| input.has_service(name));
         (is_service && !is_for_registry).then_some(name)
     }
@@ -100,10 +100,11 @@ impl<'a> RootOptions<'a> {
         }
     }
 
-    /// Whether Pulsar's broker judges the versions, in addition to the profile or as the profile.
-    pub fn has_broker(self, history: &History) -> bool {
+    /// Returns the Pulsar broker that judges the versions, in addition to the profile or as the profile.
+    pub fn broker_of(self, history: &History) -> Option<Broker> {
         let mut versions = history.versions.iter();
-        self.mentions_pulsar() || versions.any(|input| input.stored().is_some())
+        let has_broker = self.mentions_pulsar() || versions.any(|input| input.stored().is_some());
+        has_broker.then(|| self.broker.unwrap_or_default())
     }
 
     /// Returns `history` without the leading commits that predate the root. If a branch adds `Refund` to an
@@ -163,8 +164,9 @@ impl<'a> RootOptions<'a> {
             return resolve_service(history, service, options);
         }
         let inputs = self.with_avro_roots(history);
+        let has_broker = self.broker_of(history).is_some();
         // The broker is stricter than any profile about what is a valid schema.
-        let validity = if self.has_broker(history) {
+        let validity = if has_broker {
             Profile::Pulsar
         } else {
             options.levels.profile
@@ -185,7 +187,7 @@ impl<'a> RootOptions<'a> {
                 .and_then(StoredSchema::title);
             let mut topic = TopicHistory::new(options, schemas);
             topic.may_lack_versions = history.notes.diagnostics.has_errors();
-            if self.has_broker(history) {
+            if has_broker {
                 topic = topic.with_broker();
             }
             return ResolvedHistory {

@@ -9,9 +9,12 @@ use foldhash::HashSet;
 use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::{LevelPolicy, RuleClass};
 
-/// Adds the rejections in the `broker`'s result to the profile's `own`. They come first, in the broker's order, and
+/// Adds the rejections in the result of the `broker` to that of the `profile`. They come first, in the broker's order, and
 /// replace the violations that they repeat.
-pub(super) fn with_rejections(own: ComparisonResult, broker: ComparisonResult) -> ComparisonResult {
+pub(super) fn with_rejections(
+    profile: ComparisonResult,
+    broker: ComparisonResult,
+) -> ComparisonResult {
     let combine = |mut rejections: Vec<AnyViolation>, mut others: Vec<AnyViolation>| {
         rejections.retain(|violation| violation.pulsar_rejection.is_some());
         let key = |violation: &AnyViolation| {
@@ -31,10 +34,10 @@ pub(super) fn with_rejections(own: ComparisonResult, broker: ComparisonResult) -
         rejections
     };
     ComparisonResult {
-        violations: combine(broker.violations, own.violations),
-        opposite: combine(broker.opposite, own.opposite),
+        violations: combine(broker.violations, profile.violations),
+        opposite: combine(broker.opposite, profile.opposite),
         work: broker.work,
-        ..own
+        ..profile
     }
 }
 
