@@ -94,9 +94,11 @@ pub struct EngineOptions {
     pub import_paths: Vec<PathBuf>,
     pub max_size: MaxSize,
     pub branches: BranchLookup,
-    /// Searches the top of a commit for the saved versions of some of its files. No engine knows what a history looks like.
-    pub find_saved_past: fn(&TreePath, &[&str]) -> Result<SavedPast>,
+    pub find_saved_past: FindSavedPast,
 }
+
+/// Searches the top of a commit for the saved versions of some of its files. No engine knows what a history looks like.
+type FindSavedPast = fn(&TreePath, &[&str]) -> Result<SavedPast>;
 
 /// For the path of a source file, the paths of its saved versions, newest first. All are relative to the repository.
 pub type SavedPast = HashMap<String, Vec<String>>;
