@@ -54,6 +54,7 @@ impl<'a> CheckContext<'a> {
             _ => None,
         };
         let broker = roots.broker_of(history);
+        let versions = &history.versions;
         let options = Arc::new(EngineOptions {
             branches: BRANCH_LOOKUP,
             find_saved_past: saved_past,
@@ -75,17 +76,9 @@ impl<'a> CheckContext<'a> {
             exclusions: Arc::clone(&history.exclusions),
             checked_in_run: Arc::clone(&subject.inputs.checked_in_run),
             is_brief: subject.is_brief,
-            roots: history
-                .versions
-                .iter()
-                .map(|loaded| loaded.root.clone())
-                .collect(),
+            roots: versions.iter().map(|loaded| loaded.root.clone()).collect(),
             import_paths: subject.inputs.proto_paths.clone(),
-            trees: history
-                .versions
-                .iter()
-                .map(|loaded| loaded.tree.clone())
-                .collect(),
+            trees: versions.iter().map(|loaded| loaded.tree.clone()).collect(),
             max_size: subject.inputs.max_size,
         });
 

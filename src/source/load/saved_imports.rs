@@ -163,7 +163,7 @@ fn sources_behind_versions(
             );
         }
     }
-    sources.retain(|file| !is_for_tests(&relative_to_here(file)));
+    sources.retain(|file| !is_for_tests(relative_to_here(file)));
     sources.sort_by_key(|file| (Reverse(shared_parts(file, &location)), file.iter().count()));
     sources
 }

@@ -196,18 +196,18 @@ impl Series {
 
     /// Returns the entries with a lower version than the one at `index`.
     pub fn before(&self, index: usize) -> &[VersionEntry] {
-        let own = self.entries[index].name.order();
+        let order = self.entries[index].name.order();
         &self.entries[..self
             .entries
-            .partition_point(|entry| entry.name.order() < own)]
+            .partition_point(|entry| entry.name.order() < order)]
     }
 
     /// Returns the entries with a higher version than the one at `index`.
     pub fn after(&self, index: usize) -> &[VersionEntry] {
-        let own = self.entries[index].name.order();
+        let order = self.entries[index].name.order();
         &self.entries[self
             .entries
-            .partition_point(|entry| entry.name.order() <= own)..]
+            .partition_point(|entry| entry.name.order() <= order)..]
     }
 
     pub fn latest(&self) -> &VersionEntry {
