@@ -48,6 +48,8 @@ pub struct Subject {
     /// Whether slow help is only determined when it is shown. The report then keeps the compared versions in
     /// memory, so this is for the only check of a run.
     pub(crate) defers_help: bool,
+    /// Whether the report is the broker's log, which has no place for the harm that the broker overlooks.
+    pub(crate) is_for_broker_log: bool,
     /// Whether the report includes the details that only a changelog needs.
     pub(crate) is_changelog: bool,
     /// Whether the report includes the details that only an accept file needs.
@@ -190,6 +192,7 @@ impl Subject {
             profile: self.profile,
             broker: self.broker,
             live: self.inputs.live(),
+            is_for_broker_log: self.is_for_broker_log,
         }
     }
 

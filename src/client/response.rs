@@ -13,7 +13,7 @@ use serde_json::value::RawValue;
 use super::json::{RawObject, compact, parse_json, schema_bytes};
 use crate::lang::avro::{AvroDocument, AvroFile};
 use crate::model::Version;
-use crate::registry::pulsar::{SchemaType, StoredSchema};
+use crate::registry::pulsar::{SchemaType, StoredSchema, Wrapper};
 use crate::wording;
 
 /// The response key that holds the list of versions.
@@ -161,11 +161,14 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         Some(inner) => RawObject::parse(inner.get())?,
         None => outer,
     };
-    let schema = if is_deleted {
+    let mut schema = if is_deleted {
         parse_deleted_schema(&object, version)?
     } else {
         parse_schema(&object, version)?
     };
+    if let (ResponseSchema::Stored(stored), Some(_)) = (&mut schema, stated_number) {
+        stored.wrapper = Wrapper::Response;
+    }
 
     // A response without `type` is in Confluent's format, the only one with references. Keep the
     // text in case another response references it.

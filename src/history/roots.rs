@@ -16,7 +16,7 @@ use crate::lang::avro::{AvroFiles, AvroRoot};
 use crate::lang::{EngineOptions, Engines, FoundTypes, Language, SetContents, protobuf};
 use crate::model::rules::file_skipped;
 use crate::model::{Broker, ErrorKind, InputError, OldNew, Profile};
-use crate::registry::pulsar::StoredSchema;
+use crate::registry::pulsar::{StoredSchema, Wrapper};
 use crate::registry::{ComparedVersions, Locator, TopicHistory};
 use crate::wording::simple_name;
 
@@ -32,6 +32,8 @@ pub struct RootOptions<'a> {
     pub broker: Option<Broker>,
     /// The topic or subject in a live registry, if the check uses one.
     pub live: Option<&'a Locator>,
+    /// Whether the report is the broker's log.
+    pub is_for_broker_log: bool,
 }
 
 /// A history that is ready to be compared.
@@ -85,12 +87,13 @@ impl<'a> RootOptions<'a> {
     /// Returns the configured profile, or infers it from the options and versions.
     ///
     /// `pulsar` passes the harm that the broker overlooks, so a topic alone does not select it. Only a question that is
-    /// about the broker does: an option that a live topic would not get anyway, or the bare input of its checker.
+    /// about the broker does: an option that a live topic would not get anyway, its log, or the bare input of its checker.
     pub fn profile(self, history: &History) -> Profile {
         let implied_broker = self.is_against_topic().then_some(Broker::OF_LIVE_TOPIC);
         let mut stored = history.versions.iter().filter_map(LoadedVersion::stored);
         let asks_broker = (self.broker.is_some() && self.broker != implied_broker)
-            || stored.any(|schema| schema.is_bare);
+            || (self.is_for_broker_log && self.broker_of(history).is_some())
+            || stored.any(|schema| schema.wrapper == Wrapper::Bare);
         match (self.profile, self.live) {
             (Some(profile), _) => profile,
             (None, Some(Locator::Subject(_))) => Profile::Confluent,

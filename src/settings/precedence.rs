@@ -36,7 +36,7 @@ impl SubjectLayers<'_> {
     /// Builds the subject from all layers, reading its schemas at `revision` if given. Fails if the
     /// settings conflict.
     pub(super) fn combine(&self, revision: Option<&Source>) -> Result<Subject, &'static str> {
-        let profile = self.profile()?.or(self.template.profile);
+        let profile = self.profile()?;
         let broker = self.broker(profile);
 
         let operation = broker.and_then(|broker| broker.operation);

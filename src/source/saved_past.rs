@@ -35,31 +35,69 @@ fn search(context: &LoadContext<'_>, top: &TreePath, sources: &[&str]) -> Result
     let names: HashSet<_> = sources.iter().map(|source| file_name(source)).collect();
     let languages: Vec<_> = sources.iter().map(Language::of_schema).dedup().collect();
     let index = top.tree.index(&top.path)?.files;
-    let mut by_type: HashMap<String, Vec<&str>> = HashMap::default();
-    for file in index.files() {
-        if languages.contains(&Language::of_schema(file))
+    let mut files = index.files().iter().map(String::as_str).collect_vec();
+    files.retain(|file| {
+        languages.contains(&Language::of_schema(file))
             && (names.contains(file_name(file)) || is_named_like_version(file.as_ref()))
             && !is_test_or_third_party(file, "")
-        {
-            for name in &*movable_names(context, &top.join(file))? {
-                by_type.entry(name.clone()).or_default().push(file);
-            }
+    });
+
+    // Thousands of services can each have a `v1/service.proto`. Those are only read to tell whose past a saved file is.
+    let mut past = SavedPast::default();
+    if copies_among(context, top, sources, &possibly_saved(&files))?.is_empty() {
+        return Ok(past);
+    }
+    for (source, copies) in copies_among(context, top, sources, &files)? {
+        past.insert(
+            source.to_owned(),
+            versions_among(context, top, source, copies)?,
+        );
+    }
+    Ok(past)
+}
+
+/// Returns the `files` whose paths could make them saved versions: a file or a directory above it is one of several
+/// versions, or a lone version is in a place for copies.
+fn possibly_saved<'f>(files: &[&'f str]) -> Vec<&'f str> {
+    let versions_of = |file: &'f str| {
+        let paths = Path::new(file).ancestors();
+        paths.filter(|path| is_named_like_version(path))
+    };
+    let versions = files.iter().copied().flat_map(versions_of).unique();
+    let siblings = versions.counts_by(Path::parent);
+
+    let mut saved = files.to_vec();
+    saved.retain(|file| {
+        let is_copy = || is_named_like_copy(file.as_ref(), Path::new(""));
+        versions_of(file).any(|version| siblings[&version.parent()] > 1 || is_copy())
+    });
+    saved
+}
+
+/// Returns each of the `sources` whose types are also in other `files`, with all files that have one of them.
+fn copies_among<'s, 'f>(
+    context: &LoadContext<'_>,
+    top: &TreePath,
+    sources: &[&'s str],
+    files: &[&'f str],
+) -> Result<Vec<(&'s str, Vec<&'f str>)>> {
+    let mut by_type: HashMap<String, Vec<&str>> = HashMap::default();
+    for &file in files {
+        for name in &*movable_names(context, &top.join(file))? {
+            by_type.entry(name.clone()).or_default().push(file);
         }
     }
 
-    let mut past = SavedPast::default();
+    let mut copied = Vec::new();
     for &source in sources {
         let types = movable_names(context, &top.join(source))?;
         let copies = types.iter().filter_map(|name| by_type.get(name)).flatten();
         let copies = copies.copied().unique().collect_vec();
         if copies.iter().any(|copy| *copy != source) {
-            past.insert(
-                source.to_owned(),
-                versions_among(context, top, source, copies)?,
-            );
+            copied.push((source, copies));
         }
     }
-    Ok(past)
+    Ok(copied)
 }
 
 /// Returns those `copies` of `source` that are its versions, newest first.

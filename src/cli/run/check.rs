@@ -16,7 +16,7 @@ use crate::check::{Progress, Subject};
 use crate::cli::args::CheckArgs;
 use crate::cli::progress::show_progress;
 use crate::lang::{Language, Mode};
-use crate::model::{CheckReport, Profile, Status, Summary, Verdict, operand, with_slashes};
+use crate::model::{CheckReport, Status, Summary, Verdict, operand, with_slashes};
 use crate::output::{Format, Verbosity};
 use crate::settings::{FILE_NAME, Selection, Settings};
 use crate::shell::CommandLine;
@@ -95,10 +95,7 @@ fn template(args: &CheckArgs, purpose: Purpose) -> Subject {
     let mut baselines = args.against.iter().filter_map(Source::path);
     template.names_both_versions = purpose == Purpose::Accept && baselines.any(Path::exists);
     template.inputs.staged = args.staged;
-    // This format has no place for the harm that the broker overlooks.
-    if args.format == Format::Broker {
-        template.profile = Some(Profile::Pulsar);
-    }
+    template.is_for_broker_log = args.format == Format::Broker;
 
     template
 }

@@ -79,6 +79,16 @@ pub fn changed_upload(file: &Origin, command: &CommandLine, pattern: &str) -> Fi
     not_compared::change(Cause::PulsarUpload, file.path(), message, help).in_file(file)
 }
 
+/// Reports a changed request to Confluent's API whose types are partly in other subjects. `pattern` excludes it.
+pub fn request_with_references(file: &Origin, pattern: &str) -> FileViolation {
+    let message =
+        format!("`{file}` was not compared, because only the registry has its references");
+    let exclude = CommandLine::option("--exclude", pattern);
+    let help =
+        format!("commit its schema as a source file, and leave the request out with `{exclude}`");
+    not_compared::change(Cause::Registry, file.path(), message, help).in_file(file)
+}
+
 pub fn deleted_upload(file: &Origin) -> FileViolation {
     let message = format!("`{file}` contained a schema for a registry, and was deleted");
     let description = Description::new(message, "restore it if the schema is still in use");

@@ -27,7 +27,7 @@ use std::sync::Arc;
 pub use admission::{Action, PlannedStep, ReturningClient};
 pub use avro_checker::avro_rejection;
 pub use live::LiveTopic;
-pub use stored::{SchemaType, StoredSchema, Unreadable, envelope};
+pub use stored::{SchemaType, StoredSchema, Unreadable, Wrapper, envelope};
 pub use topic::TopicHistory;
 
 use super::request::{CheckRequest, SelectedComparisons};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::admission::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::line::LineContext;
 use super::objections::{lower_breaks, with_rejections};
-use super::stored::StoredSchema;
+use super::stored::{StoredSchema, Wrapper};
 use super::{line, notes};
 use crate::compiler::schema::{ElementId, Schema};
 use crate::lang::avro::{AvroEngine, TopLevelSchema};
@@ -102,7 +102,7 @@ impl TopicHistory {
     /// Returns the index of the version that a producer with the proposed schema would reuse. Failing such a schema would
     /// block the way back from a bad release, and every later build of an unchanged schema.
     ///
-    /// A consumer harms only itself, and an audit or a commit has no deployment to undo.
+    /// A consumer harms only itself, and an audit, a commit or an upload file has no deployment to undo.
     fn registered_version(&self, request: &CheckRequest) -> Option<usize> {
         let options = self.options();
         let is_consumer = request.broker.operation == Some(Operation::Consume);
@@ -111,7 +111,8 @@ impl TopicHistory {
         }
         let mut producer = request.clone();
         producer.broker.operation = Some(Operation::Register);
-        self.plan(&producer).reused
+        let index = self.plan(&producer).reused?;
+        (self.stored(index, None)?.wrapper == Wrapper::Response).then_some(index)
     }
 
     /// Returns notes about changes that the broker overlooks, or that it will reject later.

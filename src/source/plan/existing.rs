@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::defaults::default_bases;
 use super::directories::baseline_directory::BaselineDirectory;
-use super::git::checked_commit::{BaselinePath, expects_changes};
+use super::git::checked_commit::{BaselinePath, expects_changes, with_revision};
 use super::git::commits::{CommitPlanner, other_imports};
 use super::job::{Against, Job, PlannedVersion};
 use super::named_versions;
@@ -344,6 +344,32 @@ impl<'a> BaselinePlanner<'a> {
             }
             Err(error) => Err(error),
         }
+    }
+
+    /// Returns the default baselines that a transitive strategy needs beside a range that ends at the checked commit.
+    /// The latest version of that range shows no change, so nothing would search the past for a reused number or name.
+    pub(super) fn defaults_beside_range(mut self) -> Result<Vec<Against<'static>>> {
+        let mut defaults = Vec::new();
+        if let (Some(proposed), [named]) = (self.proposed, &self.context.inputs.against[..])
+            && let Some(Revision::Range(_, end)) = named.bare_revision()
+            && self.options.is_transitive()
+            // Planning the job hits any error again.
+            && let Ok(Some(tracked)) = self.find_if_checked_commit(&with_revision(named, name_or_head(end)))
+        {
+            let bases = match default_bases(self.context, proposed) {
+                // The range is still compared.
+                Err(error) if error.kind == ErrorKind::NoRevision => Vec::new(),
+                bases => bases?,
+            };
+            for base in bases {
+                if let Some(commit) = &base.snapshot
+                    && !self.at(&tracked).is_proposed_in(commit)?
+                {
+                    defaults.push(Against::Base(base));
+                }
+            }
+        }
+        Ok(defaults)
     }
 
     /// Locates the `named` baseline, if it compares the proposed schemas with themselves by mistake.

@@ -169,11 +169,14 @@ impl Planner<'_> {
             Ok(baselines) => baselines,
             Err(error) => return self.add_without_baseline(source, error),
         };
-        let trial = BaselinePlanner::new(self.context, self.options, Some(source));
-        let defaults = trial.defaults_if_checked_commit(&mut self.plan.violations)?;
+        let trial = || BaselinePlanner::new(self.context, self.options, Some(source));
+        let defaults = trial().defaults_if_checked_commit(&mut self.plan.violations)?;
         // A path cannot differ from itself, whereas an input need not be built from the baseline's sources.
         if let ([Against::Base(_), ..], [_]) = (&defaults[..], &self.context.inputs.against[..]) {
             baselines.clear();
+        }
+        if defaults.is_empty() {
+            baselines.extend(trial().defaults_beside_range()?);
         }
         baselines.extend(defaults);
         for against in &baselines {

@@ -10,7 +10,7 @@ use foldhash::HashSet;
 use super::committed_sets::{self, SetChange};
 use super::git::followed::FollowedPath;
 use super::job::{ChangeScope, Job, Parts, PlannedVersion, VersionRole, VersionSource};
-use super::uploads::is_upload_at;
+use super::uploads::{has_references, is_upload_at};
 use crate::history::HistoryKind;
 use crate::model::rules::not_compared;
 use crate::model::{Cause, ErrorKind, FileViolation, OldNew, Result, with_slashes};
@@ -42,7 +42,9 @@ pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts:
         let change = match change {
             _ if path == checked || context.is_exempt(path, checked) => None,
             FileChange::Added | FileChange::Edited if is_upload_at(&file) => {
-                Some(SetChange::InPlace)
+                let is_whole =
+                    !has_references(&file) && !has_references(&diff.roots.old.join(path));
+                is_whole.then_some(SetChange::InPlace)
             }
             // A root selects its own files, so a check with one leaves sets alone.
             _ if extent == Extent::Roots => None,

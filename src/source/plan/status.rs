@@ -304,13 +304,16 @@ impl<'p> ChangedSchema<'p> {
             .checked
             .and_then(|top| self.path.strip_prefix(top).ok());
         let name = with_slashes(inside.unwrap_or(self.path));
+        let pattern = format!("./{}", globset::escape(&name));
         let violation = match uploads::successor(self.diff, self.path) {
+            Some(_) if self.sides().iter().any(uploads::has_references) => {
+                file_skipped::request_with_references(&self.origin(), &pattern)
+            }
             Some(new) => {
                 let new = self.diff.roots.new.join(new).origin();
                 let old = self.diff.roots.old.join(self.path).origin();
                 let command =
                     CommandLine::protoward(["check", &new.operand(), "--against", &old.argument()]);
-                let pattern = format!("./{}", globset::escape(&name));
                 file_skipped::changed_upload(&self.origin(), &command, &pattern)
             }
             None => file_skipped::deleted_upload(&self.origin()),

@@ -6,6 +6,9 @@
 
 use std::path::Path;
 
+use serde_json::Value;
+
+use crate::registry::pulsar::envelope::to_utf8;
 use crate::source::formats::is_request;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
@@ -19,6 +22,17 @@ pub(super) fn is_upload_at(file: &TreePath) -> bool {
         && file
             .read(MaxSize::default())
             .is_ok_and(|text| is_request(&text))
+}
+
+/// Whether a request to Confluent's API takes types from other subjects. Only the registry has those, so such a file
+/// cannot be compared.
+pub(super) fn has_references(file: &TreePath) -> bool {
+    let lists_any = |text: &[u8]| {
+        serde_json::from_slice::<Value>(&to_utf8(text))
+            .is_ok_and(|json| json["references"][0].is_object())
+    };
+    file.read(MaxSize::default())
+        .is_ok_and(|text| lists_any(&text))
 }
 
 /// Returns the path that the upload at `old` has after the change. It can have moved with an edit, which git does not

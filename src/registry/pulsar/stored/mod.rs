@@ -14,5 +14,5 @@ mod stored_schema;
 
 pub use key_value::KeyValue;
 pub use schema_type::SchemaType;
-pub use stored_schema::{SchemaPart, StoredSchema};
+pub use stored_schema::{SchemaPart, StoredSchema, Wrapper};
 pub use unreadable::Unreadable;

@@ -23,9 +23,19 @@ use crate::wording;
 pub struct StoredSchema {
     /// The schema's origin and registry version number.
     pub version: Arc<Version>,
-    /// Whether this is native schema data by itself, without the registry's response around it.
-    pub is_bare: bool,
+    pub wrapper: Wrapper,
     inner: Arc<StoredSchemaInner>,
+}
+
+/// What a schema came in, which shows whether a broker has it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Wrapper {
+    /// Nothing: it is native schema data by itself, the input of the broker's checker.
+    Bare,
+    /// Source files or an upload, which only propose a schema.
+    Proposal,
+    /// A response with the number of a version.
+    Response,
 }
 
 /// State shared between clones of a [`StoredSchema`].
@@ -79,7 +89,7 @@ impl StoredSchema {
     /// Wraps native schema data without validating it.
     pub fn from_native_data(version: Arc<Version>, data: Vec<u8>) -> Self {
         Self {
-            is_bare: true,
+            wrapper: Wrapper::Bare,
             ..Self::from_data(version, SchemaType::PROTOBUF_NATIVE, data)
         }
     }
@@ -131,7 +141,7 @@ impl StoredSchema {
         });
         Self {
             version,
-            is_bare: false,
+            wrapper: Wrapper::Proposal,
             inner,
         }
     }

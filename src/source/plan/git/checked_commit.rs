@@ -146,7 +146,7 @@ pub fn expects_changes(inputs: &Inputs) -> bool {
     inputs.environment.is_ci() || matches!(latest, Some(Revision::Range(..)))
 }
 
-fn with_revision(named: &Source, commit: &str) -> Source {
+pub fn with_revision(named: &Source, commit: &str) -> Source {
     let mut source = named.clone();
     if let Source::Git { revision, .. } = &mut source {
         *revision = Revision::Commit(commit.to_owned());

@@ -75,7 +75,7 @@ pub fn holds_image(bytes: &[u8]) -> bool {
 }
 
 /// Whether `bytes` start like an image of `.proto` files, whatever follows. An upload's `{"file": [{"name": "a.pdf"}]}`
-/// does not. Returns `None` if not even the start can be decompressed.
+/// does not, nor does a manifest that lists `.proto` files without any key of a descriptor. Returns `None` if not even the start can be decompressed.
 pub fn names_proto_file(bytes: &[u8]) -> Option<bool> {
     let mut start = Vec::new();
     match Compression::of(bytes) {
@@ -87,9 +87,13 @@ pub fn names_proto_file(bytes: &[u8]) -> Option<bool> {
         return None;
     }
     let text = UTF_8.decode(&start).0;
-    let has_name =
-        || Regex::new(r#"name"?\s*:\s*\S+\.proto\b"#).is_ok_and(|name| name.is_match(&text));
-    Some(starts_like_descriptor_set(&start) || (Encoding::of(&start).is_some() && has_name()))
+    let has = |pattern| Regex::new(pattern).is_ok_and(|pattern| pattern.is_match(&text));
+    let is_text_image = || {
+        Encoding::of(&start).is_some()
+            && has(r#"name"?\s*:\s*\S+\.proto\b"#)
+            && has(r#"\b(package|syntax|edition|dependency|(message|enum)(Type|_type))"?\s*[:{]"#)
+    };
+    Some(starts_like_descriptor_set(&start) || is_text_image())
 }
 
 fn needs_conversion(bytes: &[u8]) -> bool {
