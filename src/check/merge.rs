@@ -13,8 +13,8 @@ use itertools::Itertools;
 use crate::lang::{AnyViolation, ComparisonResult, Language};
 use crate::model::rules::not_compared;
 use crate::model::{
-    AcceptedBreak, Change, ChangeClass, Component, DedupKey, Level, LevelPolicy, Location,
-    RuleClass,
+    AcceptedBreak, AcceptedChange, Change, ChangeClass, Component, DedupKey, Level, LevelPolicy,
+    Location, RuleClass,
 };
 
 /// Groups the violations whose level is not `off`.
@@ -96,6 +96,9 @@ impl LeveledViolation<'_> {
         // order. `NOT_COMPARED` is our own rule, and ranks below definite errors about data.
         let rank = match self.violation.class {
             RuleClass::Undecided if *self.violation.rule != not_compared::RULE => RuleClass::Break,
+            // If a scalar becomes an unknown type, generated code certainly changes. Between two unknown types,
+            // even that says little, because they may be one type under a new name.
+            RuleClass::Undecided if !switches_type(self.violation) => RuleClass::Info,
             // An edit that is also a break in its own right keeps that rule.
             _ if self.violation.rule.can_show_harm => self.violation.rule.class,
             class => class,
@@ -104,6 +107,11 @@ impl LeveledViolation<'_> {
         let is_rejection = self.violation.confluent_rejection.is_some();
         (Reverse(self.level), is_rejection, rank)
     }
+}
+
+fn switches_type(violation: &AnyViolation) -> bool {
+    let mut changes = violation.changes.iter().map(AcceptedChange::of);
+    changes.any(|change| change.names_switch())
 }
 
 /// A violation that becomes an occurrence of a finding.

@@ -44,7 +44,7 @@ fn search(context: &LoadContext<'_>, top: &TreePath, sources: &[&str]) -> Result
 
     // Thousands of services can each have a `v1/service.proto`. Those are only read to tell whose past a saved file is.
     let mut past = SavedPast::default();
-    if copies_among(context, top, sources, &possibly_saved(&files))?.is_empty() {
+    if copies_among(context, top, sources, &possibly_saved(&files, sources))?.is_empty() {
         return Ok(past);
     }
     for (source, copies) in copies_among(context, top, sources, &files)? {
@@ -57,19 +57,28 @@ fn search(context: &LoadContext<'_>, top: &TreePath, sources: &[&str]) -> Result
 }
 
 /// Returns the `files` whose paths could make them saved versions: a file or a directory above it is one of several
-/// versions, or a lone version is in a place for copies.
-fn possibly_saved<'f>(files: &[&'f str]) -> Vec<&'f str> {
+/// versions, or a lone version is in a place for copies. Numbered directories beside that of the `sources`, such as
+/// `shard1/` and `shard2/`, are either their peers or their predecessors, which are compared anyway.
+fn possibly_saved<'f>(files: &[&'f str], sources: &[&'f str]) -> Vec<&'f str> {
     let versions_of = |file: &'f str| {
         let paths = Path::new(file).ancestors();
         paths.filter(|path| is_named_like_version(path))
     };
     let versions = files.iter().copied().flat_map(versions_of).unique();
-    let siblings = versions.counts_by(Path::parent);
+    let mut series = versions
+        .map(Path::parent)
+        .duplicates()
+        .collect::<HashSet<_>>();
+    series.retain(|parent| {
+        let is_inside =
+            |source: &&'f str| versions_of(source).any(|version| version.parent() == *parent);
+        !sources.iter().all(is_inside)
+    });
 
     let mut saved = files.to_vec();
     saved.retain(|file| {
         let is_copy = || is_named_like_copy(file.as_ref(), Path::new(""));
-        versions_of(file).any(|version| siblings[&version.parent()] > 1 || is_copy())
+        versions_of(file).any(|version| series.contains(&version.parent()) || is_copy())
     });
     saved
 }
@@ -80,7 +89,7 @@ fn copies_among<'s, 'f>(
     top: &TreePath,
     sources: &[&'s str],
     files: &[&'f str],
-) -> Result<Vec<(&'s str, Vec<&'f str>)>> {
+) -> Result<HashMap<&'s str, Vec<&'f str>>> {
     let mut by_type: HashMap<String, Vec<&str>> = HashMap::default();
     for &file in files {
         for name in &*movable_names(context, &top.join(file))? {
@@ -88,16 +97,16 @@ fn copies_among<'s, 'f>(
         }
     }
 
-    let mut copied = Vec::new();
+    let mut found = HashMap::default();
     for &source in sources {
         let types = movable_names(context, &top.join(source))?;
         let copies = types.iter().filter_map(|name| by_type.get(name)).flatten();
         let copies = copies.copied().unique().collect_vec();
         if copies.iter().any(|copy| *copy != source) {
-            copied.push((source, copies));
+            found.insert(source, copies);
         }
     }
-    Ok(copied)
+    Ok(found)
 }
 
 /// Returns those `copies` of `source` that are its versions, newest first.

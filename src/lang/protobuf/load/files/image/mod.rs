@@ -91,7 +91,7 @@ pub fn names_proto_file(bytes: &[u8]) -> Option<bool> {
     let is_text_image = || {
         Encoding::of(&start).is_some()
             && has(r#"name"?\s*:\s*\S+\.proto\b"#)
-            && has(r#"\b(package|syntax|edition|dependency|(message|enum)(Type|_type))"?\s*[:{]"#)
+            && has(r#"\b(package|syntax|dependency|options|(message|enum)(Type|_type))"?\s*[:{]"#)
     };
     Some(starts_like_descriptor_set(&start) || is_text_image())
 }
