@@ -79,7 +79,7 @@ impl Language {
     }
 
     /// Returns the language of a file that is known to be a schema. Only Avro can have
-    /// [other extensions](avro::JsonSchemas).
+    /// [other extensions](avro::AvroInJson).
     pub fn of_schema(path: impl AsRef<Path>) -> Self {
         Self::of(path.as_ref()).unwrap_or(Self::Avro)
     }
@@ -290,7 +290,7 @@ pub struct LoadSelection {
     pub scope: SearchScope,
     /// The changed files outside the checked path that take part in matching, relative to the repository.
     pub move_candidates: Vec<PathBuf>,
-    pub json_schemas: avro::JsonSchemas,
+    pub avro_in_json: avro::AvroInJson,
     /// Files that are checked separately or not at all, relative to the directory. They can still be
     /// imported.
     pub omitted: BTreeSet<PathBuf>,
@@ -341,7 +341,7 @@ impl LoadSelection {
         self.move_candidates
             .iter()
             .any(|file| Language::of_schema(file) == language)
-            || (language == Language::Avro && self.json_schemas.below(place).next().is_some())
+            || (language == Language::Avro && self.avro_in_json.below(place).next().is_some())
             || (language == Language::Protobuf && has_affected)
     }
 }

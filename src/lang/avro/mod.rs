@@ -39,8 +39,8 @@ pub use engine::{AvroEngine, AvroPlan, TopLevelSchema};
 pub use explain::fix::objection;
 pub use load::document::{AvroDocument, AvroFile, AvroRoot};
 pub use load::{
-    AvroCache, AvroFiles, AvroSet, JsonSchemas, holds_avro, is_json_avro, load_directory,
-    load_file, may_hold_avro, scan_digests, scan_namespace, scan_type_names,
+    AvroCache, AvroFiles, AvroInJson, AvroSet, holds_avro, is_json_avro, load_directory, load_file,
+    may_hold_avro, scan_digests, scan_namespace, scan_type_names,
 };
 pub use readability::AvroEncoding;
 pub use rules::violation::{AvroNode, limit_exceeded};

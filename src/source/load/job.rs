@@ -202,7 +202,7 @@ impl<'a> JobLoader<'a> {
             .unwrap_or_default();
         for side in [&mut selection.old, &mut selection.new] {
             side.scope = job.scope;
-            side.json_schemas.clone_from(&job.json_schemas);
+            side.avro_in_json.clone_from(&job.avro_in_json);
         }
         selection.old.move_candidates = candidates.old;
         selection.new.move_candidates = candidates.new;
@@ -380,7 +380,7 @@ impl<'a> JobLoader<'a> {
         // The cache key lacks the selection, the commit that `read` records, the exclusions and the query.
         let depends_on_job = selection.affected.is_some()
             || !selection.omitted.is_empty()
-            || !selection.json_schemas.is_empty()
+            || !selection.avro_in_json.is_empty()
             || !planned.files_of_other_versions.is_empty()
             || !planned.preferred_imports.is_empty()
             || planned.commit.is_some()

@@ -39,7 +39,7 @@ pub(super) fn find(
             FileChange::Added | FileChange::Edited => (new, &selection.new.omitted),
         };
         let is_settled = !(is_schema(file)
-            || job.json_schemas.contains(&diff.roots.new.join(file)))
+            || job.avro_in_json.contains(&diff.roots.new.join(file)))
             || has_read(version, name)
             || omitted.contains(name)
             || job

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use crate::history::{Evidence, FormerState, Notes, Premise, Provenance, no_sources};
-use crate::lang::avro::{JsonSchemas, is_json_avro, may_hold_avro};
+use crate::lang::avro::{AvroInJson, is_json_avro, may_hold_avro};
 use crate::lang::protobuf::{FileSet, is_image};
 use crate::lang::{Language, SearchScope, SharedTypes, VersionRoot, is_schema};
 use crate::model::{
@@ -60,7 +60,7 @@ pub struct Job {
     /// files then counts as empty.
     pub adds_or_deletes_sources: bool,
     /// The Avro schemas that only their contents identify.
-    pub json_schemas: JsonSchemas,
+    pub avro_in_json: AvroInJson,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
     /// its remaining changes would go unchecked.
     pub former_paths: BTreeSet<PathBuf>,
@@ -303,7 +303,7 @@ impl Job {
     ///
     /// If there are move candidates, the path counts as a directory even if it has no schemas in this
     /// version, because its types may be in one of the candidates. A directory with
-    /// [`Self::json_schemas`] has schemas, although its listing does not show them.
+    /// [`Self::avro_in_json`] has schemas, although its listing does not show them.
     pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
         let mut version = PlannedVersion::named_by(source, place);
         if self.adds_or_deletes_sources && has_only_json(place) {
@@ -315,9 +315,9 @@ impl Job {
             && Language::Protobuf.owns(&place.path);
         let json = match &version.source {
             VersionSource::Unavailable(error) if error.kind == ErrorKind::NoSchema => {
-                self.json_schemas.existing_below(place).next()
+                self.avro_in_json.existing_below(place).next()
             }
-            _ => self.json_schemas.below(place).next(),
+            _ => self.avro_in_json.below(place).next(),
         };
         let has_json = json.is_some() && place.is_dir() == Ok(true);
         if (self.move_candidates.is_empty() && !has_json) || is_proto_file {

@@ -33,7 +33,7 @@ use super::{
     unedited_baseline, uploads, version_roots,
 };
 use crate::history::HistoryKind;
-use crate::lang::avro::{JsonSchemas, may_hold_avro};
+use crate::lang::avro::{AvroInJson, may_hold_avro};
 use crate::lang::is_schema;
 use crate::model::{
     Diagnostics, ErrorKind, Exclusions, FileViolation, InputError, Result, with_slashes,
@@ -422,7 +422,7 @@ impl Planner<'_> {
         if let (None, Some(directories)) = (followed, job.directories()) {
             let json = TreeDiff::of_matching(directories.clone(), may_hold_avro)?;
             let files = json.files.all().map(|(file, _)| file);
-            job.json_schemas = JsonSchemas::among(files, &json, context.inputs.max_size);
+            job.avro_in_json = AvroInJson::among(files, &json, context.inputs.max_size);
             hidden_directories::report(context, &directories, &mut job.notes)?;
 
             // Without git, the changed files come from comparing the two directories. That diff would say

@@ -14,7 +14,7 @@ use super::document::ParsedSchemas;
 use super::idl::IdlSearchPath;
 use super::index::{AvroIndex, ImportTarget, IndexEntry, MIN_PARALLEL_FILES, ScannedText};
 use super::is_avro;
-use super::json::{JsonSchemas, is_json_avro, may_hold_avro};
+use super::json::{AvroInJson, is_json_avro, may_hold_avro};
 use crate::lang::avro::compiler::{AvroForm, AvroOutline};
 use crate::lang::loader::{Loader, VersionRoot};
 use crate::lang::resolution::{Choice, Import, Resolution};
@@ -26,7 +26,7 @@ use crate::vfs::{
     is_in_git_directory, without_dots,
 };
 
-type RepositoryKey = (TreePath, Origin, JsonSchemas);
+type RepositoryKey = (TreePath, Origin, AvroInJson);
 type DirectoryKey = (TreePath, Option<PathBuf>);
 
 /// Caches indexes and file contents.
@@ -58,7 +58,7 @@ impl AvroCache {
 pub(super) fn index_repository(
     loader: &Loader,
     tracked: &TrackedPath,
-    json: &JsonSchemas,
+    json: &AvroInJson,
 ) -> Result<Arc<AvroIndex>> {
     let top = tracked.top();
     cached(
@@ -101,7 +101,7 @@ pub(super) fn index_json(loader: &Loader, tracked: &TrackedPath) -> Result<Arc<A
         &(top.clone(), top.origin()),
         || {
             let mut indexer = Indexer::new(loader, &top.tree, &top.path);
-            indexer.add_json(tracked, &JsonSchemas::default())?;
+            indexer.add_json(tracked, &AvroInJson::default())?;
             indexer.finish()
         },
     )
@@ -267,7 +267,7 @@ impl<'a> Indexer<'a> {
     }
 
     /// Adds the `.json` and `.avro` files of a repository that are schemas, in this version or as `known`.
-    fn add_json(&mut self, tracked: &TrackedPath, known: &JsonSchemas) -> Result<()> {
+    fn add_json(&mut self, tracked: &TrackedPath, known: &AvroInJson) -> Result<()> {
         let listing = tracked.all_files()?;
         let files = listing
             .paths()

@@ -20,9 +20,9 @@ const FOREIGN_TYPES: [&str; 5] = ["integer", "number", "object", "bool", "timest
 /// [location](TreePath::location). Both versions of such a file are read as schemas, so that an edit which makes
 /// it invalid is an error.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct JsonSchemas(BTreeSet<PathBuf>);
+pub struct AvroInJson(BTreeSet<PathBuf>);
 
-impl JsonSchemas {
+impl AvroInJson {
     /// Reads those of `files` that may be Avro. They are relative to the roots of `diff`.
     ///
     /// A lower size limit does not apply yet. A schema that exceeds it must be an error, and not just another file.

@@ -22,7 +22,7 @@ use imports::AvroImporter;
 pub use index::{AvroIndex, ScannedText, is_outside};
 pub use indexer::AvroCache;
 use indexer::{index_children, index_directory, index_files, index_repository, index_with_others};
-pub use json::{JsonSchemas, holds_avro, is_json_avro, may_hold_avro};
+pub use json::{AvroInJson, holds_avro, is_json_avro, may_hold_avro};
 pub use set::{AvroFiles, AvroSet};
 
 use super::compiler::{AvroForm, AvroNames, AvroOutline};
@@ -110,7 +110,7 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
     } = *directory;
     let json = directory
         .selection
-        .map(|selection| selection.json_schemas.clone());
+        .map(|selection| selection.avro_in_json.clone());
     let json = json.unwrap_or_default();
     // Git's listing has no `.json` files, so a directory with nothing else is listed like an ignored one.
     let is_in_git = files
@@ -146,7 +146,7 @@ pub fn load_repository(
     options: FileOptions,
 ) -> Result<AvroFiles> {
     let loader = loader_preferring(&tracked.top().join(&tracked.path), options);
-    let index = index_repository(&loader, tracked, &JsonSchemas::default())?;
+    let index = index_repository(&loader, tracked, &AvroInJson::default())?;
     let scope = Some(SearchScope::Repository);
     AvroFiles::new(&loader, index, version, PathBuf::new(), scope)
 }
@@ -217,7 +217,7 @@ fn imports_of_schema(
 
     let origin = tree.origin(path);
     if let Some(located) = tree.track(path)? {
-        let index = index_repository(loader, &located, &JsonSchemas::default())?;
+        let index = index_repository(loader, &located, &AvroInJson::default())?;
         if index.files.contains_key(&located.path)
             || located.all_files()?.below(&located.path).next().is_some()
         {

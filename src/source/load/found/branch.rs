@@ -11,7 +11,7 @@ use super::scans::Scans;
 use super::trail::IsExcluded;
 use super::watch::Watch;
 use crate::lang::Language;
-use crate::lang::avro::JsonSchemas;
+use crate::lang::avro::AvroInJson;
 use crate::model::{ErrorKind, OldNew, Result, ScannedFile, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::ChangeScope;
@@ -32,7 +32,7 @@ impl<'a> BranchFiles<'a> {
     pub fn new(
         context: &'a LoadContext<'a>,
         changes: &'a ChangeScope,
-        json: &JsonSchemas,
+        json: &AvroInJson,
     ) -> Result<Self> {
         let OldNew { old, new } = &changes.diff.roots;
         let indexes = OldNew {
@@ -129,7 +129,7 @@ impl<'a> BranchFiles<'a> {
 }
 
 /// Lists the schemas of the repository at `top`, including the `json` files that it has.
-fn index_with(top: &TreePath, json: &JsonSchemas) -> Result<Arc<FileIndex>> {
+fn index_with(top: &TreePath, json: &AvroInJson) -> Result<Arc<FileIndex>> {
     let index = top.tree.index(&top.path)?.files;
     if json.is_empty() {
         return Ok(index);

@@ -188,7 +188,7 @@ impl Search<'_> {
             return Ok(Some(HistoryGap::Untraceable));
         }
 
-        let branch = BranchFiles::new(self.context, changes, &job.json_schemas)?;
+        let branch = BranchFiles::new(self.context, changes, &job.avro_in_json)?;
         let is_excluded = |declaration: &_| branch.is_excluded(declaration);
         let Some(mut watch) = branch.watch(&is_excluded)? else {
             return Ok(None);
@@ -202,7 +202,7 @@ impl Search<'_> {
             return Ok(None);
         }
         let json = job
-            .json_schemas
+            .avro_in_json
             .below(&changes.diff.roots.new)
             .filter_map(Path::to_str);
         let suffixes = branch

@@ -111,7 +111,7 @@ impl CommitPlanner<'_> {
             && paths.last().is_some_and(|old| old == new)
             && let diff = self.tracked.diff_since(latest)?
             && let Some(path) =
-                former_home(self.context, &diff, new, self.roots, &self.job.json_schemas)?
+                former_home(self.context, &diff, new, self.roots, &self.job.avro_in_json)?
         {
             let mut former = self.tracked.clone();
             former.path = path;

@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::checked_commit::BaselinePath;
 use super::moves::{crossing_files, rival_imports};
-use crate::lang::avro::JsonSchemas;
+use crate::lang::avro::AvroInJson;
 use crate::lang::{Language, SearchScope, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::shell::CommandLine;
@@ -77,18 +77,18 @@ impl FollowedPath {
             let mut files = scope.diff.files.below(&scope.checked);
             job.adds_or_deletes_sources =
                 files.any(|(file, change)| change != FileChange::Edited && is_schema(file));
-            job.json_schemas = self.json_schemas(context, scope)?;
+            job.avro_in_json = self.avro_in_json(context, scope)?;
         }
         if extent == Extent::Files {
             job.scope = SearchScope::Repository;
-            job.move_candidates = self.move_candidates(context, &job.json_schemas)?;
+            job.move_candidates = self.move_candidates(context, &job.avro_in_json)?;
         }
         Ok(())
     }
 
     /// Finds the Avro schemas among the changed `.json` and `.avro` files. A directory without source files is
     /// searched as a whole, since a project can keep all of its schemas in such files.
-    fn json_schemas(&self, context: &LoadContext<'_>, scope: &ChangeScope) -> Result<JsonSchemas> {
+    fn avro_in_json(&self, context: &LoadContext<'_>, scope: &ChangeScope) -> Result<AvroInJson> {
         let ChangeScope { diff, checked } = scope;
         let listing = self.new.all_files()?;
         let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
@@ -102,7 +102,7 @@ impl FollowedPath {
             files.extend(listing.below(checked).map(Path::new));
         }
         let max_size = context.inputs.max_size;
-        Ok(JsonSchemas::among(files.into_iter(), diff, max_size))
+        Ok(AvroInJson::among(files.into_iter(), diff, max_size))
     }
 
     /// Returns the changed files outside this path that its types may have moved to or from, and those that
@@ -110,7 +110,7 @@ impl FollowedPath {
     fn move_candidates(
         &self,
         context: &LoadContext<'_>,
-        json: &JsonSchemas,
+        json: &AvroInJson,
     ) -> Result<Vec<PathBuf>> {
         // A single Avro file may be a topic's schema. If the path already existed, the old file is the
         // baseline regardless of which type it declared.

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 
-use crate::lang::avro::JsonSchemas;
+use crate::lang::avro::AvroInJson;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result, with_slashes};
 use crate::source::context::LoadContext;
@@ -28,7 +28,7 @@ pub fn crossing_files(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
     checked: &Path,
-    json: &JsonSchemas,
+    json: &AvroInJson,
 ) -> Result<Vec<PathBuf>> {
     let inside = diff.files.below(checked);
     let deleted_names: BTreeSet<_> = inside

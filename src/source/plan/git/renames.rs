@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::moves::{TypeFlow, is_one_of, movable_names};
-use crate::lang::avro::JsonSchemas;
+use crate::lang::avro::AvroInJson;
 use crate::lang::is_schema;
 use crate::model::{Result, is_test_or_third_party, with_slashes};
 use crate::source::context::LoadContext;
@@ -51,7 +51,7 @@ pub fn former_home(
     diff: &TreeDiff,
     checked: &Path,
     roots: &[String],
-    json: &JsonSchemas,
+    json: &AvroInJson,
 ) -> Result<Option<PathBuf>> {
     let mut gained = BTreeSet::new();
     let mut lost = Vec::new();
