@@ -130,7 +130,7 @@ impl<'a> Describer<'a> {
     /// Whether a group breaks an existing element, and no `[[allow]]` entry covers it.
     fn is_break_to_settle(&mut self, group: &ViolationGroup<'_>) -> bool {
         let main = group.main();
-        let key = self.suppressor.suppression_key(group);
+        let key = self.suppressor.accepted.suppression_key(group);
         let status = self.suppressor.status(group, &key).status;
         main.level == Level::Error
             && main.violation.rule.class == RuleClass::Break
@@ -145,7 +145,7 @@ impl<'a> Describer<'a> {
         alternative: Option<String>,
     ) -> Finding {
         let main = group.main();
-        let suppression_key = self.suppressor.suppression_key(group);
+        let suppression_key = self.suppressor.accepted.suppression_key(group);
         let SuppressionStatus { status, unaccepted } =
             self.suppressor.status(group, &suppression_key);
 
@@ -231,7 +231,7 @@ impl<'a> Describer<'a> {
         if leveled.level >= Level::Warning && !group.blocks_deployment() {
             description
                 .help
-                .extend(self.suppressor.suggest_more_fields(leveled, group));
+                .extend(self.suppressor.accepted.suggest_more_fields(leveled, group));
         }
         description.help.extend(suggest_allow_entry(group));
         description
