@@ -206,7 +206,7 @@ fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
         "already registered",
     ];
     let text = !lines("text").any(|line| {
-        passes.iter().any(|start| line.starts_with(start)) || line.ends_with("accepted locally)")
+        passes.iter().any(|start| line.starts_with(start)) || line.ends_with(" locally)")
     });
     let short =
         lines("short").any(|line| line.contains(": error") || line.contains(": undecided["));
