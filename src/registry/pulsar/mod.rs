@@ -15,7 +15,7 @@ pub mod line;
 mod admission;
 mod avro_checker;
 mod notes;
-mod objections;
+mod rejections;
 mod topic;
 mod clients;
 mod missing_input;

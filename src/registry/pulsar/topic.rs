@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::admission::{Action, ExistingVersion, PlannedStep, RegistryPlan, SchemaProposal};
 use super::line::LineContext;
-use super::objections::{lower_breaks, with_rejections};
+use super::rejections::{lower_breaks, with_rejections};
 use super::stored::{StoredSchema, Wrapper};
 use super::{line, notes};
 use crate::compiler::schema::{ElementId, Schema};

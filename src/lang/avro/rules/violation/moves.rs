@@ -8,22 +8,10 @@ use crate::lang::avro::compiler::{AvroDeclaration, AvroField, AvroSchema, TypeId
 use crate::lang::moved_fields::{self, LoneField};
 use crate::model::{DedupKey, Direction, Impact, OldNew, Violation};
 
+type LoneAvroField<'a> = LoneField<&'a AvroField, TypeId>;
+
 pub(super) fn find(schemas: OldNew<&AvroSchema>, diff: &AvroDiff) -> Vec<Violation<AvroNode>> {
-    let mut lone: OldNew<Vec<_>> = OldNew::default();
-    for (index, AvroEdit { declarations, .. }) in diff.edits.iter().enumerate() {
-        let owners = diff.owners.get(&index);
-        let OldNew { old, new } = schemas;
-        match (declarations.old, declarations.new) {
-            (Some(gone), None) => lone
-                .old
-                .extend(fields_of(old, gone, owners.map(|ids| ids.new))),
-            (None, Some(added)) => {
-                lone.new
-                    .extend(fields_of(new, added, owners.map(|ids| ids.old)));
-            }
-            _ => {}
-        }
-    }
+    let lone = lone_fields(schemas, diff);
     let children = schemas.map(|schema| {
         move |id: TypeId| {
             let fields = schema.types[id].kind.fields().iter();
@@ -35,27 +23,54 @@ pub(super) fn find(schemas: OldNew<&AvroSchema>, diff: &AvroDiff) -> Vec<Violati
 
     let mut violations = Vec::new();
     for fields in moved_fields::find(&lone, &children) {
-        let OldNew { old, new } = fields;
-        let destination = format!(
-            "{}.{}",
-            schemas.new.types[new.owner].label(),
-            new.member.name
-        );
-        let owner = old
-            .counterpart
-            .map_or(&schemas.old.types[old.owner], |id| &schemas.new.types[id]);
-        let element = format!("{}.{}", owner.label(), old.member.name);
-        let offsets = fields.map(|field| Some(field.member.offset));
-
-        // This merges with the finding for the removal, which has the change.
-        let mut violation =
-            AvroCause::Moved { destination }.violation(element, Vec::new(), offsets);
-        violation.dedup_key = DedupKey::Identity;
-        let violation = violation.with_impact(Some(Impact::Lost));
-        violations
-            .extend(Direction::BOTH.map(|direction| violation.clone().in_direction(direction)));
+        for direction in Direction::BOTH {
+            violations.push(report_move(schemas, fields).in_direction(direction));
+        }
     }
     violations
+}
+
+/// Returns the removed and the added fields, including those of removed and added records.
+fn lone_fields<'a>(
+    schemas: OldNew<&'a AvroSchema>,
+    diff: &AvroDiff,
+) -> OldNew<Vec<LoneAvroField<'a>>> {
+    let mut lone: OldNew<Vec<_>> = OldNew::default();
+    for (index, AvroEdit { declarations, .. }) in diff.edits.iter().enumerate() {
+        let owners = diff.owners.get(&index);
+        match (declarations.old, declarations.new) {
+            (Some(gone), None) => {
+                let counterpart = owners.map(|ids| ids.new);
+                lone.old.extend(fields_of(schemas.old, gone, counterpart));
+            }
+            (None, Some(added)) => {
+                let counterpart = owners.map(|ids| ids.old);
+                lone.new.extend(fields_of(schemas.new, added, counterpart));
+            }
+            _ => {}
+        }
+    }
+    lone
+}
+
+fn report_move(
+    schemas: OldNew<&AvroSchema>,
+    fields: OldNew<&LoneAvroField<'_>>,
+) -> Violation<AvroNode> {
+    let OldNew { old, new } = fields;
+    let old_owner = match old.counterpart {
+        Some(id) => &schemas.new.types[id],
+        None => &schemas.old.types[old.owner],
+    };
+    let new_owner = &schemas.new.types[new.owner];
+    let element = format!("{}.{}", old_owner.label(), old.member.name);
+    let destination = format!("{}.{}", new_owner.label(), new.member.name);
+    let offsets = fields.map(|field| Some(field.member.offset));
+
+    // This merges with the finding for the removal, which has the change.
+    let mut violation = AvroCause::Moved { destination }.violation(element, Vec::new(), offsets);
+    violation.dedup_key = DedupKey::Identity;
+    violation.with_impact(Some(Impact::Lost))
 }
 
 /// Returns a removed or added field, or all fields of such a record.
@@ -63,7 +78,7 @@ fn fields_of(
     schema: &AvroSchema,
     declaration: AvroDeclaration,
     counterpart: Option<TypeId>,
-) -> Vec<LoneField<&AvroField, TypeId>> {
+) -> Vec<LoneAvroField<'_>> {
     let (owner, fields) = match declaration {
         AvroDeclaration::Field { record, index } => {
             (record, &schema.types[record].kind.fields()[index..=index])

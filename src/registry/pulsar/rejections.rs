@@ -1,8 +1,8 @@
-//! Combines the objections of a profile with those of the broker.
+//! Adds the broker's rejections to the violations of a profile.
 //!
-//! Each objects to changes that the other lets through: the broker accepts milliseconds that become microseconds, and
+//! Each fails changes that the other lets through: the broker accepts milliseconds that become microseconds, and
 //! rejects an extension range. So outside the `pulsar` profile, a topic's versions are compared twice, and one result
-//! has the objections of both.
+//! has the violations of both.
 
 use foldhash::HashSet;
 
