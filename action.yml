@@ -1,3 +1,8 @@
+# The action downloads no dependencies. To check updates of `buf.lock`, install buf and run this in a step before it:
+#
+#   buf build && buf build ".git#ref=$(git merge-base "origin/$GITHUB_BASE_REF" HEAD)"
+#
+# To check updates of submodules, set `submodules: recursive` and `fetch-depth: 0` in the checkout step.
 name: protoward
 description: Checks whether a change to Protobuf or Avro schemas breaks readers or writers on other versions
 inputs:

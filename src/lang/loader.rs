@@ -36,6 +36,28 @@ pub struct ImportHints {
     /// Whether a version is a commit. It has no ignored files and no files of submodules, so an import that the
     /// working tree found among those would seem to have changed.
     pub needs_commit_files: bool,
+    pub dependencies: DependencyHints,
+}
+
+/// What only the locks of two versions together say about the imports from buf's cache.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DependencyHints {
+    /// The modules whose pin changed, and whose commits are both in the cache. They outrank `-I`, because a directory
+    /// that serves both versions would hide the update.
+    pub updated: BTreeSet<String>,
+    /// The imports that are exempt from that, because each version has its own text.
+    pub updated_copies: BTreeSet<String>,
+    /// The deleted files. If a dependency has one of them, it was vendored, and is loaded even if nothing imports it.
+    pub adopted: Vec<AdoptedFile>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AdoptedFile {
+    /// The name that the file had. It keeps that name, so that it has neither moved nor changed its role.
+    pub name: String,
+    pub import: String,
+    /// The directory of the workspace whose dependencies may have it.
+    pub workspace: Arc<PathBuf>,
 }
 
 impl ImportHints {

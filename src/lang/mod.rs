@@ -31,8 +31,8 @@ use engine::Engine;
 pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode, SavedPast};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
 pub use loader::{
-    DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportHints, ImportPathOwner, Loader,
-    SearchScope, SharedTypes, VersionRoot, highest_importable_directory,
+    DependencyHints, DirectoryInput, DirectoryListing, FileInput, FileOptions, ImportHints,
+    ImportPathOwner, Loader, SearchScope, SharedTypes, VersionRoot, highest_importable_directory,
 };
 pub use node::{AnyViolation, Fixable, Usage};
 pub use request::{ComparisonRequest, Focus};

@@ -7,7 +7,7 @@ use itertools::{EitherOrBoth, Itertools};
 
 use super::file_index::FileIndex;
 use super::git::{ChangedPath, Snapshot};
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Result, with_slashes};
 use crate::parallel;
 
 /// The number of files to compare in one parallel task.
@@ -130,6 +130,25 @@ impl ChangedFiles {
             switched,
             ..changes
         }
+    }
+
+    /// Returns a copy that has the `inner` changes of the submodule at `path` in place of the submodule.
+    pub(super) fn with_submodule(&self, path: &Path, inner: &Self) -> Self {
+        let mut changes = self.clone();
+        changes.paths.remove(path);
+        changes.links.retain(|link| Path::new(&link.path) != path);
+
+        let files = inner.all().filter(|(file, _)| !inner.is_mirrored(file));
+        changes
+            .paths
+            .extend(files.map(|(file, change)| (path.join(file), change)));
+        changes
+            .links
+            .extend(inner.links.iter().map(|link| ChangedPath {
+                path: with_slashes(&path.join(&link.path)),
+                ..link.clone()
+            }));
+        changes
     }
 
     /// Whether `path` leads through a symlink to a file whose change is listed as well.

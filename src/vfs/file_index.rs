@@ -70,6 +70,14 @@ impl FileIndex {
         }
     }
 
+    pub(super) fn with_more_files(&self, more: impl Iterator<Item = String>) -> Self {
+        let files = self.files.iter().cloned().chain(more).collect();
+        Self {
+            directory_symlinks: self.directory_symlinks.clone(),
+            ..Self::new(files, self.symlinks.clone())
+        }
+    }
+
     /// Adds the `symlinks` to directories, and the `files` behind them.
     pub(super) fn add_directory_symlinks(
         &mut self,

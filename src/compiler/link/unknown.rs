@@ -134,7 +134,7 @@ pub struct OptionFile {
     /// The import path.
     pub path: &'static str,
     /// The package, followed by a dot.
-    prefix: &'static str,
+    pub prefix: &'static str,
 }
 
 /// Commonly imported option definitions that are often absent from the repository.

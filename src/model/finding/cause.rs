@@ -33,6 +33,8 @@ pub enum Cause {
     MissingHistory,
     /// A limit ended the comparisons.
     Limit,
+    /// `buf.lock` changed, and buf's cache lacks a commit.
+    Dependency,
     Submodule,
     Symlink,
     /// A registry or a saved response lacks a subject or reference, or has one that cannot be read.

@@ -72,6 +72,12 @@ impl<'a> BufWorkspace<'a> {
                 bytes => Ok(bytes),
             }
         })?;
+        if config.has_dependencies {
+            self.notes.add(
+                "dependencies are read from buf's cache; to check an update of `buf.lock` in CI, first run `buf build` \
+                 for the branch and for its baseline",
+            );
+        }
         self.files.extend(config.files);
         self.modules.extend(config.modules);
         for note in &config.notes {

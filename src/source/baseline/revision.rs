@@ -11,6 +11,7 @@ use crate::model::{
     with_slashes,
 };
 use crate::shell::CommandLine;
+use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{
     ChangedFile, FetchDepth, LoggedCommit, RemoteRefs, Repository, Revision, Snapshot,
     fetch_branch_command, short_id,
@@ -69,6 +70,7 @@ impl<'a> CheckedPath<'a> {
                 file.is_link() || types.is_schema(path) || (!has_sources && (types.is_input)(path));
             path == self.path
                 || self.imports.contains(&file.path)
+                || path.ends_with(LOCK_FILE)
                 || (is_input
                     && path.starts_with(self.path)
                     && self.exclusions.may_affect_check(path, self.path))

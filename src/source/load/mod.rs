@@ -12,6 +12,7 @@
 //! | `job` | turns a job into a history |
 //! | `save_commits`, `saved_imports` | give a saved version the imports that it had then |
 //! | `rivals` | finds the changed files that an import could also mean |
+//! | `dependencies` | prepares a job for a change of `buf.lock` |
 //! | `readings` | loads a job in each plausible way |
 //! | `accept_files` | finds the applicable accepted breaks |
 //! | `subject` | runs the steps above for each job |
@@ -25,6 +26,7 @@ mod job;
 mod save_commits;
 mod saved_imports;
 mod rivals;
+mod dependencies;
 mod readings;
 mod loaded;
 mod accept_files;

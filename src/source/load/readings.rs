@@ -5,12 +5,13 @@
 //! that cannot compile, through no fault of the change, gives way to another.
 
 use std::path::PathBuf;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use super::job::JobLoader;
 use super::rivals::Rivals;
 use super::save_commits::SaveCommits;
-use super::{rivals, saved_imports};
+use super::{dependencies, rivals, saved_imports};
 use crate::history::{History, LoadedVersion, NewSchema, Premise, Reading};
 use crate::lang::Mode;
 use crate::source::arguments::{Extent, LoadOptions};
@@ -22,7 +23,7 @@ pub(super) struct ReadingLoader<'a> {
     context: &'a LoadContext<'a>,
     options: LoadOptions<'a>,
     jobs: JobLoader<'a>,
-    save_commits: SaveCommits<'a>,
+    save_commits: Rc<SaveCommits<'a>>,
     /// Whether only the last two versions of a job are compared.
     compares_two: bool,
 }
@@ -40,12 +41,32 @@ impl<'a> ReadingLoader<'a> {
             context,
             options,
             jobs: JobLoader::new(context, options),
-            save_commits: SaveCommits::new(plan, mode),
+            save_commits: Rc::new(SaveCommits::new(plan, mode)),
         }
     }
 
     pub(super) fn load(&self, job: &Job) -> History {
-        let mut history = self.load_with_saved_imports(job, &[]);
+        let reopened = dependencies::reopen_deleted_module(job);
+        let job = reopened.as_ref().unwrap_or(job);
+        let history = self.load_with_saved_imports(job, &[]);
+        let hints = dependencies::hints(&history);
+        if hints.updated.is_empty() && hints.adopted.is_empty() {
+            return self.with_readings(job, history);
+        }
+
+        let mut context = self.context.clone();
+        context.loader.options.hints.dependencies = hints;
+        let informed = ReadingLoader {
+            context: &context,
+            jobs: JobLoader::new(&context, self.options),
+            save_commits: Rc::clone(&self.save_commits),
+            ..*self
+        };
+        informed.with_readings(job, informed.load_with_saved_imports(job, &[]))
+    }
+
+    /// Completes the `history` that `job` has as it stands.
+    fn with_readings(&self, job: &Job, mut history: History) -> History {
         let redirected = saved_imports::redirect_to_sources(self.context, job, &history);
         let job = redirected.as_ref().unwrap_or(job);
         let tie_breakers = rivals::tie_breakers(&history);

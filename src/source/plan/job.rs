@@ -20,6 +20,7 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
+use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{
     DirectoryFile, GitPath, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type,
 };
@@ -245,7 +246,9 @@ impl ChangeScope {
             }
             Err(_) => is_schema(file),
         };
-        !self.diff.files.links.is_empty() || self.diff.files.all().any(|(file, _)| counts(file))
+        let mut changed = self.diff.files.all();
+        !self.diff.files.links.is_empty()
+            || changed.any(|(file, _)| counts(file) || file.ends_with(LOCK_FILE))
     }
 }
 

@@ -287,12 +287,15 @@ impl Planner<'_> {
             && let Some(job) = submodule::job(self.context, self.options, followed, against)?
         {
             self.plan.base.clone_from(&job.provenance.base);
+            let is_compared = job.directories().is_some();
             self.plan.jobs.push(job);
             // Like an ignored directory, a history in a submodule has its own earlier versions.
             if !self.context.inputs.invocation.covers_branch {
                 let histories = self.own_histories(source)?;
                 self.plan.jobs.extend(histories.jobs);
-                self.plan.diagnostics.extend(histories.notes);
+                if !is_compared {
+                    self.plan.diagnostics.extend(histories.notes);
+                }
             }
             return Ok(());
         }
@@ -308,6 +311,9 @@ impl Planner<'_> {
         followed: Option<&FollowedPath>,
     ) -> Result<()> {
         let mut whole = self.job(source, against, followed)?;
+        if let Some(followed) = followed {
+            submodule::include_updated(self.context, self.options, &mut whole, followed)?;
+        }
         self.plan.base.clone_from(&whole.provenance.base);
         let unedited =
             unedited_baseline::plan(self.context, self.options, source, against, &whole)?;

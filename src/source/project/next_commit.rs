@@ -11,6 +11,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::formats::{is_json_schema, is_pointer_to_set, is_request, is_upload};
+use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{ChangedPath, Repository, Workspace};
 
 /// The staged commit in the current repository.
@@ -55,7 +56,7 @@ impl<'a> NextCommit<'a> {
         }))
     }
 
-    /// Whether the commit changes a schema, the settings, the accepted breaks or a file named in the
+    /// Whether the commit changes a schema, a `buf.lock`, the settings, the accepted breaks or a file named in the
     /// arguments. Any symlink or submodule counts too, because schemas may be behind it.
     pub fn affects_check(&self) -> Result<bool> {
         let changes = self.repository.staged_changes()?;
@@ -115,6 +116,7 @@ impl<'a> NextCommit<'a> {
 
     fn is_input(&self, path: &Path) -> bool {
         is_schema(path)
+            || path.ends_with(LOCK_FILE)
             || path.ends_with(self.settings_name)
             || path
                 .parent()

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use encoding_rs::UTF_8;
 use itertools::{Either, Itertools, chain};
 use serde::Deserialize;
-use serde::de::IgnoredAny;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_saphyr::UserMessageFormatter;
 
 use crate::model::{ErrorKind, InputError, Origin, Result};
@@ -35,7 +35,7 @@ const WORK_PER_SECTION: usize = 500;
 const WORK_PER_ENTRY: usize = 50;
 
 /// Keys that do not affect `buf breaking`.
-const UNRELATED_KEYS: [&str; 3] = ["name", "deps", "lint"];
+const UNRELATED_KEYS: [&str; 1] = ["lint"];
 
 /// What a `buf.yaml` says, or a `buf.work.yaml` together with the files of its modules.
 #[derive(Debug, Default)]
@@ -43,6 +43,9 @@ pub struct BufConfig {
     /// The files that were read.
     pub files: Vec<PathBuf>,
     pub modules: Vec<BufModule>,
+    /// The names of the modules in buf's registry, for those that have one.
+    pub names: Vec<String>,
+    pub has_dependencies: bool,
     /// Describes the keys and paths that were left out.
     pub notes: Vec<String>,
     /// The totals so far, for [`MAX_MIB`] and [`MAX_WORK`].
@@ -108,6 +111,8 @@ pub struct BreakingSection {
 #[serde(default, expecting = "keys such as `version`")]
 struct BufFile {
     version: BufVersion,
+    name: Option<String>,
+    deps: Vec<IgnoredAny>,
     /// The modules of a `buf.work.yaml`.
     directories: Vec<PathBuf>,
     /// The modules of a v2 `buf.yaml`.
@@ -136,6 +141,7 @@ struct PolicyEntry {
 #[derive(Default, Deserialize)]
 #[serde(default, expecting = "keys such as `path`")]
 struct ModuleSection {
+    name: Option<String>,
     path: PathBuf,
     includes: Vec<PathBuf>,
     excludes: Vec<PathBuf>,
@@ -160,6 +166,11 @@ type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 impl BufConfig {
     pub fn module_of(&self, file: &Path) -> Option<&BufModule> {
         self.modules.iter().find(|module| module.contains(file))
+    }
+
+    /// Returns the directory of the file that declares the modules.
+    pub fn directory(&self) -> &Path {
+        self.files[0].parent().unwrap_or(Path::new(""))
     }
 
     /// False for a `buf.yaml` before version 2, which only describes its own module.
@@ -221,17 +232,7 @@ impl BufConfig {
     fn decode(&mut self, path: &Path, bytes: &[u8]) -> Result<BufFile> {
         self.bytes += bytes.len();
         self.check_limits(path)?;
-        let limits = serde_saphyr::options! {
-            with_snippet: false,
-            emit_comments: false,
-            budget: serde_saphyr::budget! {
-                max_events: MAX_EVENTS,
-                max_depth: MAX_DEPTH,
-                max_total_scalar_bytes: MAX_MIB << 20,
-            },
-        };
-        let (text, ..) = UTF_8.decode(bytes);
-        let file: Option<BufFile> = serde_saphyr::from_str_with_options(&text, limits)
+        let file: Option<BufFile> = from_yaml(bytes)
             // The default wording advises programmers on the parser's options.
             .map_err(|error| invalid(path, error.render_with_formatter(&UserMessageFormatter)))?;
         self.files.push(path.to_owned());
@@ -277,6 +278,9 @@ impl BufConfig {
 
     /// Adds the modules of the `buf.yaml` at `path`.
     fn add_modules(&mut self, path: &Path, file: BufFile) -> Result<()> {
+        self.names.extend(file.name);
+        self.has_dependencies |= !file.deps.is_empty();
+
         // Only version 2 lists its modules, and even there the list is optional.
         let sections = if file.modules.is_empty() {
             Either::Left(file.build.into_modules(&file.breaking))
@@ -292,6 +296,7 @@ impl BufConfig {
                 breaking = file.breaking.clone();
             }
             self.note_keys(&section.others);
+            self.names.extend(section.name);
 
             let directory = resolve(path, &section.path)?;
             let mut policies = Vec::new();
@@ -453,6 +458,20 @@ impl BuildSection {
             ..ModuleSection::default()
         })
     }
+}
+
+pub(super) fn from_yaml<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Box<serde_saphyr::Error>> {
+    let limits = serde_saphyr::options! {
+        with_snippet: false,
+        emit_comments: false,
+        budget: serde_saphyr::budget! {
+            max_events: MAX_EVENTS,
+            max_depth: MAX_DEPTH,
+            max_total_scalar_bytes: MAX_MIB << 20,
+        },
+    };
+    let (text, ..) = UTF_8.decode(bytes);
+    serde_saphyr::from_str_with_options(&text, limits).map_err(Box::new)
 }
 
 /// Converts a path relative to `file` to a path relative to the working directory.

@@ -2,14 +2,21 @@
 //!
 //! A team that builds with buf has already said where its imports come from, so a check needs no guess, and no
 //! settings. `config` parses the files, and `superseded` recognizes a module that moves without a trace in git.
+//! `dependencies` holds what `lock` reads from `buf.lock` against buf's `module_cache`.
 
 mod config;
+mod lock;
+mod module_cache;
+mod dependencies;
 mod superseded;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub use config::{BUF_FILES, BreakingSection, BufConfig, BufModule, BufVersion, MODULE_FILES};
+pub use dependencies::{Dependencies, Lock};
+pub use lock::LOCK_FILE;
+pub use module_cache::ModuleCache;
 pub(super) use superseded::switched_files;
 
 use super::cache::{Cache, memoized};
@@ -18,20 +25,22 @@ use super::paths::{absolute_path, without_dots};
 use super::tree::TreePath;
 use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
 
-/// What each directory's own buf file says, if it has a valid one.
-type Configs = Cache<PathBuf, Option<Arc<BufConfig>>>;
+/// What each directory's own buf files say, if it has any.
+type ByDirectory<T> = Cache<PathBuf, Option<Arc<T>>>;
 
 /// Finds the buf workspaces in one version of a directory tree. All paths are relative to its top.
 pub struct BufWorkspaces {
     top: TreePath,
     /// Shared by all users of the tree, since each version is resolved several times in a run.
-    by_directory: Arc<Configs>,
+    by_directory: Arc<ByDirectory<BufConfig>>,
+    dependencies: Arc<ByDirectory<Dependencies>>,
 }
 
 impl BufWorkspaces {
     pub fn below(top: TreePath) -> Self {
         Self {
             by_directory: top.fact(Cache::default),
+            dependencies: top.fact(Cache::default),
             top,
         }
     }
@@ -43,8 +52,7 @@ impl BufWorkspaces {
     pub fn around(&self, file: &Path) -> Option<Arc<BufConfig>> {
         let mut single_module = None;
         for directory in file.ancestors().skip(1) {
-            let read = || self.read(directory).map(Arc::new);
-            let Some(config) = memoized(&self.by_directory, directory.to_owned(), read) else {
+            let Some(config) = self.at(directory) else {
                 continue;
             };
             if config.module_of(file).is_none() {
@@ -56,6 +64,18 @@ impl BufWorkspaces {
             single_module.get_or_insert(config);
         }
         single_module
+    }
+
+    /// Returns what the buf file in `directory` declares.
+    pub fn at(&self, directory: &Path) -> Option<Arc<BufConfig>> {
+        let read = || self.read(directory).map(Arc::new);
+        memoized(&self.by_directory, directory.to_owned(), read)
+    }
+
+    /// Returns `None` if the `workspace` has no lock.
+    pub fn dependencies(&self, workspace: &BufConfig) -> Option<Arc<Dependencies>> {
+        let read = || Dependencies::read(&self.top, workspace).map(Arc::new);
+        memoized(&self.dependencies, workspace.directory().to_owned(), read)
     }
 
     /// An invalid file declares no modules. buf itself reports it, and a team that has left buf must not be stopped.

@@ -257,7 +257,10 @@ impl FileTree {
             Storage::Disk
                 if repository_top(&path).is_some() || repositories.has_explicit_work_tree() =>
             {
-                repositories.try_locate(&path)?
+                match self.in_superproject(&path) {
+                    None => repositories.try_locate(&path)?,
+                    located => located,
+                }
             }
             Storage::Disk | Storage::Memory(_) => None,
         };
@@ -299,6 +302,7 @@ impl FileTree {
             changed_on_disk: Some(workspace.changes(snapshot, &workspace.disk())?),
             listed: None,
             overlays: Vec::new(),
+            superproject: None,
         })))
     }
 

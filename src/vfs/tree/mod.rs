@@ -2,13 +2,15 @@
 //!
 //! [`FileTree`] is the only way to read a checked file. Its storage is private, so that callers treat all
 //! trees alike. `checkout` adds what git knows about a tree, `index` lists its schemas, `walk` lists
-//! directories without git, `diff` compares two trees, and `overlay` mixes them.
+//! directories without git, `diff` compares two trees, `overlay` mixes them, and `submodules` adds the
+//! files of other repositories.
 
 mod walk;
 mod checkout;
 mod index;
 mod diff;
 mod overlay;
+mod submodules;
 
 use std::any::{Any, TypeId};
 use std::hash::{Hash, Hasher};
@@ -27,7 +29,7 @@ use super::environment::Environment;
 use super::file_index::FileIndex;
 use super::file_names::{Child, FileFilter, FileTypes};
 use super::file_system::FileSystem;
-use super::git::{Repositories, Snapshot};
+use super::git::{LocatedPath, Repositories, Repository, Snapshot};
 use super::max_size::MaxSize;
 use super::memory::MemoryFiles;
 use super::paths::{absolute_path, path_below, relative_to, repository_top, without_dots};
@@ -91,6 +93,7 @@ impl Workspace {
             changed_on_disk: None,
             listed: Some(Arc::new(FileIndex::new(files, Vec::new()))),
             overlays: Vec::new(),
+            superproject: None,
         }))
     }
 
@@ -101,6 +104,7 @@ impl Workspace {
             changed_on_disk: None,
             listed: None,
             overlays: Vec::new(),
+            superproject: None,
         }))
     }
 }
@@ -122,6 +126,8 @@ struct Tree {
     listed: Option<Arc<FileIndex>>,
     /// The paths of this snapshot that are read from other trees. See [`FileTree::with_overlay`].
     overlays: Vec<(PathBuf, TreePath)>,
+    /// Set if the files of submodules count as files of this repository. See [`TreeDiff::through_submodules`].
+    superproject: Option<Arc<Repository>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -335,6 +341,13 @@ impl FileTree {
     pub fn import_directory(&self, on_disk: &Path) -> Result<Option<TreePath>> {
         let disk = self.workspace().disk();
         let exists = disk.contains(on_disk)? && disk.is_dir(on_disk)?;
+        if let Some(LocatedPath { path, .. }) = self.in_superproject(on_disk) {
+            match self.snapshot() {
+                None => return Ok(exists.then(|| self.at(on_disk))),
+                Some(_) if self.overlaid(&path).is_some() => return Ok(Some(self.at(path))),
+                Some(_) => {}
+            }
+        }
         if let Some(snapshot) = self.snapshot()
             && let Some(path) = snapshot.tracked_directory(on_disk)?
         {
@@ -382,7 +395,10 @@ impl FileTree {
     /// Returns the root of the repository or in-memory tree that contains `path`, if there is one.
     pub fn root_around(&self, path: &Path) -> Option<PathBuf> {
         match self.0.storage {
-            Storage::Disk => repository_top(path),
+            Storage::Disk => match self.in_superproject(path) {
+                Some(located) => Some(located.repository.directory().to_owned()),
+                None => repository_top(path),
+            },
             Storage::Memory(_) | Storage::Git(_) => Some(PathBuf::new()),
         }
     }
@@ -396,7 +412,7 @@ impl FileTree {
     }
 
     pub fn origin(&self, path: &Path) -> Origin {
-        if let Some(file) = self.overlaid(path) {
+        if let (Some(file), None) = (self.overlaid(path), &self.0.superproject) {
             return file.origin();
         }
 
@@ -409,7 +425,7 @@ impl FileTree {
     /// Returns the origin to use for source locations. Staged files map to their editable working
     /// tree copy.
     pub fn editable(&self, path: &Path) -> Origin {
-        if let Some(file) = self.overlaid(path) {
+        if let (Some(file), None) = (self.overlaid(path), &self.0.superproject) {
             return file.tree.editable(&file.path);
         }
 
@@ -435,6 +451,12 @@ impl FileTree {
 
     pub fn workspace(&self) -> &Workspace {
         &self.0.workspace
+    }
+
+    fn in_superproject(&self, on_disk: &Path) -> Option<LocatedPath> {
+        let repository = self.0.superproject.clone()?;
+        let path = repository.path_from_top(on_disk)?;
+        Some(LocatedPath { repository, path })
     }
 
     fn file_system(&self) -> &FileSystem {

@@ -57,6 +57,7 @@ impl FileTree {
             changed_on_disk: None,
             listed: Some(Arc::new(FileIndex::new(names, symlinks))),
             overlays,
+            superproject: None,
         })))
     }
 

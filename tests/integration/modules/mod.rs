@@ -22,7 +22,7 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
     (
         "serde_saphyr",
-        &["vfs/buf/config.rs", "lang/protobuf/load/files/image"],
+        &["vfs/buf", "lang/protobuf/load/files/image"],
     ),
     ("protox", &["lang/protobuf/explain/fix/verify.rs"]),
     ("askama", &["output/html"]),

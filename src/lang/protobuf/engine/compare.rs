@@ -58,6 +58,8 @@ impl ProtobufEngine {
             let certain = self.compare_matched(request, &matching, checker);
             self.compare_copies(request, matching.ambiguities, checker, certain)
         };
+        // The types of a dependency that nothing uses are not compared, but may have changed.
+        result.skips_changes |= !FileSet::changed_locks(files).is_empty();
         if has_changed_broken_file(files) {
             if self.options.is_found(request.indices.old) {
                 // A branch cannot repair the errors in an old commit, so they must not leave the check

@@ -381,12 +381,13 @@ pub(super) fn scope_of(pool: &Pool, user: ElementId) -> &str {
 }
 
 /// Maps the full name of each old type to its file. Broken, excluded, test and third-party files
-/// are skipped, and so are the dependencies of a buf image.
+/// are skipped, and so are the dependencies of a buf image, and those that buf's cache lacks.
 fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
     let pool = files.old.pool();
     let messages = pool.messages.iter().map(|item| (&*item.name, item.file));
     let enums = pool.enums.iter().map(|item| (&*item.name, item.file));
-    let dependencies = files.old.dependencies_missing_from(files.new);
+    let mut dependencies = files.old.dependencies_missing_from(files.new);
+    dependencies.extend(FileSet::files_behind_uncached_pins(files));
 
     let mut declarations = Vec::new();
     for (type_name, id) in messages.chain(enums) {

@@ -18,6 +18,7 @@
 //! | `replacements` | traces a violation to a field that was replaced before the branch |
 //! | `recurrence` | tells whether a violation recurs in a later version |
 //! | `validate`, `missing_types` | report invalid files, and types that no longer resolve |
+//! | `dependencies` | reports the updates of `buf.lock` that cannot be compared |
 //! | `node` | locates, describes and fixes a violation once it is reported |
 
 mod focus;
@@ -32,6 +33,7 @@ mod recurrence;
 pub mod missing_types;
 mod node;
 mod unread_imports;
+mod dependencies;
 mod validate;
 mod compare;
 mod copies;

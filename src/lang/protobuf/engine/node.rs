@@ -186,12 +186,28 @@ impl Node for EngineNode {
             levels: &options.levels,
             suggestions: &mut lock(&engine.suggestions),
         };
-        self.node.describe(
+        let description = self.node.describe(
             violation,
             pools.as_ref().map(Arc::as_ref),
             &places,
             &mut suggester,
-        )
+        );
+        // The usual advice is an edit, which only the owners of a dependency can make.
+        let (files, declaration) = (
+            engine.sources(self.indices.new),
+            self.declarations_or_containers().new,
+        );
+        match files
+            .zip(declaration)
+            .and_then(|(files, id)| files.dependency_of(id))
+        {
+            Some(module) if !description.help.first().is_empty() => {
+                description.with_only_help(format!(
+                    "this is part of `{module}`: in `buf.lock`, pin a commit without this change"
+                ))
+            }
+            _ => description,
+        }
     }
 
     fn element(&self) -> Element {

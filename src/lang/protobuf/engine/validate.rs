@@ -9,7 +9,7 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::{ProtobufEngine, missing_types, unread_imports};
+use super::{ProtobufEngine, dependencies, missing_types, unread_imports};
 use crate::compiler::FileHeader;
 use crate::compiler::schema::File;
 use crate::lang::engine::{InvalidFile, Validation};
@@ -100,10 +100,18 @@ fn validate_imports(
         ..Validation::default()
     };
     for old in existing.clone() {
-        let violations = unread_imports::find(engine, OldNew { old, new: proposed }).into_iter();
+        let indices = OldNew { old, new: proposed };
+        let mut violations = unread_imports::find(engine, indices);
+        violations.extend(dependencies::uncompared_updates(engine, indices));
         let results = violations
+            .into_iter()
             .map(|violation| ComparisonResult::file_level(Some(old), proposed, violation));
         validation.results.extend(results);
+    }
+    if let Some(new) = engine.sources(proposed) {
+        let latest = proposed.checked_sub(1).and_then(|old| engine.sources(old));
+        let damaged = dependencies::damaged_locks(latest, new);
+        validation.diagnostics.extend(damaged);
     }
     let both_ways = |old| [(old, proposed), (proposed, old)];
     for (lacking, complete) in existing.clone().flat_map(both_ways) {

@@ -90,7 +90,9 @@ pub fn load(
     let mut queue = loader.queue_sources(sources)?;
     let own_names: Vec<Arc<str>> = queue.iter().map(|file| Arc::clone(&file.name)).collect();
     for NamedFile { name, place } in move_candidates {
-        if !loader.loaded.names_by_place.contains_key(&place) {
+        if !loader.loaded.names_by_place.contains_key(&place)
+            && !loader.loaded.taken_names.contains(&*name)
+        {
             let text = resolver.source_text(&place)?;
             queue.push(
                 loader
@@ -442,7 +444,7 @@ impl LoadedFiles {
         if !self.taken_names.contains(import) {
             return import.into();
         }
-        if !self.taken_names.contains(&place.path) {
+        if !self.taken_names.contains(&place.path) && place.workspace.is_none() {
             return Arc::clone(&place.path);
         }
 
@@ -502,6 +504,13 @@ impl LoadedFiles {
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
         files.prefix = self.prefix;
+        for (place, name) in &self.names_by_place {
+            if let Some(cached) = resolver.cached_file(place) {
+                files.locks.cached.insert(Arc::clone(name), cached);
+            } else if let Some(dependencies) = resolver.dependencies_of(place) {
+                files.locks.users.insert(Arc::clone(name), dependencies);
+            }
+        }
 
         let link_errors = resolver.pair_with_help(&link_errors, &files, &self.names_by_place);
         files.add_errors(self.broken_files, link_errors, input);

@@ -102,12 +102,13 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         None => resolver.named_files(directory.path, directory.files.iter().copied())?,
     };
     resolver.prepare_to_read(&files)?;
-    let move_candidates = resolver.move_candidates(
+    let mut move_candidates = resolver.move_candidates(
         directory.path,
         directory
             .selection
             .map_or(&[], |selection| &selection.move_candidates),
     )?;
+    move_candidates.extend(resolver.adopted_files()?);
     let names_in_modules = files
         .iter()
         .chain(&move_candidates)
@@ -115,9 +116,10 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         .collect();
 
     let selection = chosen.map(|chosen| chosen.selection);
+    let place = resolver.place_of_directory(directory.path)?;
     let mut files = loader::load(
         InputSources::Files {
-            directory: resolver.place_of_directory(directory.path)?,
+            directory: place.clone(),
             files,
             selection,
         },
@@ -131,6 +133,11 @@ pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result
         None => loader.caches.protobuf.share_messages(&mut files),
     }
     files.names_in_modules = names_in_modules;
+    if directory.files.is_empty()
+        && let Some(dependencies) = resolver.dependencies_above(&place)
+    {
+        files.locks.users.insert(Arc::default(), dependencies);
+    }
     if let Some(selection) = directory.selection {
         files.shared_types.clone_from(&selection.shared_types);
     }

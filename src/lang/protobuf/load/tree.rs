@@ -11,6 +11,9 @@ use crate::vfs::FileTree;
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
 pub(super) const INPUT_TREE: usize = 0;
 
+/// The index of buf's cache, which is the same in every version.
+pub(super) const CACHE_TREE: usize = usize::MAX;
+
 /// The normalized location of a file or directory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TreePlace {
@@ -18,6 +21,9 @@ pub struct TreePlace {
     pub(super) tree: usize,
     /// The `/`-separated path relative to the tree root. Empty for the root itself.
     pub path: Arc<str>,
+    /// For a file in buf's cache, the directory of the workspace that imports it. Another workspace can pin other
+    /// commits for the imports of the same file.
+    pub(super) workspace: Option<Arc<PathBuf>>,
 }
 
 impl TreePlace {
@@ -28,21 +34,30 @@ impl TreePlace {
         } else {
             [directory, "/", file].concat().into()
         };
-        Self { tree, path }
+        Self::in_tree(tree, path)
+    }
+
+    pub(super) fn in_tree(tree: usize, path: Arc<str>) -> Self {
+        Self {
+            tree,
+            path,
+            workspace: None,
+        }
     }
 
     /// Returns the root of `tree`.
     pub(super) fn top_of(tree: usize) -> Self {
-        Self {
-            tree,
-            path: Arc::default(),
-        }
+        Self::in_tree(tree, Arc::default())
     }
 
     pub(super) fn in_input_tree(path: impl Into<Arc<str>>) -> Self {
+        Self::in_tree(INPUT_TREE, path.into())
+    }
+
+    pub(super) fn in_cache(module: &str, file: &str, workspace: &Arc<PathBuf>) -> Self {
         Self {
-            tree: INPUT_TREE,
-            path: path.into(),
+            workspace: Some(Arc::clone(workspace)),
+            ..Self::new(CACHE_TREE, module, file)
         }
     }
 

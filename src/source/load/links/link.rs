@@ -8,7 +8,8 @@ use foldhash::HashSet;
 
 use super::state::{HeldSchemas, RepositoryState, SymlinkPath};
 use crate::lang::{Dependency, Schemas, SetContents, is_schema};
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Result, operand};
+use crate::shell::CommandLine;
 use crate::vfs::{ChangedPath, TrackedPath, TreeDiff, short_id};
 
 /// A changed submodule or symlink that may hold schemas which cannot be compared.
@@ -18,6 +19,8 @@ pub struct Link {
     pub schemas: HeldSchemas,
     /// The commits of a submodule, or the targets of a symlink.
     pub contents: OldNew<String>,
+    /// The commands that give the checkout of a submodule the commits that it lacks, at the top of the repository.
+    pub fetch: Vec<CommandLine>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -155,12 +158,39 @@ fn changed_submodule(changed: &ChangedPath, parent: &TrackedPath) -> Result<Opti
     } else {
         LinkChange::RemovedSubmodule
     };
-    Ok(schemas.may_exist().then(|| Link {
+    if !schemas.may_exist() {
+        return Ok(None);
+    }
+    Ok(Some(Link {
         path: PathBuf::from(&changed.path),
         change,
         schemas,
         contents: commits.map(|id| short_id(&id)),
+        fetch: fetch_commands(changed, parent)?,
     }))
+}
+
+fn fetch_commands(changed: &ChangedPath, parent: &TrackedPath) -> Result<Vec<CommandLine>> {
+    let path = operand(&changed.path);
+    let top = parent.repository.directory().join(&changed.path);
+    let checkout = parent.tree.workspace().repositories().open_at_top(&top)?;
+    let mut commands = Vec::new();
+    if checkout.is_none() {
+        commands.push(CommandLine::git(["submodule", "update", "--init", &path]));
+    }
+
+    // No branch of the submodule needs to have these commits, as after a rollback. For the working tree, git names none.
+    let mut missing = Vec::new();
+    for id in [&changed.ids.old, &changed.ids.new] {
+        let known = checkout.as_ref().map(|checkout| checkout.commit_id(id));
+        if known.transpose()?.flatten().is_none() && id.contains(|digit| digit != '0') {
+            missing.push(id);
+        }
+    }
+    if !missing.is_empty() {
+        commands.push(CommandLine::git(["-C", &path, "fetch", "origin"]).with(missing));
+    }
+    Ok(commands)
 }
 
 /// Lists the schemas of a submodule and of its own submodules, unless none of them changed.
@@ -230,5 +260,6 @@ fn changed_symlink(
         change,
         schemas,
         contents,
+        fetch: Vec::new(),
     }))
 }

@@ -14,6 +14,7 @@ mod link;
 use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
+use itertools::Itertools;
 use link::{Link, LinkChange};
 use state::{RepositoryState, SymlinkPath};
 
@@ -316,7 +317,13 @@ fn undecided(link: &Link) -> FileViolation {
         LinkChange::UpdatedSubmodule if link.schemas.is_incomplete => {
             let message = format!("schemas may have changed in submodule `{path}`");
             let exclude = CommandLine::option("--exclude", operand(&format!("{path}/")));
-            let help = format!("check out the submodule with its history, or pass `{exclude}`");
+            let mut help = format!("check out the submodule with its history, or pass `{exclude}`");
+            if !link.fetch.is_empty() {
+                let commands = link.fetch.iter().join(" && ");
+                help = format!(
+                    "{help}; to get both commits, run `{commands}` at the top of the repository"
+                );
+            }
             not_compared::change(Cause::Submodule, path, message, help)
         }
         LinkChange::UpdatedSubmodule => {

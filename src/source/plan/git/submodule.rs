@@ -1,18 +1,22 @@
-//! Plans the check of a path in a submodule, from the repository that encloses it.
+//! Plans the check of submodules, from the repository that encloses them.
 //!
-//! That repository only records the submodule's commit, so no schemas are compared. The job passes if the
-//! submodule's schemas are unchanged, and loading reports it as undecided otherwise.
+//! That repository only records the commit of a submodule. If its checkout has the old and the new one, its files are
+//! compared like those of a directory. Otherwise, loading reports the submodule as undecided, unless its schemas are
+//! unchanged.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::followed::FollowedPath;
+use super::moves::crossing_files;
+use crate::history::Notes;
 use crate::model::Result;
 use crate::source::arguments::{Extent, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{
     Against, ChangeScope, Job, PlannedVersion, VersionRole, VersionSource,
 };
-use crate::vfs::TrackedPath;
+use crate::vfs::{TrackedPath, TreePath};
 
 /// Plans the job for a path in a submodule. Returns `None` if the path is outside submodules in both
 /// versions, or if a transitive strategy has several commits to compare with.
@@ -60,7 +64,104 @@ pub fn job(
     if let Against::Base(base) = against {
         job.provenance.compared_with = Some(base.description.clone());
     }
+    include_updated(context, options, &mut job, followed)?;
     Ok(Some(job))
+}
+
+/// Gives the last two versions of `job` the files of the submodules that the change updates.
+///
+/// A transitive strategy would also need the earlier commits of a submodule, so the update then stays undecided. So
+/// does one behind a symlink, which git's listing takes for broken.
+pub fn include_updated(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    job: &mut Job,
+    followed: &FollowedPath,
+) -> Result<()> {
+    let (Some(ChangeScope { diff, checked }), Some(base), false) = (
+        &followed.changes,
+        followed.snapshots.last(),
+        options.is_transitive(),
+    ) else {
+        return Ok(());
+    };
+    if diff.files.links.is_empty() {
+        return Ok(());
+    }
+    let targets = symlink_targets(&followed.new)?;
+    let is_wanted = |submodule: &Path| {
+        let location = followed.new.repository.directory().join(submodule);
+        let overlaps =
+            |target: &PathBuf| target.starts_with(&location) || location.starts_with(target);
+        !context.exclusions().excludes_file(submodule, checked) && !targets.iter().any(overlaps)
+    };
+    let (Some(diff), Some(proposed)) = (diff.through_submodules(is_wanted)?, job.proposed()) else {
+        return Ok(());
+    };
+
+    let proposed = PlannedVersion {
+        source: source_at(context, proposed, &diff.roots.new.join(checked)),
+        changes: Some(ChangeScope {
+            diff: diff.clone(),
+            checked: checked.clone(),
+        }),
+        ..proposed.clone()
+    };
+    job.versions.pop();
+    // A commit that only has schemas in submodules was taken for one without any.
+    let baseline = job
+        .versions
+        .pop_if(|last| last.version.origin == base.origin(last.version.origin.path().as_ref()));
+    let baseline = baseline.unwrap_or_else(|| {
+        (job.notes, job.provenance.why_new) = (Notes::default(), None);
+        PlannedVersion::emptied(diff.roots.old.join(checked))
+    });
+    let old_path = baseline.version.origin.path();
+    job.versions.push(PlannedVersion {
+        source: source_at(context, &baseline, &diff.roots.old.join(old_path)),
+        commit: Some(base.clone()),
+        ..baseline.clone()
+    });
+    job.versions.push(proposed);
+
+    // A type can move between the checked path and a submodule outside it.
+    if options.extent == Extent::Files {
+        let mut crossing = crossing_files(context, &diff, checked, &job.avro_in_json)?;
+        crossing.retain(|file| !job.move_candidates.contains(file));
+        job.move_candidates.extend(crossing);
+    }
+    Ok(())
+}
+
+/// Returns the locations that the symlinks of a repository lead to, except for loops.
+fn symlink_targets(state: &TrackedPath) -> Result<Vec<PathBuf>> {
+    let disk = state.tree.workspace().disk();
+    let mut targets = Vec::new();
+    for link in state.all_files()?.symlinks() {
+        let link = state.top().join(link);
+        let text = match link.tree.symlink_text(&link.path) {
+            Err(_) if link.tree.may_be_unfetched(&link.path)? => None,
+            text => text?,
+        };
+        let target = text.map(|text| disk.at(link.location().with_file_name(text)));
+        let locations = target.iter().flat_map(TreePath::locations);
+        targets.extend(locations.filter(|target| !link.location().starts_with(target)));
+    }
+    Ok(targets)
+}
+
+/// Returns how to read the `planned` version at a `place` that has more files than its own.
+fn source_at(
+    context: &LoadContext<'_>,
+    planned: &PlannedVersion,
+    place: &TreePath,
+) -> VersionSource {
+    let version = PlannedVersion::at(place);
+    match (&planned.source, version.missing_error(context)) {
+        (VersionSource::Directory(_), _) => VersionSource::Directory(place.clone()),
+        (_, Some(_)) => VersionSource::Emptied(place.clone()),
+        (_, None) => version.source,
+    }
 }
 
 /// Finds a tracked symlink in the path of `source` that leads out of its repository.

@@ -70,6 +70,7 @@ impl<'p> Places<'p> {
         let reports_well_known = has_only_well_known_files(sets.new);
         let mut libraries = sets.old.libraries_missing_from(sets.new);
         libraries.extend(sets.new.libraries_missing_from(sets.old));
+        libraries.extend(FileSet::files_behind_uncached_pins(sets));
 
         let coverages = sets.map(|files| {
             let mut coverages = Vec::new();
@@ -264,7 +265,9 @@ fn coverage_of_well_known(file: &File) -> Coverage {
 /// Returns a file's coverage based on who owns it. The user owns all input files and those of other subjects, plus any imported
 /// sources outside test and third-party directories.
 fn coverage_by_owner(files: &FileSet, id: FileId) -> Coverage {
-    if files.is_own(id) || files.is_foreign(id) {
+    // The directories around buf's cache say nothing about a dependency.
+    let is_dependency = files.locks.cached.contains_key(&files.pool()[id].name);
+    if files.is_own(id) || files.is_foreign(id) || is_dependency {
         return Coverage::Everything;
     }
     let package = &files.pool()[id].package;

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::compiler::{Extends, FileHeader, import_root};
 use crate::lang::loader::{Loader, VersionRoot};
@@ -18,7 +19,7 @@ use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::resolution::Resolution;
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party, with_lf};
 use crate::parallel;
-use crate::vfs::buf::BUF_FILES;
+use crate::vfs::buf::{BUF_FILES, LOCK_FILE};
 use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
 
 /// The number of files to scan before resolving their imports and dropping their contents.
@@ -78,7 +79,7 @@ impl ImportGraph {
     }
 
     /// Scans two directories. Returns `None` if either has no source files, or if a link with
-    /// unknown contents changed.
+    /// unknown contents or a `buf.lock` changed.
     ///
     /// Fails if the files cannot be listed or exceed the input size limit.
     pub(super) fn new(
@@ -129,9 +130,12 @@ impl ImportGraph {
             in_git: git_changes.as_ref(),
             in_directories: diff,
         };
+        let changes_buf = git_changes.as_ref().is_none_or(changes_buf_files);
+        if changes_buf && builder.changes_dependencies() {
+            return Ok(None);
+        }
         builder.scan_all(changes, loader.options.max_size, &origin)?;
-        let is_buf_file = |file: &Path| BUF_FILES.iter().any(|name| file.ends_with(name));
-        if git_changes.is_none_or(|diff| diff.files.all().any(|(file, _)| is_buf_file(file))) {
+        if changes_buf {
             builder.find_moved_roots();
         }
 
@@ -141,6 +145,13 @@ impl ImportGraph {
             resolutions: builder.resolvers.map(|resolver| resolver.resolutions()),
         }))
     }
+}
+
+fn changes_buf_files(diff: &TreeDiff) -> bool {
+    let is_buf_file = |file: &Path| {
+        file.ends_with(LOCK_FILE) || BUF_FILES.iter().any(|name| file.ends_with(name))
+    };
+    diff.files.all().any(|(file, _)| is_buf_file(file))
 }
 
 /// Locates a directory's files and registers them with `resolver`.
@@ -322,6 +333,17 @@ impl GraphBuilder<'_> {
         FileTexts::Separate(
             sides.map(|(resolver, place)| resolver.source_text(place.as_ref()?).ok()),
         )
+    }
+
+    /// Whether the workspaces of the directories pin other commits. If buf's cache lacks them, no import shows that.
+    fn changes_dependencies(&self) -> bool {
+        let pins = [Age::Old, Age::New].map(|age| {
+            let places = self.files.iter().flat_map(|file| age.of(&file.places));
+            let all = places.filter_map(|place| age.of(&self.resolvers).dependencies_of(place));
+            let workspaces = all.dedup_by(Arc::ptr_eq);
+            workspaces.map(|each| each.digest.clone()).collect_vec()
+        });
+        !pins.iter().all_equal()
     }
 
     /// Marks the files that stay where they are, but get another import path because the root of their module moves.

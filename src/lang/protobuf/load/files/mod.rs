@@ -12,7 +12,7 @@ pub mod descriptor_set;
 pub mod image;
 mod packages;
 
-pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
+pub use file_set::{BrokenFile, CachedFile, FileSelection, FileSet, MAX_ERRORS};
 pub use packages::{Package, PackageHistory, RenamedPackages};
 pub use shapes::{HASHER, Shapes};
 pub use source_info::SourceInfo;

@@ -4,10 +4,11 @@
 //! a git commit resolve within the same commit. Likewise, a version with a [`VersionRoot`] prefers its own copy
 //! of an `-I` directory. Each lookup leaves a [`Resolution`], so no caller can take a guess for a fact.
 //!
-//! Imports cannot escape the repository, the root or the `-I` directories. Like `protoc`, the resolver
+//! Imports cannot escape the repository, the root, the `-I` directories or buf's cache. Like `protoc`, the resolver
 //! rejects absolute paths, `.`, `..` and backslashes. It also rejects symlinks that point outside,
 //! and anything in `.git`.
 
+mod dependencies;
 mod namesakes;
 mod search;
 
@@ -22,7 +23,7 @@ use memchr::memchr2;
 use search::Found;
 
 use super::is_proto;
-use super::tree::{INPUT_TREE, ImportTree, TreePlace};
+use super::tree::{CACHE_TREE, INPUT_TREE, ImportTree, TreePlace};
 use crate::compiler::{self, OPTION_FILES};
 use crate::lang::loader::{ImportPathOwner, Loader, VersionRoot, highest_importable_directory};
 use crate::lang::protobuf::SourceText;
@@ -30,7 +31,7 @@ use crate::lang::resolution::{Choice, Import, Resolution};
 use crate::lang::{is_importable, is_schema};
 use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::parallel::lock;
-use crate::vfs::buf::BufWorkspaces;
+use crate::vfs::buf::{BufWorkspaces, ModuleCache};
 use crate::vfs::{
     Cache, DirectoryFile, FileTree, TreeIndex, TreePath, cached, directories, disk,
     is_in_git_directory,
@@ -41,6 +42,7 @@ pub struct ImportResolver<'a> {
     pub loader: &'a Loader,
     /// The tree containing the input, followed by any `-I` directories outside it.
     trees: Vec<ImportTree>,
+    buf_cache: Option<ImportTree>,
     /// The `-I` directories, in search order.
     import_directories: Vec<ImportDirectory>,
     /// The location of the input's [`VersionRoot`], if it has one.
@@ -107,9 +109,13 @@ impl<'a> ImportResolver<'a> {
         let input_tree = ImportTree::new(files.clone(), top, directory);
         let root_from_top = root.and_then(|root| input_tree.path_from_top(&root.path));
         let buf_workspaces = BufWorkspaces::below(files.at(&input_tree.top));
+        let disk = loader.workspace.disk();
+        let buf_cache = ModuleCache::locate(&loader.workspace.repositories().environment)
+            .map(|cache| ImportTree::new(disk.clone(), disk.absolute(&cache.top), &cache.top));
 
         let mut resolver = Self {
             loader,
+            buf_cache,
             trees: vec![input_tree],
             root: root_from_top.map(TreePlace::in_input_tree),
             version_root: root.cloned(),
@@ -186,6 +192,11 @@ impl<'a> ImportResolver<'a> {
         // Only an `-I` directory can override a bundled file.
         if compiler::bundled(import).is_some() {
             return Ok(Found::certain(in_import_directory.map(|(file, _)| file)));
+        }
+        if let Some(importer) = importer
+            && let Some(file) = self.find_in_updated(import, importer)?
+        {
+            return Ok(Found::certain(Some(file)));
         }
         let Some((file, owner)) = in_import_directory else {
             return self.find_nearest(import, importer, import_root);
@@ -270,7 +281,7 @@ impl<'a> ImportResolver<'a> {
     /// read immediately.
     pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
         let max_size = self.loader.options.max_size;
-        let tree = &self.trees[file.tree];
+        let tree = self.tree_of(file);
         let path = tree.path_to_read(&file.path);
         let origin = tree.files.editable(&path);
 
@@ -294,7 +305,7 @@ impl<'a> ImportResolver<'a> {
     /// Returns `place` if it names a file without traversing a symlink. `place` can come from
     /// another version's resolver.
     pub fn existing_file(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
-        if place.tree >= self.trees.len() {
+        if place.tree >= self.trees.len() && place.tree != CACHE_TREE {
             return Ok(None);
         }
         let file = self.look_up(place)?;
@@ -303,7 +314,7 @@ impl<'a> ImportResolver<'a> {
 
     /// Whether the file's contents must be omitted from error messages.
     pub fn is_confidential(&self, file: &TreePlace) -> Result<bool> {
-        let tree = &self.trees[file.tree];
+        let tree = self.tree_of(file);
         let path = tree.path_to_read(&file.path);
         tree.files.is_confidential(&path, is_schema)
     }
@@ -503,7 +514,7 @@ impl<'a> ImportResolver<'a> {
         file: &TreePlace,
         import_root: Option<&str>,
     ) -> impl Iterator<Item = TreePlace> {
-        let ImportTree { files, top, .. } = &self.trees[file.tree];
+        let ImportTree { files, top, .. } = self.tree_of(file);
         let from_here = with_slashes(&files.relative(&top.join(&*file.path)));
         let paths = [import.to_owned(), from_here, file.path.to_string()].into_iter();
         let inside = paths.filter(|path| is_import_path(path));
@@ -607,12 +618,16 @@ impl<'a> ImportResolver<'a> {
     ///
     /// Returns `None` if the file does not exist, is in `.git`, or is outside every tree and the root.
     fn file_at(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
-        let tree = &self.trees[place.tree];
+        let tree = self.tree_of(place);
         let path = tree.top.join(&*place.path);
         let Some(real_path) = tree.files.real_file(&path)? else {
             return Ok(None);
         };
 
+        // The cache can be inside the repository, but its files are the same for a commit.
+        if place.tree == CACHE_TREE {
+            return Ok(tree.path_from_top(&real_path).map(|_| place.clone()));
+        }
         let file = self.place_of_real_path(&tree.files, &real_path);
         Ok(file.filter(|file| !is_in_git_directory(Path::new(&*file.path))))
     }
@@ -624,7 +639,7 @@ impl<'a> ImportResolver<'a> {
             if tree.files == *files
                 && let Some(path) = tree.path_from_top(real_path)
             {
-                return Some(TreePlace { tree: index, path });
+                return Some(TreePlace::in_tree(index, path));
             }
         }
 
@@ -640,8 +655,15 @@ impl<'a> ImportResolver<'a> {
 
     /// See [`FileTree::location`].
     fn location(&self, place: &TreePlace) -> PathBuf {
-        let ImportTree { files, top, .. } = &self.trees[place.tree];
+        let ImportTree { files, top, .. } = self.tree_of(place);
         files.location(&top.join(&*place.path))
+    }
+
+    fn tree_of(&self, place: &TreePlace) -> &ImportTree {
+        match &self.buf_cache {
+            Some(cache) if place.tree == CACHE_TREE => cache,
+            _ => &self.trees[place.tree],
+        }
     }
 
     fn input_tree(&self) -> &ImportTree {

@@ -9,6 +9,7 @@ use super::Matches;
 use crate::lang::protobuf::load::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::lang::resolution::Choice;
 use crate::model::{Result, with_slashes};
+use crate::vfs::buf::BufConfig;
 use crate::vfs::{TreeIndex, cached, directories};
 
 /// The result of a search.
@@ -25,8 +26,8 @@ impl Found {
 }
 
 impl ImportResolver<'_> {
-    /// Searches the modules of the importer's buf workspace, then `import_root` and the other directories
-    /// around `importer` from the innermost outward, and then the whole repository.
+    /// Searches the modules of the importer's buf workspace and its dependencies, then `import_root` and the other
+    /// directories around `importer` from the innermost outward, and then the whole repository.
     pub(super) fn find_nearest(
         &self,
         import: &str,
@@ -35,6 +36,9 @@ impl ImportResolver<'_> {
     ) -> Result<Found> {
         let top = TreePlace::top_of(INPUT_TREE);
         let importer = importer.unwrap_or(&top);
+        if importer.workspace.is_some() {
+            return Ok(Found::certain(self.find_in_workspace(import, importer)?));
+        }
         let in_directory = |directory| TreePlace::new(importer.tree, directory, import);
         let candidates = import_root.into_iter().chain(directories(&importer.path));
         let enclosing = self.first_file(candidates.map(in_directory), Some(importer))?;
@@ -49,7 +53,7 @@ impl ImportResolver<'_> {
         if enclosing.as_ref().is_some_and(is_settled) {
             return Ok(Found::certain(enclosing));
         }
-        if let Some(file) = self.find_in_modules(import, importer)? {
+        if let Some(file) = self.find_in_workspace(import, importer)? {
             return Ok(Found::certain(Some(file)));
         }
         if enclosing.is_some() {
@@ -69,23 +73,36 @@ impl ImportResolver<'_> {
 
     /// Returns the path by which buf imports `file`, if a module contains it.
     pub fn name_in_module(&self, file: &TreePlace) -> Option<String> {
+        if let Some(cached) = self.cached_file(file) {
+            return Some(cached.import);
+        }
         let path = file.is_in_input_tree().then(|| Path::new(&*file.path))?;
         let workspace = self.buf_workspaces.around(path)?;
         let module = workspace.module_of(path)?;
         Some(with_slashes(path.strip_prefix(&module.path).ok()?))
     }
 
-    fn find_in_modules(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
-        let workspace = if importer.is_in_input_tree() {
-            self.buf_workspaces.around(Path::new(&*importer.path))
-        } else {
-            None
+    fn find_in_workspace(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
+        let Some(workspace) = self.workspace_of(importer) else {
+            return Ok(None);
         };
-        for module in workspace.iter().flat_map(|workspace| &workspace.modules) {
+        match self.find_in_modules(import, &workspace, Some(importer))? {
+            None => self.find_in_cache(import, &workspace, |_| true),
+            file => Ok(file),
+        }
+    }
+
+    pub(super) fn find_in_modules(
+        &self,
+        import: &str,
+        workspace: &BufConfig,
+        importer: Option<&TreePlace>,
+    ) -> Result<Option<TreePlace>> {
+        for module in &workspace.modules {
             let path = module.path.join(import);
             let place = TreePlace::in_input_tree(with_slashes(&path));
             if module.contains(&path)
-                && let Some(file) = self.first_file([place].into_iter(), Some(importer))?
+                && let Some(file) = self.first_file([place].into_iter(), importer)?
                 && self.may_import(&file)?
             {
                 return Ok(Some(file));

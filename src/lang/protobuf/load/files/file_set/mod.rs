@@ -8,6 +8,7 @@
 mod errors;
 mod exclusion;
 mod libraries;
+mod dependencies;
 mod roots;
 
 use std::borrow::Cow;
@@ -15,6 +16,8 @@ use std::iter::zip;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
+pub use dependencies::CachedFile;
+use dependencies::Locks;
 pub use errors::{BrokenFile, MAX_ERRORS};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
@@ -68,6 +71,7 @@ pub struct FileSet {
     pub resolutions: Vec<Resolution>,
     /// The path by which buf imports each file that is in a module, by the file's name.
     pub names_in_modules: HashMap<String, String>,
+    pub locks: Locks,
     pub shared_types: SharedTypes,
     /// Caches the digest of each declaration, which every comparison with this set may need.
     pub digests: Cache<ElementId, u64>,
@@ -170,6 +174,7 @@ impl FileSet {
             && self.own_files == other.own_files
             && self.is_tree == other.is_tree
             && !self.has_moved_import(other)
+            && Self::changed_locks([self, other].into()).is_empty()
             && self.has_sources() == other.has_sources()
             && self.broken.iter().chain(&other.broken).all(is_same_text)
     }
