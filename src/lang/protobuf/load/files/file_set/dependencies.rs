@@ -79,14 +79,15 @@ impl FileSet {
     pub fn files_behind_uncached_pins(files: OldNew<&Self>) -> HashSet<&str> {
         let mut behind = HashSet::default();
         for OldNew { old, new } in Self::changed_locks(files) {
-            let lacks_added = new.modules_besides(&old).any(|name| new.lacks(name));
+            let may_lack_added =
+                new.damage.is_some() || new.modules_besides(&old).any(|name| new.lacks(name));
             for (name, CachedFile { module, .. }) in &files.old.locks.cached {
-                if new.lacks(module) || (lacks_added && !new.modules.contains_key(module)) {
+                if new.lacks(module) || (may_lack_added && !new.modules.contains_key(module)) {
                     behind.insert(&**name);
                 }
             }
 
-            if lacks_added {
+            if may_lack_added {
                 behind.extend(Self::deleted_but_imported(files));
             }
         }
