@@ -9,7 +9,7 @@ use itertools::{Itertools, chain};
 use super::config::{BufConfig, MODULE_FILES};
 use super::lock::{self, LOCK_FILE};
 use super::module_cache::ModuleCache;
-use crate::model::{InputError, OldNew, Origin, operand, with_lf, with_slashes};
+use crate::model::{InputError, OldNew, Origin, file_name, operand, with_lf, with_slashes};
 use crate::shell::CommandLine;
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::tree::TreePath;
@@ -121,8 +121,8 @@ impl Dependencies {
         names.filter(|name| !other.modules.contains_key(*name))
     }
 
-    /// Returns the names of the modules that have another commit. If some are removed and others added, these count
-    /// too: a module that moves to another owner keeps its import paths.
+    /// Returns the names of the modules that have another commit, or replace each other. A module that moves to another
+    /// owner keeps its import paths. And if no module stays, the new ones must provide what the old ones did.
     pub fn updated(OldNew { old, new }: OldNew<&Self>) -> Vec<&String> {
         let mut updated = Vec::new();
         for (name, module) in &new.modules {
@@ -131,10 +131,24 @@ impl Dependencies {
                 updated.push(name);
             }
         }
-        let [removed, added] =
-            [old.modules_besides(new), new.modules_besides(old)].map(Vec::from_iter);
-        if !removed.is_empty() && !added.is_empty() {
-            updated.extend(removed.into_iter().chain(added));
+
+        let removed = old
+            .modules_besides(new)
+            .into_group_map_by(|name| file_name(name));
+        let keeps_none = !old.modules.is_empty()
+            && old
+                .modules
+                .keys()
+                .all(|name| !new.modules.contains_key(name));
+        for added in new.modules_besides(old) {
+            match removed.get(file_name(added)) {
+                Some(former) => updated.extend([former[0], added]),
+                None if keeps_none => updated.push(added),
+                None => {}
+            }
+        }
+        if keeps_none && !new.modules.is_empty() {
+            updated.extend(old.modules.keys());
         }
         updated
     }

@@ -24,6 +24,7 @@ use super::max_size::MaxSize;
 use super::paths::{absolute_path, without_dots};
 use super::tree::TreePath;
 use crate::model::{OldNew, is_test_or_third_party, is_unstable, with_slashes};
+use crate::parallel;
 
 /// What each directory's own buf files say, if it has any.
 type ByDirectory<T> = Cache<PathBuf, Option<Arc<T>>>;
@@ -68,8 +69,10 @@ impl BufWorkspaces {
 
     /// Returns what the buf file in `directory` declares.
     pub fn at(&self, directory: &Path) -> Option<Arc<BufConfig>> {
+        // This runs for each directory above each file, so a known one costs no allocation.
+        let known = parallel::lock(&self.by_directory).get(directory).cloned();
         let read = || self.read(directory).map(Arc::new);
-        memoized(&self.by_directory, directory.to_owned(), read)
+        known.unwrap_or_else(|| memoized(&self.by_directory, directory.to_owned(), read))
     }
 
     /// Returns `None` if the `workspace` has no lock.
