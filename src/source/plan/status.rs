@@ -27,7 +27,7 @@ use crate::model::{
 use crate::shell::CommandLine;
 use crate::source::arguments::{Inputs, Source, is_set_name};
 use crate::source::context::LoadContext;
-use crate::vfs::buf::is_enforced_by_buf;
+use crate::vfs::buf::{LOCK_FILE, is_enforced_by_buf};
 use crate::vfs::{
     FileChange, FileFilter, MaxSize, Snapshot, TreeDiff, TreePath, origin_of, path_below,
     relative_to_here,
@@ -120,7 +120,7 @@ impl Plan {
         let claims = Claims::new(self);
 
         let (mut checked, mut left_out) = (Vec::new(), Vec::new());
-        let mut has_changed_library = false;
+        let mut has_changed_library = diff.files.all().any(|(file, _)| file.ends_with(LOCK_FILE));
         let context = LoadContext::new(inputs)?;
         let may_be_schema =
             |file: &Path| is_schema(file) || may_hold_avro(file) || may_be_set(file);
