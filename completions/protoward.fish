@@ -99,6 +99,8 @@ AVRO_UNION_NOT_READABLE\t'readers do not accept all members of an Avro union'
 AVRO_DEFAULT_MISSING\t'an Avro field is missing from the data and has no default'
 AVRO_VALUE_NOT_READABLE\t'an Avro value is not read as it was written'
 AVRO_VALUES_AFFECTED\t'readers accept an Avro schema change but see different values'
+JSON_SCHEMA_VALUE_REJECTED\t'a JSON Schema refuses a document that the other version allows'
+JSON_SCHEMA_VALUES_AFFECTED\t'a property of a JSON Schema seems renamed, so readers lose its value'
 REGISTRY_REJECTS\t'the registry rejects the schema for another reason'
 ALWAYS_INCOMPATIBLE\t'the strategy rejects every schema'
 UNKNOWN_STRATEGY\t'the broker\'s checker does not recognize the strategy'
@@ -114,7 +116,8 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a protocol or IDL'"
+avro\t'An Avro schema, a protocol or IDL'
+json-schema\t'A JSON Schema, in JSON or YAML'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -d 'Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
@@ -210,6 +213,8 @@ AVRO_UNION_NOT_READABLE\t'readers do not accept all members of an Avro union'
 AVRO_DEFAULT_MISSING\t'an Avro field is missing from the data and has no default'
 AVRO_VALUE_NOT_READABLE\t'an Avro value is not read as it was written'
 AVRO_VALUES_AFFECTED\t'readers accept an Avro schema change but see different values'
+JSON_SCHEMA_VALUE_REJECTED\t'a JSON Schema refuses a document that the other version allows'
+JSON_SCHEMA_VALUES_AFFECTED\t'a property of a JSON Schema seems renamed, so readers lose its value'
 REGISTRY_REJECTS\t'the registry rejects the schema for another reason'
 ALWAYS_INCOMPATIBLE\t'the strategy rejects every schema'
 UNKNOWN_STRATEGY\t'the broker\'s checker does not recognize the strategy'
@@ -225,7 +230,8 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-typ
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a protocol or IDL'"
+avro\t'An Avro schema, a protocol or IDL'
+json-schema\t'A JSON Schema, in JSON or YAML'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l registry -d 'Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
@@ -281,7 +287,8 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type 
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a protocol or IDL'"
+avro\t'An Avro schema, a protocol or IDL'
+json-schema\t'A JSON Schema, in JSON or YAML'"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l registry -d 'Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
@@ -339,6 +346,8 @@ AVRO_UNION_NOT_READABLE\t'readers do not accept all members of an Avro union'
 AVRO_DEFAULT_MISSING\t'an Avro field is missing from the data and has no default'
 AVRO_VALUE_NOT_READABLE\t'an Avro value is not read as it was written'
 AVRO_VALUES_AFFECTED\t'readers accept an Avro schema change but see different values'
+JSON_SCHEMA_VALUE_REJECTED\t'a JSON Schema refuses a document that the other version allows'
+JSON_SCHEMA_VALUES_AFFECTED\t'a property of a JSON Schema seems renamed, so readers lose its value'
 REGISTRY_REJECTS\t'the registry rejects the schema for another reason'
 ALWAYS_INCOMPATIBLE\t'the strategy rejects every schema'
 UNKNOWN_STRATEGY\t'the broker\'s checker does not recognize the strategy'
@@ -413,6 +422,8 @@ AVRO_UNION_NOT_READABLE\t'readers do not accept all members of an Avro union'
 AVRO_DEFAULT_MISSING\t'an Avro field is missing from the data and has no default'
 AVRO_VALUE_NOT_READABLE\t'an Avro value is not read as it was written'
 AVRO_VALUES_AFFECTED\t'readers accept an Avro schema change but see different values'
+JSON_SCHEMA_VALUE_REJECTED\t'a JSON Schema refuses a document that the other version allows'
+JSON_SCHEMA_VALUES_AFFECTED\t'a property of a JSON Schema seems renamed, so readers lose its value'
 REGISTRY_REJECTS\t'the registry rejects the schema for another reason'
 ALWAYS_INCOMPATIBLE\t'the strategy rejects every schema'
 UNKNOWN_STRATEGY\t'the broker\'s checker does not recognize the strategy'
@@ -428,7 +439,8 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a protocol or IDL'"
+avro\t'An Avro schema, a protocol or IDL'
+json-schema\t'A JSON Schema, in JSON or YAML'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l registry -d 'Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
@@ -454,7 +466,8 @@ complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-ty
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
-avro\t'An Avro schema, a protocol or IDL'"
+avro\t'An Avro schema, a protocol or IDL'
+json-schema\t'A JSON Schema, in JSON or YAML'"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l max-input-size -d 'The maximum size of an input, including imports' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l registry -d 'Base URL [default: $PULSAR_ADMIN_URL or $SCHEMA_REGISTRY_URL]' -r -f
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-cert -d 'A PEM file with a client certificate, its key, or both' -r -F
@@ -533,6 +546,8 @@ complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a AVRO_
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a AVRO_DEFAULT_MISSING -d 'an Avro field is missing from the data and has no default'
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a AVRO_VALUE_NOT_READABLE -d 'an Avro value is not read as it was written'
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a AVRO_VALUES_AFFECTED -d 'readers accept an Avro schema change but see different values'
+complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a JSON_SCHEMA_VALUE_REJECTED -d 'a JSON Schema refuses a document that the other version allows'
+complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a JSON_SCHEMA_VALUES_AFFECTED -d 'a property of a JSON Schema seems renamed, so readers lose its value'
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a REGISTRY_REJECTS -d 'the registry rejects the schema for another reason'
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a ALWAYS_INCOMPATIBLE -d 'the strategy rejects every schema'
 complete -c protoward -n '__fish_protoward_using_subcommand explain' -f -a UNKNOWN_STRATEGY -d 'the broker\'s checker does not recognize the strategy'

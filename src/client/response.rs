@@ -30,7 +30,7 @@ const DATA_MEMBERS: [&str; 3] = ["data", "schemaDefinition", "schema"];
 pub(super) struct Response {
     pub(super) version: Option<u64>,
     pub(super) is_deleted: bool,
-    /// The text of a Protobuf source or an Avro schema. Empty for Pulsar, which has no references.
+    /// The text of a schema in any language. Empty for Pulsar, which has no references.
     pub(super) text: Vec<u8>,
     pub(super) schema: ResponseSchema,
     pub(super) subject: Option<String>,
@@ -49,6 +49,8 @@ pub(super) enum ResponseSchema {
     },
     /// A Protobuf source, kept in [`Response::text`] until its imports are available.
     ProtobufSource,
+    /// A JSON Schema, which is kept there until its references are.
+    JsonSchema,
 }
 
 /// The subject and version under which an imported file is registered.
@@ -366,8 +368,7 @@ fn parse_confluent_schema(
 
 /// Parses schema text from a Confluent-compatible registry.
 ///
-/// `language` is the `schemaType`, which is omitted for Avro. Fails for unsupported languages such
-/// as JSON Schema.
+/// `language` is the `schemaType`, which is omitted for Avro. Fails for an unsupported language.
 pub(super) fn parse_confluent_text(
     language: Option<&str>,
     text: Vec<u8>,
@@ -377,13 +378,14 @@ pub(super) fn parse_confluent_text(
     let name = wording::cut(subject);
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(ResponseSchema::ProtobufSource),
+        "JSON" => Ok(ResponseSchema::JsonSchema),
         "AVRO" => {
             let file = AvroFile::new(version.origin.embedded(format!("#{name}.avsc")), text);
             let document = Arc::new(AvroDocument::new(file, Vec::new()));
             Ok(ResponseSchema::Avro { version, document })
         }
         other => Err(format!(
-            "`{name}` has the type {other}, but only PROTOBUF and AVRO are supported"
+            "`{name}` has the type {other}, but only PROTOBUF, AVRO and JSON are supported"
         )),
     }
 }
@@ -410,7 +412,9 @@ mod tests {
         for response in parse_versions(json.as_bytes(), &FILE).expect("a response") {
             let schema = match response.schema {
                 ResponseSchema::Stored(schema) => Some(schema),
-                ResponseSchema::Avro { .. } | ResponseSchema::ProtobufSource => None,
+                ResponseSchema::Avro { .. }
+                | ResponseSchema::ProtobufSource
+                | ResponseSchema::JsonSchema => None,
             };
             schemas.push(schema.expect("a stored schema"));
         }
@@ -534,8 +538,8 @@ mod tests {
             "`data` of a KEY_VALUE schema",
         );
         fails(
-            r#"{"schemaType":"JSON","schema":"{}"}"#,
-            "has the type JSON, but only PROTOBUF and AVRO are supported",
+            r#"{"schemaType":"XML","schema":"{}"}"#,
+            "has the type XML, but only PROTOBUF, AVRO and JSON are supported",
         );
         fails("", "expected an object with a schema");
         fails(r#"{"type":"AVRO","schema":""} x"#, "expected value");

@@ -13,9 +13,10 @@ use serde_json::value::RawValue;
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
 use crate::compiler::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::history::{Content, History, LoadedVersion, NewSchema};
-use crate::lang::Language;
 use crate::lang::avro::{AvroDocument, AvroFile};
+use crate::lang::json_schema::{RegisteredText, load_registered};
 use crate::lang::protobuf::{ImportResolver, InputSources, SourceText, is_import_path, load_text};
+use crate::lang::{Language, SchemaSet};
 use crate::model::rules::not_compared;
 use crate::model::{Cause, ErrorKind, FileViolation, InputError, Origin, Result, Version};
 use crate::registry::pulsar::envelope;
@@ -44,13 +45,16 @@ pub fn read<'r>(
     // Unnumbered responses come last, in file order.
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
 
-    // Protobuf sources and schemas with references must be read together with their imports.
+    // Protobuf sources, JSON Schemas and schemas with references must be read together with their imports.
     let has_sources = are_protobuf_sources(&responses, origin)?;
     let has_references = responses
         .iter()
         .any(|response| !response.references.is_empty());
     let is_from_confluent = responses.iter().any(|response| response.subject.is_some());
-    if has_sources || has_references {
+    let has_json_schemas = responses
+        .iter()
+        .any(|response| matches!(response.schema, ResponseSchema::JsonSchema));
+    if has_sources || has_references || has_json_schemas {
         let mut history = History {
             is_from_confluent,
             ..History::default()
@@ -87,6 +91,7 @@ pub fn names_without_references(json: &[u8], file: &Version) -> Option<(Language
     let language = match last.schema {
         ResponseSchema::Avro { .. } => Language::Avro,
         ResponseSchema::ProtobufSource => Language::Protobuf,
+        ResponseSchema::JsonSchema => Language::JsonSchema,
         ResponseSchema::Stored(_) => return None,
     };
     let mut names = language.scan_type_names(file.origin.path().as_ref(), &last.text);
@@ -215,7 +220,7 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
             ResponseSchema::Avro { version, document } => {
                 LoadedVersion::new(version, Ok(Content::from(document)))
             }
-            ResponseSchema::ProtobufSource => continue,
+            ResponseSchema::ProtobufSource | ResponseSchema::JsonSchema => continue,
         };
         history.versions.push(input);
     }
@@ -230,7 +235,9 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
     for response in responses.iter().filter(|response| !response.is_deleted) {
         match response.schema {
             ResponseSchema::ProtobufSource => has_sources = true,
-            ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => has_other_types = true,
+            ResponseSchema::Avro { .. }
+            | ResponseSchema::Stored(_)
+            | ResponseSchema::JsonSchema => has_other_types = true,
         }
     }
 
@@ -388,7 +395,7 @@ impl VersionFiles<'_> {
         files.map(|file| file.text.len() as u64).sum()
     }
 
-    /// Parses the files as one Protobuf or Avro schema.
+    /// Parses the files as one schema.
     fn read(
         self,
         built_in: &[BuiltInFile],
@@ -398,7 +405,22 @@ impl VersionFiles<'_> {
         match self.main.schema {
             ResponseSchema::ProtobufSource => self.read_protobuf(built_in, version, resolver),
             ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => self.read_avro(version),
+            ResponseSchema::JsonSchema => self.read_json_schema(version),
         }
+    }
+
+    fn read_json_schema(&self, version: &Version) -> Result<Content, Vec<InputError>> {
+        let texts = self.by_name.iter().map(|(name, response)| RegisteredText {
+            name,
+            origin: origin_of_file(name, version),
+            text: &response.text,
+        });
+        let (main, references): (Vec<_>, Vec<_>) =
+            texts.partition(|text| text.name == self.main_name);
+        let set = load_registered(&main[0], references.into_iter())?;
+        Ok(Content::Schemas(
+            SchemaSet::JsonSchema(Arc::new(set)).into(),
+        ))
     }
 
     /// Parses and links the files as Protobuf sources.
@@ -457,6 +479,7 @@ fn file_name_of(response: &Response) -> String {
     match response.schema {
         ResponseSchema::ProtobufSource => format!("{stem}.proto"),
         ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => format!("{stem}.avsc"),
+        ResponseSchema::JsonSchema => format!("{stem}.schema.json"),
     }
 }
 

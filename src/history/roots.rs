@@ -214,7 +214,7 @@ impl<'a> RootOptions<'a> {
             .filter(|input| is_one_avro_schema(input))
             .and_then(only_root);
         ResolvedHistory {
-            versions: ComparedVersions::Files(Engines::new(options, versions)),
+            versions: ComparedVersions::Files(Box::new(Engines::new(options, versions))),
             errors,
             root: root.or(self.name.map(str::to_owned)),
         }
@@ -303,7 +303,7 @@ fn resolve_service(
     });
     let (versions, errors) = versions.map(split_errors).unzip();
     ResolvedHistory {
-        versions: ComparedVersions::Files(Engines::new(options, versions)),
+        versions: ComparedVersions::Files(Box::new(Engines::new(options, versions))),
         errors,
         root: Some(service.to_owned()),
     }

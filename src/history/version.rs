@@ -7,6 +7,7 @@ use foldhash::HashSet;
 
 use crate::compiler::schema::{FileId, Target};
 use crate::lang::avro::{AvroDocument, AvroRoot, AvroSet};
+use crate::lang::json_schema::Document;
 use crate::lang::protobuf::FileSet;
 use crate::lang::{FoundTypes, Resolution, SchemaSet, Schemas, SetContents, VersionRoot};
 use crate::model::{ErrorKind, InputError, OldNew, Origin, Version};
@@ -215,6 +216,11 @@ impl LoadedVersion {
         Some(self.schemas()?.avro()?.document()?)
     }
 
+    /// Returns the JSON Schema, if this is a single one.
+    pub fn json_schema(&self) -> Option<&Document> {
+        self.schemas()?.json_schema()?.document()
+    }
+
     /// Whether this is an IDL file or protocol with no root type selected.
     pub fn is_avro_collection(&self) -> bool {
         self.avro_document()
@@ -243,6 +249,9 @@ impl LoadedVersion {
         };
         if let Some(files) = inputs.map(Self::protobuf_files).both() {
             return confluent::protobuf::are_same(files.map(AsRef::as_ref));
+        }
+        if let Some(documents) = inputs.map(Self::json_schema).both() {
+            return documents.old.is_same(documents.new);
         }
         let schemas = inputs.map(|input| input.avro_document()?.schema().ok());
         schemas
@@ -308,6 +317,13 @@ impl LoadedVersion {
         };
         let Some(files) = protobuf_for_root(schemas, root, &version.origin)? else {
             let Some(set) = schemas.avro() else {
+                if schemas.json_schema().is_some() {
+                    let message = "a JSON Schema has no root message, and Pulsar cannot store it";
+                    let error = InputError::new(ErrorKind::Usage, &version.origin, message);
+                    return Err(error
+                        .help("check it without `--root`, and not against a topic")
+                        .into());
+                }
                 return Err(no_sources(&version.origin).into());
             };
             let document = match (root, set.document()) {

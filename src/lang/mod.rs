@@ -5,9 +5,13 @@
 //! policies. This file defines the enums that dispatch on the language.
 //!
 //! `loader`, `schemas` and `resolution` have the input and output of loading, and `request` and `result` those
-//! of a comparison. Both languages use `copies` for names that several files declare, `found` for commits
-//! that are loaded only in part, and `moved_fields` for fields that move into or out of a nested type.
+//! of a comparison. Protobuf and Avro use `copies` for names that several files declare, `found` for commits
+//! that are loaded only in part, and `moved_fields` for fields that move into or out of a nested type. JSON Schema shares
+//! the parser in `json` and the guesses in `renames` with Avro, and the string search in `text` with Protobuf.
 
+mod json;
+mod text;
+mod renames;
 mod node;
 mod result;
 mod request;
@@ -21,6 +25,7 @@ mod surroundings;
 mod schemas;
 pub mod protobuf;
 pub mod avro;
+pub mod json_schema;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -66,6 +71,8 @@ pub fn removes_type(rule: &Rule) -> bool {
 pub enum Language {
     Protobuf,
     Avro,
+    #[strum(to_string = "JSON Schema")]
+    JsonSchema,
 }
 
 impl Language {
@@ -94,6 +101,8 @@ impl Language {
         match self {
             Self::Protobuf => &[".proto"],
             Self::Avro => &[".avsc", ".avdl", ".avpr"],
+            // Only its contents and the settings tell a JSON Schema from other JSON and YAML.
+            Self::JsonSchema => &[],
         }
     }
 
@@ -101,6 +110,7 @@ impl Language {
         match self {
             Self::Protobuf => protobuf::rules::RULES,
             Self::Avro => avro::rules::RULES,
+            Self::JsonSchema => json_schema::rules::RULES,
         }
     }
 
@@ -109,6 +119,7 @@ impl Language {
         match self {
             Self::Protobuf => compiler::scan_file(text),
             Self::Avro => avro::scan_file(avro::AvroForm::detect(path, text), text),
+            Self::JsonSchema => ScannedFile::default(),
         }
     }
 
@@ -117,6 +128,7 @@ impl Language {
         match self {
             Self::Protobuf => compiler::FileHeader::scan(text).package,
             Self::Avro => avro::scan_namespace(path, text),
+            Self::JsonSchema => String::new(),
         }
     }
 
@@ -125,6 +137,7 @@ impl Language {
         match self {
             Self::Protobuf => compiler::scan_type_names(text),
             Self::Avro => avro::scan_type_names(path, text),
+            Self::JsonSchema => Vec::new(),
         }
     }
 
@@ -142,6 +155,7 @@ impl Language {
                 let protocol = outline.protocol().map(|protocol| protocol.name.clone());
                 outline.types.into_keys().chain(protocol).collect()
             }
+            Self::JsonSchema => Vec::new(),
         }
     }
 
@@ -163,6 +177,7 @@ impl Language {
             Self::Avro => avro::AvroOutline::new(avro::AvroForm::detect(path, text), text)
                 .protocol()
                 .is_none(),
+            Self::JsonSchema => true,
         }
     }
 
@@ -178,6 +193,7 @@ impl Language {
         match self {
             Self::Protobuf => compiler::scan_tokens(text),
             Self::Avro => avro::scan_digests(path, text),
+            Self::JsonSchema => text.to_vec(),
         }
     }
 
@@ -187,6 +203,7 @@ impl Language {
         match self {
             Self::Protobuf => protobuf::objection(original, edited),
             Self::Avro => avro::objection(path, edited),
+            Self::JsonSchema => None,
         }
     }
 
@@ -196,6 +213,7 @@ impl Language {
         match self {
             Self::Protobuf => "`reserved` statements",
             Self::Avro => "`null` defaults",
+            Self::JsonSchema => "keywords",
         }
     }
 
@@ -208,6 +226,9 @@ impl Language {
         Ok(match self {
             Self::Protobuf => SchemaSet::Protobuf(protobuf::load_file(loader, file)?),
             Self::Avro => SchemaSet::Avro(Arc::new(avro::load_file(loader, file)?)),
+            Self::JsonSchema => {
+                SchemaSet::JsonSchema(Arc::new(json_schema::load_file(loader, file)?))
+            }
         })
     }
 
@@ -220,6 +241,9 @@ impl Language {
         Ok(match self {
             Self::Protobuf => SchemaSet::Protobuf(protobuf::load_directory(loader, directory)?),
             Self::Avro => SchemaSet::Avro(Arc::new(avro::load_directory(loader, directory)?)),
+            Self::JsonSchema => {
+                SchemaSet::JsonSchema(Arc::new(json_schema::load_directory(loader, directory)?))
+            }
         })
     }
 }
@@ -242,6 +266,7 @@ fn is_importable(path: &Path) -> bool {
 pub enum SchemaSet {
     Protobuf(Arc<protobuf::FileSet>),
     Avro(Arc<avro::AvroSet>),
+    JsonSchema(Arc<json_schema::JsonSchemaSet>),
 }
 
 impl SchemaSet {
@@ -249,6 +274,7 @@ impl SchemaSet {
         match self {
             Self::Protobuf(_) => Language::Protobuf,
             Self::Avro(_) => Language::Avro,
+            Self::JsonSchema(_) => Language::JsonSchema,
         }
     }
 
@@ -256,6 +282,7 @@ impl SchemaSet {
         match self {
             Self::Protobuf(set) => &**set,
             Self::Avro(set) => &**set,
+            Self::JsonSchema(set) => &**set,
         }
     }
 
@@ -263,6 +290,7 @@ impl SchemaSet {
         match (self, other) {
             (Self::Protobuf(one), Self::Protobuf(other)) => one.is_same(other),
             (Self::Avro(one), Self::Avro(other)) => one.is_same(other),
+            (Self::JsonSchema(one), Self::JsonSchema(other)) => one.is_same(other),
             _ => false,
         }
     }
@@ -271,6 +299,13 @@ impl SchemaSet {
 impl Schemas {
     pub fn protobuf(&self) -> Option<&Arc<protobuf::FileSet>> {
         let SchemaSet::Protobuf(set) = self.get(Language::Protobuf)? else {
+            return None;
+        };
+        Some(set)
+    }
+
+    pub fn json_schema(&self) -> Option<&Arc<json_schema::JsonSchemaSet>> {
+        let SchemaSet::JsonSchema(set) = self.get(Language::JsonSchema)? else {
             return None;
         };
         Some(set)
@@ -360,6 +395,7 @@ pub struct Engines {
     pub versions: Vec<Option<Schemas>>,
     pub protobuf: Arc<protobuf::ProtobufEngine>,
     pub avro: avro::AvroEngine,
+    pub json_schema: json_schema::JsonSchemaEngine,
 }
 
 impl Engines {
@@ -368,6 +404,7 @@ impl Engines {
             options: Arc::clone(options),
             protobuf: protobuf::ProtobufEngine::for_files(options, &versions),
             avro: avro::AvroEngine::for_files(options, &versions),
+            json_schema: json_schema::JsonSchemaEngine::new(options, &versions),
             versions,
         }
     }
@@ -376,6 +413,7 @@ impl Engines {
         match language {
             Language::Protobuf => &self.protobuf,
             Language::Avro => &self.avro,
+            Language::JsonSchema => &self.json_schema,
         }
     }
 

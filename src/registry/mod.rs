@@ -105,7 +105,7 @@ pub fn select_registry(
 /// The versions of a history, prepared for comparison.
 pub enum ComparedVersions {
     /// All declarations of each version.
-    Files(Engines),
+    Files(Box<Engines>),
     /// The single schema that a topic stores for each version.
     Topic(Box<TopicHistory>),
 }

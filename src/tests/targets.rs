@@ -30,7 +30,7 @@ use crate::{
 /// A target and its name.
 pub(crate) type Target = (&'static str, fn(&[u8]));
 
-pub(crate) const TARGETS: [Target; 15] = [
+pub(crate) const TARGETS: [Target; 16] = [
     ("native", native),
     ("descriptor_set", descriptor_set),
     ("image", descriptor_set),
@@ -39,6 +39,7 @@ pub(crate) const TARGETS: [Target; 15] = [
     ("key_value", key_value),
     ("avro", avro_schemas),
     ("avro_idl", avro_idl),
+    ("json_schema", json_schemas),
     ("config", settings),
     ("differential", differential),
     ("routes", |bytes| _ = options::routes(bytes)),
@@ -97,6 +98,15 @@ pub(crate) fn key_value(bytes: &[u8]) {
     };
     let responses = serde_json::json!([response(1, &old, *bits), response(2, &new, bits >> 4)]);
     history(responses.to_string().as_bytes(), Some(InputType::Registry));
+}
+
+/// Two NUL-separated versions of a JSON Schema, each in JSON or YAML.
+pub(crate) fn json_schemas(bytes: &[u8]) {
+    let mut texts = bytes.splitn(2, |byte| *byte == 0);
+    let [old, new] = ["old", "new"].map(|name| Source::text(name, texts.next().unwrap_or(bytes)));
+    let mut subject = Subject::new(new, [old]);
+    subject.inputs.input_type = Some(InputType::JsonSchema);
+    write_all(&[check(&subject)].into_iter().collect());
 }
 
 /// Two NUL-separated Avro schemas.

@@ -308,8 +308,10 @@ fn assert_examples_are_checked(rule: &Rule, page: &Page) {
     for section in &page.sections {
         let has_examples = [reported(rule), "Safe"].contains(&section.title);
         for tag in section.blocks.iter().map(|block| block.tag) {
-            let is_example =
-                tag == "console" || tag.starts_with("proto ") || tag.starts_with("avro ");
+            let is_example = tag == "console"
+                || ["proto ", "avro ", "json "]
+                    .iter()
+                    .any(|start| tag.starts_with(start));
             assert!(
                 ["text", "toml"].contains(&tag) || (has_examples && is_example),
                 "{}: a block tagged {tag:?} under {}",

@@ -80,6 +80,7 @@ impl Case {
                     "avsc",
                     format!(r#"{{"type": "record", "name": "Order", "fields": {version}}}"#),
                 ),
+                "JSON Schema" => ("json", format!(r#"{{"type": "object", {version}}}"#)),
                 _ => panic!("unknown language {language}"),
             };
             let name = format!("v{}.{extension}", index + 1);

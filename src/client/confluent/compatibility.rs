@@ -13,9 +13,10 @@ use super::super::response::{Reference, inherit_context};
 use super::config::{Config, Metadata};
 use super::{ConfluentSubject, Groups, is_built_in, list_versions};
 use crate::client::http::{OptionalAnswer, RequestFailure, encode};
-use crate::compiler::schema::{File, Import};
+use crate::compiler::schema::File;
 use crate::history::LoadedVersion;
 use crate::lang::avro::AvroDocument;
+use crate::lang::json_schema::{Document, SchemaFile};
 use crate::lang::protobuf::FileSet;
 use crate::model::{InputError, OldNew, Result};
 use crate::registry::confluent::{self, LiveReason, LiveRejection, LiveResponse, SubjectMode};
@@ -48,6 +49,14 @@ pub(super) struct Registration {
     pub(super) peers: BTreeSet<u64>,
     /// The references of the latest version.
     references: Vec<Reference>,
+}
+
+impl Registration {
+    fn reference(&self, name: &str) -> Option<&Reference> {
+        self.references
+            .iter()
+            .find(|reference| reference.name == name)
+    }
 }
 
 /// The request body for registering a schema.
@@ -173,7 +182,7 @@ impl ConfluentSubject<'_> {
 
     /// Builds the request a client would send to register `proposed`.
     ///
-    /// Each Protobuf import needs a reference to a registered version. The check is skipped if no
+    /// Each import needs a reference to a registered version. The check is skipped if no
     /// registered version matches our copy.
     fn prepare_upload<'r>(
         &self,
@@ -190,6 +199,15 @@ impl ConfluentSubject<'_> {
             });
         }
 
+        if let Some(document) = proposed.json_schema() {
+            return Ok(SchemaUpload {
+                schema_type: "JSON",
+                schema: document.file().to_json(),
+                references: self.json_schema_references(proposed, document, registration)?,
+                metadata: &registration.metadata,
+            });
+        }
+
         let Some((file, text)) = only_source(proposed) else {
             return Err(NoVerdict::NotAsked(
                 "it requires a single source file".to_owned(),
@@ -197,23 +215,21 @@ impl ConfluentSubject<'_> {
         };
         let mut references = Vec::new();
         for import in &file.imports {
-            let earlier = registration
-                .references
-                .iter()
-                .find(|reference| reference.name == *import.written);
+            let earlier = registration.reference(&import.written);
             // Imports built into the registry need no reference, but keep the reference if the
             // latest version has it.
             if is_built_in(&import.written) {
                 references.extend(earlier.cloned());
                 continue;
             }
-            let Some(reference) = self.find_reference(proposed, import, earlier)? else {
-                let name = wording::cut(&import.written);
-                return Err(NoVerdict::NotAsked(format!(
-                    "it does not have this version of `{name}`"
-                )));
+            let files = proposed.protobuf_files().filter(|_| !import.is_missing);
+            let pool = files.ok_or_else(|| not_registered(&import.written))?.pool();
+            let copy = FileSet::new(Arc::clone(pool), &[Arc::clone(&import.path)]);
+            let is_copy = |registered: &LoadedVersion| {
+                let files = registered.protobuf_files();
+                files.is_some_and(|old| confluent::protobuf::are_same(OldNew { old, new: &copy }))
             };
-            references.push(reference);
+            references.push(self.find_reference(proposed, &import.written, earlier, &is_copy)?);
         }
         Ok(SchemaUpload {
             schema_type: "PROTOBUF",
@@ -223,44 +239,61 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Finds the registered version that matches our copy of `import`.
+    fn json_schema_references(
+        &self,
+        proposed: &LoadedVersion,
+        document: &Document,
+        registration: &Registration,
+    ) -> Result<Vec<Reference>, NoVerdict> {
+        // The registry might download it.
+        if let Some(address) = document.missing_references().next() {
+            let address = wording::cut(address);
+            return Err(NoVerdict::NotAsked(format!("`{address}` was not found")));
+        }
+        let find = |(name, copy): (&String, &Arc<SchemaFile>)| {
+            let is_copy = |registered: &LoadedVersion| {
+                registered
+                    .json_schema()
+                    .is_some_and(|old| old.file().top == copy.top)
+            };
+            self.find_reference(proposed, name, registration.reference(name), &is_copy)
+        };
+        document.imports.iter().map(find).collect()
+    }
+
+    /// Finds the registered version that is a copy of the import with this `name`.
     ///
     /// Tries the version in `earlier`, then that subject's latest version. For a new import, the
     /// subject is the import path, which is where clients register it.
     fn find_reference(
         &self,
         proposed: &LoadedVersion,
-        import: &Import,
+        name: &str,
         earlier: Option<&Reference>,
-    ) -> Result<Option<Reference>> {
-        let Some(files) = proposed.protobuf_files() else {
-            return Ok(None);
-        };
-        if import.is_missing {
-            return Ok(None);
-        }
-        let copy = FileSet::new(Arc::clone(files.pool()), &[Arc::clone(&import.path)]);
-
+        is_copy: &dyn Fn(&LoadedVersion) -> bool,
+    ) -> Result<Reference, NoVerdict> {
         let mut reference = earlier.cloned().unwrap_or_else(|| Reference {
-            name: import.written.to_string(),
-            subject: Some(import.written.to_string()),
+            name: name.to_owned(),
+            subject: Some(name.to_owned()),
             version: None,
         });
         inherit_context(std::slice::from_mut(&mut reference), self.target);
-        if self.is_registered(&reference, &copy, proposed)? {
-            return Ok(Some(reference));
+        if self.is_registered(&reference, is_copy, proposed)? {
+            return Ok(reference);
         }
 
         reference.version = self.fetch_latest_number(&reference)?;
-        let is_latest = self.is_registered(&reference, &copy, proposed)?;
-        Ok(is_latest.then_some(reference))
+        if self.is_registered(&reference, is_copy, proposed)? {
+            return Ok(reference);
+        }
+        Err(not_registered(name))
     }
 
-    /// Whether `reference` resolves to a version equal to `copy`.
+    /// Whether `reference` resolves to a version for which `is_copy` holds.
     fn is_registered(
         &self,
         reference: &Reference,
-        copy: &FileSet,
+        is_copy: &dyn Fn(&LoadedVersion) -> bool,
         proposed: &LoadedVersion,
     ) -> Result<bool> {
         let (Some(subject), Some(number)) = (&reference.subject, reference.version) else {
@@ -271,11 +304,7 @@ impl ConfluentSubject<'_> {
         }
 
         let history = self.fetch_versions(subject, &BTreeSet::from([number]), Some(proposed))?;
-        let registered = history
-            .versions
-            .first()
-            .and_then(LoadedVersion::protobuf_files);
-        Ok(registered.is_some_and(|old| confluent::protobuf::are_same(OldNew { old, new: copy })))
+        Ok(history.versions.first().is_some_and(is_copy))
     }
 
     /// Fetches the latest version number of the referenced subject. Returns `None` if it doesn't
@@ -309,6 +338,11 @@ impl ConfluentSubject<'_> {
         let path = format!("{versions}/latest?verbose=true");
         self.server.post(&path, request)
     }
+}
+
+fn not_registered(import: &str) -> NoVerdict {
+    let name = wording::cut(import);
+    NoVerdict::NotAsked(format!("it does not have this version of `{name}`"))
 }
 
 /// Returns the sole top-level (unimported) `.proto` file and its text.

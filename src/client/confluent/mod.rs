@@ -321,7 +321,7 @@ impl ConfluentSubject<'_> {
     }
 
     /// Converts a fetched version to the representation used for saved responses. Returns a
-    /// violation if it is neither Protobuf nor Avro.
+    /// violation if its language is not supported.
     fn to_response(
         &self,
         version: SubjectVersion,

@@ -75,6 +75,10 @@ impl Confluent {
         let skips_file = |old| !engines.avro.plan(Some(old), request.proposed).is_complete();
         let verdict = match RegistryVerdict::from_results(&rejections) {
             _ if !engines.options.has_verdict => RegistryVerdict::Unknown,
+            // We have no copy of its rules for JSON Schema, which refuse more than ours.
+            RegistryVerdict::Accepted if has_json_schema(engines, request.proposed) => {
+                RegistryVerdict::Unknown
+            }
             RegistryVerdict::Accepted if request.compared().any(skips_file) => {
                 RegistryVerdict::Unknown
             }
@@ -147,6 +151,12 @@ impl Registry for Confluent {
             &self.known_subjects(engines, indices.new),
         )
     }
+}
+
+fn has_json_schema(engines: &Engines, index: usize) -> bool {
+    engines.versions[index]
+        .iter()
+        .any(|schemas| schemas.json_schema().is_some())
 }
 
 fn reused(version: &str) -> Evaluation {

@@ -28,6 +28,8 @@ pub enum InputType {
     Registry,
     /// An Avro schema, a protocol or IDL.
     Avro,
+    /// A JSON Schema, in JSON or YAML.
+    JsonSchema,
 }
 
 impl Choice for InputType {}
@@ -49,6 +51,7 @@ impl InputType {
         match self {
             Self::Proto => Some(Language::Protobuf),
             Self::Avro => Some(Language::Avro),
+            Self::JsonSchema => Some(Language::JsonSchema),
             Self::DescriptorSet | Self::Native | Self::Registry => None,
         }
     }

@@ -7,10 +7,10 @@ use itertools::chain;
 
 use crate::client::ALL_VERSIONS;
 use crate::lang::avro::{holds_avro, starts_like_idl};
+use crate::lang::json_schema::{Recognition, recognize};
 use crate::lang::protobuf::{is_image, starts_like_descriptor_set};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::registry::pulsar::envelope;
-use crate::registry::pulsar::envelope::is_json_schema;
 use crate::source::arguments::{InputType, Inputs};
 use crate::vfs::{TreePath, is_file_of_type};
 
@@ -27,25 +27,8 @@ const RESPONSE_KEYS: [&str; 6] = [
 /// JSON keys that identify an Avro schema.
 const AVRO_KEYS: [&str; 3] = ["fields", "symbols", "protocol"];
 
-/// JSON Schema keywords that never appear in a registry response. They do not prove that a file is a JSON
-/// Schema: many configuration files have a `$schema` key, too.
-const JSON_SCHEMA_KEYS: [&str; 12] = [
-    "$schema",
-    "$id",
-    "$ref",
-    "$defs",
-    "definitions",
-    "required",
-    "additionalProperties",
-    "patternProperties",
-    "allOf",
-    "anyOf",
-    "oneOf",
-    "enum",
-];
-
-/// JSON Schema types that don't exist in Avro.
-const JSON_SCHEMA_TYPES: [&str; 3] = ["object", "integer", "number"];
+/// Keywords that a JSON Schema often has before any key of another format.
+const JSON_SCHEMA_KEYS: [&str; 5] = ["$schema", "$id", "$ref", "$defs", "properties"];
 
 /// Tokens that can start a `.proto` source. The last two begin a conflict marker and a comment.
 const PROTO_STARTS: [&str; 12] = [
@@ -53,7 +36,7 @@ const PROTO_STARTS: [&str; 12] = [
     ";", "<<", "/",
 ];
 
-const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro schema, a descriptor set or a \
+const SUPPORTED_INPUTS: &str = "pass a `.proto` file, an Avro or JSON schema, a descriptor set or a \
                                 saved registry response, or set `--input-type`";
 
 impl InputType {
@@ -83,6 +66,16 @@ impl InputType {
             [b'{', ..] if !is_named_proto => return detect_object(bytes, input),
             _ => {}
         }
+        // YAML, or JSON after a comment. Protobuf and Avro IDL are no valid YAML, but can mention a schema.
+        let is_other_source =
+            is_named_proto || (starts_like_proto(bytes) && !start.starts_with(b"/"));
+        if !is_other_source
+            && matches!(named, None | Some(Self::Native))
+            && !starts_like_idl(bytes)
+            && recognize(input, bytes) > Recognition::No
+        {
+            return Ok(Self::JsonSchema);
+        }
         if named.is_none() && starts_like_idl(bytes) {
             return Ok(Self::Avro);
         }
@@ -111,18 +104,19 @@ impl InputType {
 /// string, and a request without a `schemaType` must have Avro in it. A response also has a version.
 pub fn is_request(bytes: &[u8]) -> bool {
     let mut schema = None;
-    let mut is_protobuf = false;
+    let mut has_other_type = false;
     let mut has_version = false;
     let parsed = envelope::for_each_member(&envelope::to_utf8(bytes), |key, value| match key {
         "schema" => schema = serde_json::from_str::<String>(value.get()).ok(),
-        "schemaType" => is_protobuf = value.get() == r#""PROTOBUF""#,
+        "schemaType" => has_other_type = matches!(value.get(), r#""PROTOBUF""# | r#""JSON""#),
         "version" => has_version = true,
         _ => {}
     });
     let (Ok(()), Some(schema)) = (parsed, schema) else {
         return false;
     };
-    envelope::is_upload(bytes) || (!has_version && (is_protobuf || holds_avro(schema.as_bytes())))
+    envelope::is_upload(bytes)
+        || (!has_version && (has_other_type || holds_avro(schema.as_bytes())))
 }
 
 /// Whether `file` records what a registry has. An upload file only proposes a schema.
@@ -166,10 +160,11 @@ fn first_characters(bytes: &[u8]) -> Vec<u8> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum JsonEvidence {
     Nothing,
+    /// Both a response and a JSON Schema can have this key.
+    Type,
+    /// Many configuration files have a `$schema`, too.
+    Dialect,
     Response,
-    /// One of [`JSON_SCHEMA_KEYS`], so the file is JSON Schema or some unrelated format.
-    OtherFormat,
-    JsonSchema,
     /// An error from Pulsar (`reason`) or Confluent (`error_code`).
     Unsupported,
     Avro,
@@ -177,45 +172,44 @@ enum JsonEvidence {
 }
 
 impl JsonEvidence {
-    /// Returns the format suggested by one member of a JSON object. `value` is raw JSON.
-    fn of_member(key: &str, value: &str) -> Self {
+    /// Returns the format suggested by the key of one member of a JSON object.
+    fn of_key(key: &str) -> Self {
         match key {
             _ if envelope::KEYS.contains(&key) => Self::Native,
             _ if AVRO_KEYS.contains(&key) => Self::Avro,
             "reason" | "error_code" => Self::Unsupported,
-            "type" if is_type_of_json_schema(value) => Self::JsonSchema,
-            _ if JSON_SCHEMA_KEYS.contains(&key) => Self::OtherFormat,
+            "type" => Self::Type,
+            "$schema" => Self::Dialect,
             _ if RESPONSE_KEYS.contains(&key) => Self::Response,
             _ => Self::Nothing,
         }
     }
 }
 
-/// Whether a raw `type` value is specific to JSON Schema.
-fn is_type_of_json_schema(value: &str) -> bool {
-    value.starts_with('[') || JSON_SCHEMA_TYPES.contains(&value.trim_matches('"'))
-}
-
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     let text = envelope::to_utf8(bytes);
     let mut evidence = JsonEvidence::Nothing;
-    let parsed = envelope::for_each_member(&text, |key, value| {
-        evidence = evidence.max(JsonEvidence::of_member(key, value.get()));
+    let mut has_dialect = false;
+    let parsed = envelope::for_each_member(&text, |key, _| {
+        evidence = evidence.max(JsonEvidence::of_key(key));
+        has_dialect |= key == "$schema";
     });
 
     if let Err(error) = parsed {
         return Ok(detect_invalid_object(&text, &error));
     }
+    // A schema can have keys of its own, such as `schemaType` or `data`, but then needs a `$schema` to tell it from a response.
+    let may_be_schema =
+        evidence < JsonEvidence::Response || (has_dialect && evidence < JsonEvidence::Avro);
+    if may_be_schema && recognize(input, bytes) > Recognition::No {
+        return Ok(InputType::JsonSchema);
+    }
     match evidence {
         JsonEvidence::Native => Ok(InputType::Native),
         JsonEvidence::Avro => Ok(InputType::Avro),
-        JsonEvidence::Response => Ok(InputType::Registry),
+        JsonEvidence::Type | JsonEvidence::Response => Ok(InputType::Registry),
         JsonEvidence::Nothing => Err(no_schema(input)),
-        JsonEvidence::OtherFormat if !is_json_schema(bytes) => Err(unrecognized(input)),
-        JsonEvidence::OtherFormat | JsonEvidence::JsonSchema => {
-            let message = "this is JSON Schema, which is not supported";
-            Err(unsupported(input, message).help("only Protobuf and Avro schemas can be checked"))
-        }
+        JsonEvidence::Dialect => Err(unrecognized(input)),
         JsonEvidence::Unsupported => {
             let message = "is a registry error, which cannot be checked";
             Err(unsupported(input, message))
@@ -236,6 +230,7 @@ fn detect_invalid_object(text: &[u8], error: &serde_json::Error) -> InputType {
             .chain(["subject"])
             .map(|key| (key, InputType::Registry)),
         AVRO_KEYS.map(|key| (key, InputType::Avro)),
+        JSON_SCHEMA_KEYS.map(|key| (key, InputType::JsonSchema)),
         envelope::KEYS.map(|key| (key, InputType::Native)),
     );
     let found = known_keys.filter_map(|(key, input_type)| Some((position(key)?, input_type)));

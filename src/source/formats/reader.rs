@@ -62,6 +62,8 @@ impl<'a> Reader<'a> {
         // they are shown. Accepting any input extension would expose a secret such as `key.json`, which is
         // named like a registry response.
         let is_named_like_input: FileFilter = match input_type.language() {
+            // Its loader decides that by the contents.
+            Some(Language::JsonSchema) => |_| true,
             Some(_) => is_schema,
             // Its first key has shown that this is no other kind of YAML.
             None if input_type == InputType::DescriptorSet => {

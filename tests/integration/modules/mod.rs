@@ -22,7 +22,11 @@ const LIMITED: [(&str, &[&str]); 19] = [
     ("toml_edit", &["settings", "source/formats/accept_file.rs"]),
     (
         "serde_saphyr",
-        &["vfs/buf", "lang/protobuf/load/files/image"],
+        &[
+            "vfs/buf",
+            "lang/protobuf/load/files/image",
+            "lang/json_schema/read/syntax.rs",
+        ],
     ),
     ("protox", &["lang/protobuf/explain/fix/verify.rs"]),
     ("askama", &["output/html"]),
@@ -94,16 +98,20 @@ fn languages_and_registries_stay_behind_their_boundaries() {
         "is_proto",
         "avro",
         "avsc",
+        "json_schema",
+        "jsonschema",
         "pulsar",
         "confluent",
     ];
     // The only exception: every violation has these two fields, which record the registries that reject it.
     let rejections = ["pulsar_rejection", "confluent_rejection"];
-    let forbidden: [(&str, &[&str]); 4] = [
+    let forbidden: [(&str, &[&str]); 6] = [
+        ("output/", &["json_schema", "jsonschema"]),
+        ("lang/json_schema/", &["protobuf", "avro"]),
         ("check/", &all),
         ("vfs/", &all),
-        ("lang/avro/", &["protobuf"]),
-        ("lang/protobuf/", &["avro"]),
+        ("lang/avro/", &["protobuf", "json_schema"]),
+        ("lang/protobuf/", &["avro", "json_schema"]),
     ];
 
     for (file, code) in code_by_file() {

@@ -1,5 +1,6 @@
 //! The error type for schema parsing.
 
+use crate::lang::json::JsonError;
 use crate::model::Location;
 
 /// A syntax or semantic error in an Avro schema.
@@ -26,5 +27,11 @@ impl ParseError {
     pub fn with_position(&self, location: &Location) -> String {
         let Location { line, column, .. } = location;
         format!("{} (line {line}, column {column})", self.message)
+    }
+}
+
+impl From<JsonError> for ParseError {
+    fn from(error: JsonError) -> Self {
+        Self::new(error.offset, error.message)
     }
 }

@@ -2,7 +2,6 @@
 //! Avro for Java does. Start at `parse`.
 
 mod error;
-pub mod json;
 mod schema;
 mod parse;
 

@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
-use crate::lang::avro::compiler::json::JsonValue;
 use crate::lang::avro::compiler::{
     AvroField, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, TypeId,
 };
+use crate::lang::json::JsonValue;
 use crate::model::OldNew;
 
 /// The full name of a record, and the name of one of its fields.

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use memchr::memmem;
 
-use crate::lang::avro::compiler::json::{self, JsonNode, JsonValue};
 use crate::lang::avro::compiler::{AvroForm, AvroSchema, AvroText, AvroType, Linking};
+use crate::lang::json::{self, JsonNode, JsonValue};
 use crate::vfs::{MaxSize, TreeDiff, TreePath, is_file_of_type};
 use crate::wording::simple_name;
 

@@ -149,6 +149,11 @@ fn avro_schemas() {
 }
 
 #[test]
+fn json_schemas() {
+    fuzz("json_schema", Shape::Text, 1000);
+}
+
+#[test]
 fn avro_idl() {
     fuzz("avro_idl", Shape::Text, 500);
 }

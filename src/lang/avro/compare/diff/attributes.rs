@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use itertools::{EitherOrBoth, Itertools};
 
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue, member_index};
+use crate::lang::json::{JsonMember, JsonNode, JsonValue, member_index};
 use crate::model::{Change, OldNew, Property};
 
 /// Strings that would look like non-string values if printed without quotes.

@@ -7,8 +7,8 @@ use std::path::Path;
 
 use super::object::{LocatedString, SchemaObject};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
 use crate::lang::avro::compiler::schema::namespace_of;
+use crate::lang::json::{JsonMember, JsonNode, JsonValue};
 
 /// The format of an Avro source file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -29,8 +29,8 @@ pub use names::AvroNames;
 pub use outline::{AvroOutline, AvroShape, FieldKey, scan_file};
 
 use super::error::ParseError;
-use super::json::{self, JsonNode};
 use super::schema::{AvroSchema, DefaultChecker, DefaultCriterion};
+use crate::lang::json::{self, JsonNode};
 use crate::model::BYTE_ORDER_MARK;
 use crate::wording;
 

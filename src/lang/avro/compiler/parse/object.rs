@@ -1,7 +1,7 @@
 //! Extracts members from a schema's JSON objects, with errors for missing or mistyped members.
 
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue, member_index};
+use crate::lang::json::{JsonMember, JsonNode, JsonValue, member_index};
 
 /// The JSON object for a type or field. Members are removed as they are parsed.
 pub(super) struct SchemaObject {

@@ -16,10 +16,10 @@ use super::header::{AvroHeader, AvroProtocol};
 use super::link::UnlinkedSchema;
 use super::names::AvroNames;
 use super::parser;
-use crate::lang::avro::compiler::json::{JsonMember, JsonValue};
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, TypeId, namespace_of,
 };
+use crate::lang::json::{JsonMember, JsonValue};
 use crate::model::{FullName, ScannedFile, ScannedType, TypeUse, with_lf};
 use crate::wording::simple_name;
 

@@ -14,11 +14,11 @@ use super::link::UnlinkedSchema;
 use super::object::{LocatedString, SchemaObject};
 use super::{idl, java};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{self, JsonMember, JsonNode, JsonValue};
 use crate::lang::avro::compiler::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
     namespace_of,
 };
+use crate::lang::json::{self, JsonMember, JsonNode, JsonValue};
 use crate::wording::{self, simple_name};
 
 /// Keys that are never treated as properties, even on a kind of type that does not use them.
@@ -84,7 +84,7 @@ fn read(text: AvroText<'_>, start: usize) -> Result<WrittenFile, ParseError> {
 fn read_json(bytes: &[u8], start: usize) -> Result<JsonNode, ParseError> {
     let text = str::from_utf8(bytes)
         .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
-    json::parse(text, start)
+    Ok(json::parse(text, start)?)
 }
 
 /// The remainder of a file after its types have been added to the schema.
@@ -525,7 +525,7 @@ impl AvroParser {
 
         // If two messages share a name, Avro keeps the last.
         let mut messages = BTreeMap::new();
-        for JsonMember { key, node } in protocol.messages {
+        for JsonMember { key, node, .. } in protocol.messages {
             // Findings qualify a message with its protocol's name.
             self.count_name_bytes(full_name.len(), node.offset)?;
             messages.insert(key.into(), self.parse_message(node, namespace)?);

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::types::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::json::{JsonMember, JsonNode, JsonValue};
 
 /// The maximum nesting depth of values and types, including the defaults of omitted fields.
 const MAX_DEPTH: usize = 200;

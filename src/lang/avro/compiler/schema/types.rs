@@ -8,7 +8,7 @@ use std::sync::Arc;
 use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
+use crate::lang::json::{JsonMember, JsonNode, JsonValue};
 use crate::model::{OldNew, WriterReader};
 use crate::wording::simple_name;
 

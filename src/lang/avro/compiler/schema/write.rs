@@ -4,7 +4,7 @@
 use foldhash::HashSet;
 
 use super::types::{AvroField, AvroKind, AvroSchema, AvroType, FieldOrder, TypeId, namespace_of};
-use crate::lang::avro::compiler::json::{JsonMember, JsonValue};
+use crate::lang::json::{JsonMember, JsonValue};
 use crate::wording::simple_name;
 
 impl AvroSchema {
@@ -152,7 +152,7 @@ fn default_json(value: &JsonValue) -> String {
 /// Returns the end of an object: its uninterpreted members and closing brace.
 fn closing(annotations: &[JsonMember], properties: &[JsonMember]) -> String {
     let mut json = String::new();
-    for JsonMember { key, node } in annotations.iter().chain(properties) {
+    for JsonMember { key, node, .. } in annotations.iter().chain(properties) {
         json += &member(key, &node.value);
     }
     json + "}"

@@ -3,9 +3,9 @@
 use serde_json::Value;
 
 use super::datum::{Datum, DatumValue, MAX_DEPTH, SizeBudget};
-use crate::lang::avro::compiler::json::JsonValue;
 use crate::lang::avro::compiler::{AvroKind, AvroSchema, Primitive, TypeId};
 use crate::lang::avro::readability::{ReadPlan, Trigger, TypeIds};
+use crate::lang::json::JsonValue;
 use crate::model::WriterReader;
 
 /// Returns the value as the reader sees it, or `None` if reading fails or the result is too large.

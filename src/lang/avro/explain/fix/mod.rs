@@ -6,10 +6,11 @@ mod zero;
 use itertools::Itertools;
 
 use crate::lang::avro::compiler::{
-    AvroField, AvroForm, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion, json,
+    AvroField, AvroForm, AvroKind, AvroSchema, DefaultChecker, DefaultCriterion,
 };
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::readability::{Problem, ProblemKind};
+use crate::lang::json;
 use crate::model::{Direction, Fix, FixEffect};
 use crate::wording;
 

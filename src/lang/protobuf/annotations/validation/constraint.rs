@@ -1,11 +1,11 @@
 //! A normalized representation of validation rules, and their evaluation.
 
 use super::answer::Answer;
-use super::budget::Budget;
 use super::family::Family;
 use super::mask::MaskCheck;
 use super::number::{Number, NumberCheck};
 use super::text::TextCheck;
+use crate::lang::text::Budget;
 
 /// A rule for a field, or for its items, keys or values.
 #[derive(Clone, Debug)]

@@ -10,7 +10,6 @@
 //! versions.
 
 mod answer;
-mod budget;
 mod family;
 mod number;
 mod mask;

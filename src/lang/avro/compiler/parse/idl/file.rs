@@ -5,10 +5,10 @@ use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
 use super::types;
 use super::value::{self, IdlObject};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue};
 use crate::lang::avro::compiler::parse::form::{
     AvroForm, AvroImport, WrittenFile, WrittenProtocol, protocol_namespace,
 };
+use crate::lang::json::{JsonMember, JsonNode, JsonValue};
 
 /// Keys that cannot be used as message annotations.
 const RESERVED_FOR_MESSAGES: [&str; 5] = ["doc", "errors", "one-way", "request", "response"];
@@ -262,8 +262,5 @@ fn message(
     }
     tokens.expect(";")?;
 
-    Ok(JsonMember {
-        key: name.text,
-        node: object.into_node(offset),
-    })
+    Ok(JsonMember::new(name.text, object.into_node(offset)))
 }

@@ -6,8 +6,8 @@ use std::mem;
 
 use super::{doc, literal};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonNode, JsonValue};
 use crate::lang::avro::compiler::parse::object::LocatedString;
+use crate::lang::json::{JsonNode, JsonValue};
 use crate::wording;
 
 /// Bounds memory use for inputs such as `[0,0,0…`.

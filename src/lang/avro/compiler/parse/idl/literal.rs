@@ -3,8 +3,8 @@
 use std::str::Chars;
 
 use crate::hex_float;
-use crate::lang::avro::compiler::json::JsonValue;
 use crate::lang::avro::compiler::parse::java;
+use crate::lang::json::JsonValue;
 
 /// Parses a number such as `-1`, `0x1F`, `017`, `5L`, `.5` or `2.5f`.
 pub(super) fn number(text: &str) -> Option<JsonValue> {

@@ -3,8 +3,8 @@
 use super::lexer::{IdlToken, IdlTokenKind, IdlTokens};
 use super::value::{self, IdlObject};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonNode, JsonValue};
 use crate::lang::avro::compiler::schema::Primitive;
+use crate::lang::json::{JsonNode, JsonValue};
 
 /// Keys that cannot be used as type annotations.
 const RESERVED_FOR_TYPES: [&str; 8] = [

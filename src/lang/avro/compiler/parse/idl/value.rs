@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::lexer::{IdlTokenKind, IdlTokens};
 use crate::lang::avro::compiler::error::ParseError;
-use crate::lang::avro::compiler::json::{JsonMember, JsonNode, JsonValue, sort_members};
 use crate::lang::avro::compiler::parse::object::LocatedString;
+use crate::lang::json::{JsonMember, JsonNode, JsonValue, sort_members};
 use crate::wording;
 
 /// A JSON object under construction, such as a declaration's annotations.
@@ -50,7 +50,7 @@ impl IdlObject {
     pub(super) fn into_members(self) -> Box<[JsonMember]> {
         let members = self.0.into_iter();
         members
-            .map(|(key, node)| JsonMember { key, node })
+            .map(|(key, node)| JsonMember::new(key, node))
             .collect()
     }
 
@@ -109,7 +109,7 @@ fn json_member(tokens: &mut IdlTokens<'_>) -> Result<JsonMember, ParseError> {
     let key = tokens.take_string()?.text;
     tokens.expect(":")?;
     let node = json_value(tokens)?;
-    Ok(JsonMember { key, node })
+    Ok(JsonMember::new(key, node))
 }
 
 /// Parses a non-negative integer, such as the size of a fixed type.

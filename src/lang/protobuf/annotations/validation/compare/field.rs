@@ -12,12 +12,12 @@ use itertools::Itertools;
 use super::{samples, strings};
 use crate::compiler::schema::Pool;
 use crate::lang::protobuf::annotations::validation::answer::{Answer, Inclusion};
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 use crate::lang::protobuf::annotations::validation::constraint::{Check, Constraint, Sample};
 use crate::lang::protobuf::annotations::validation::domain::Domain;
 use crate::lang::protobuf::annotations::validation::number::Number;
 use crate::lang::protobuf::annotations::validation::read::{FieldPart, FieldRules, ValueRules};
 use crate::lang::protobuf::annotations::validation::{Proof, Strictness};
+use crate::lang::text::{Budget, Undecidable};
 use crate::model::OldNew;
 
 /// The set of values allowed by a field's old rules.

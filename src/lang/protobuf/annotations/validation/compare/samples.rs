@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use crate::compiler::schema::{Pool, Target};
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 use crate::lang::protobuf::annotations::validation::constraint::{Check, Sample, SizeLimit};
 use crate::lang::protobuf::annotations::validation::domain::{Domain, ValidatedType};
 use crate::lang::protobuf::annotations::validation::mask;
 use crate::lang::protobuf::annotations::validation::number::{Number, NumberCheck, Scale};
+use crate::lang::text::{Budget, Undecidable};
 
 /// The maximum message size, which also bounds the length of a list.
 const MAX_ITEMS: u64 = 1 << 31;

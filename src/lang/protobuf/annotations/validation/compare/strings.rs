@@ -8,14 +8,12 @@
 //! The empty string is excluded from searches and handled separately, since rules can exempt it.
 
 use crate::lang::protobuf::annotations::validation::answer::Inclusion;
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 use crate::lang::protobuf::annotations::validation::constraint::{
     Check, Constraint, Measure, SizeLimit,
 };
 use crate::lang::protobuf::annotations::validation::domain::Domain;
-use crate::lang::protobuf::annotations::validation::text::{
-    Certainty, Encoding, TextCheck, TextQuery,
-};
+use crate::lang::protobuf::annotations::validation::text::{TextCheck, witness};
+use crate::lang::text::{Budget, Certainty, Encoding, TextQuery, Undecidable};
 
 /// The maximum number of strings to enumerate when proving that enough valid values exist.
 const MAX_ENUMERATED: u64 = 32;
@@ -44,7 +42,7 @@ pub fn compare(domain: Domain, old: &[Constraint], new: &Check, budget: &mut Bud
     if let Ok(query) = counterexamples(old, new, Certainty::Certainly, encoding, budget)
         && let Ok(Some(witness)) = query.find_readable(budget)
     {
-        return Inclusion::Fails(witness.show(domain));
+        return Inclusion::Fails(witness::show(&witness, domain));
     }
     Inclusion::Unknown
 }
@@ -85,7 +83,7 @@ fn finds_one_by_one(mut query: TextQuery, count: u64, budget: &mut Budget) -> bo
         if found.max(witness.variant_count()) >= count {
             return true;
         }
-        let Some(bytes) = witness.bytes() else {
+        let Some(bytes) = witness::short_bytes(&witness) else {
             return false;
         };
         let any_other = TextCheck::NotIn([bytes].into());

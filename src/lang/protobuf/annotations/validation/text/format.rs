@@ -4,8 +4,8 @@
 //! format therefore has two patterns: a string that matches the first is certainly valid, and a
 //! string that does not match the second is certainly invalid. Strings in between are undecided.
 
-use super::Certainty;
 use crate::lang::protobuf::annotations::validation::answer::Answer;
+use crate::lang::text::Certainty;
 
 const IPV4: &str = r"(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}";
 const IPV4_LENGTH: &str = r"/(3[0-2]|[12]?\d)";

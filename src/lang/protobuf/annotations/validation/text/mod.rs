@@ -1,26 +1,19 @@
 //! String and bytes rules, and the search for a string that passes some rules and fails others.
 //!
-//! The entry point is [`TextCheck`]. Every check, including a `format`, is converted to a
-//! `pattern`. `search` runs one `automaton` per pattern over a reduced `alphabet` until it finds a
-//! `witness`.
+//! The entry point is [`TextCheck`]. Every check, including a `format`, is converted to a pattern for
+//! [`crate::lang::text`], and `witness` describes the string that the search finds.
 
 mod format;
-mod pattern;
-mod alphabet;
-mod automaton;
-mod witness;
-mod search;
+pub mod witness;
 
 use std::collections::BTreeSet;
 
 use regex_syntax::hir::{Hir, Look};
 
-use self::automaton::Automaton;
 pub use self::format::TextFormat;
-use self::search::TextCondition;
-pub use self::search::TextQuery;
 use super::answer::Answer;
-use super::budget::{Budget, Undecidable};
+use crate::lang::text::pattern::{self, Dialect};
+use crate::lang::text::{Automaton, Budget, Certainty, Encoding, TextCondition, Undecidable};
 
 /// A constraint on the contents of a string or bytes value. Size limits are separate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,48 +28,6 @@ pub enum TextCheck {
     /// A regular expression in RE2 syntax.
     Pattern(String),
     Format(TextFormat),
-}
-
-/// How to approximate a rule that cannot be modeled exactly.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Certainty {
-    /// Under-approximate: exclude doubtful strings.
-    Certainly,
-    /// Over-approximate: include doubtful strings.
-    Possibly,
-}
-
-/// How the characters produced by a search are encoded as bytes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Encoding {
-    Utf8,
-    /// Each character is one byte. This covers all values of a `bytes` field.
-    Latin1,
-}
-
-impl Encoding {
-    fn width(self, character: char) -> u64 {
-        match self {
-            Self::Utf8 => character.len_utf8() as u64,
-            Self::Latin1 => 1,
-        }
-    }
-
-    fn encode(self, text: String) -> Vec<u8> {
-        match self {
-            Self::Utf8 => text.into_bytes(),
-            Self::Latin1 => text.chars().flat_map(u8::try_from).collect(),
-        }
-    }
-
-    /// Returns the pattern that matches exactly these bytes.
-    fn literal(self, bytes: &[u8]) -> Result<Hir, Undecidable> {
-        let text: String = match self {
-            Self::Utf8 => str::from_utf8(bytes).map_err(|_| Undecidable)?.to_owned(),
-            Self::Latin1 => bytes.iter().copied().map(char::from).collect(),
-        };
-        Ok(Hir::literal(text.into_bytes()))
-    }
 }
 
 impl TextCheck {
@@ -138,11 +89,13 @@ impl TextCheck {
             Self::Prefix(part) => Hir::concat(vec![start, encoding.literal(part)?]),
             Self::Suffix(part) => Hir::concat(vec![encoding.literal(part)?, end]),
             Self::Contains(part) | Self::NotContains(part) => encoding.literal(part)?,
-            Self::Pattern(source) => pattern::parse(source, budget)?,
+            Self::Pattern(source) => pattern::parse(source, Dialect::Re2, budget)?,
             Self::Format(format) if format.is_binary() && encoding == Encoding::Utf8 => {
                 return Err(Undecidable);
             }
-            Self::Format(format) => pattern::parse(&format.pattern(certainty), budget)?,
+            Self::Format(format) => {
+                pattern::parse(&format.pattern(certainty), Dialect::Re2, budget)?
+            }
         };
         let must_match = !matches!(self, Self::NotIn(_) | Self::NotContains(_));
         Ok(TextCondition {
@@ -153,7 +106,6 @@ impl TextCheck {
 }
 
 fn matches_empty(source: &str, budget: &mut Budget) -> Result<bool, Undecidable> {
-    let mut automaton = Automaton::new(&pattern::parse(source, budget)?, budget)?;
-    let start = automaton.start()?;
-    automaton.matches_at_end(start)
+    let pattern = pattern::parse(source, Dialect::Re2, budget)?;
+    Automaton::new(&pattern, budget)?.matches("")
 }

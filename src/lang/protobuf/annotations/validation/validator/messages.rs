@@ -7,11 +7,11 @@ use strum::VariantArray;
 use super::Validator;
 use crate::compiler::schema::{Field, Message, MessageId, Oneof};
 use crate::lang::protobuf::annotations::validation::answer::{Answer, Inclusion};
-use crate::lang::protobuf::annotations::validation::budget::Undecidable;
 use crate::lang::protobuf::annotations::validation::compare::Naming;
 use crate::lang::protobuf::annotations::validation::family::{Family, MESSAGE_RULES};
 use crate::lang::protobuf::annotations::validation::read::{FieldGroup, MessageRules};
 use crate::lang::protobuf::annotations::validation::{Proof, Strictness};
+use crate::lang::text::Undecidable;
 use crate::model::{OldNew, to_u32};
 
 impl<'p> Validator<'p> {

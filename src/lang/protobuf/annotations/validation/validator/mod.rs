@@ -8,12 +8,12 @@ use std::rc::Rc;
 use foldhash::{HashMap, HashSet};
 
 use super::answer::Inclusion;
-use super::budget::{Budget, Undecidable};
 use super::compare::{Naming, OldValues, rejects_unset};
 use super::constraint::{Check, Constraint, Exemption};
 use super::read::{FieldRules, MessageRules, defined_values};
 use super::{Proof, Strictness, has_rules};
 use crate::compiler::schema::{ElementId, Field, Message, MessageId, Pool, Target};
+use crate::lang::text::{Budget, Undecidable};
 use crate::model::OldNew;
 
 /// The number of option bytes that can be parsed for one step of the work budget.

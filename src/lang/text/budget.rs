@@ -26,9 +26,11 @@ pub struct Budget {
 
 impl Budget {
     pub fn new() -> Self {
-        Self {
-            steps_left: SHARED_STEPS,
-        }
+        Self::of(SHARED_STEPS)
+    }
+
+    pub fn of(steps: usize) -> Self {
+        Self { steps_left: steps }
     }
 
     /// Grants the extra budget for one more field.
@@ -53,9 +55,7 @@ impl Budget {
     /// Runs `search` with at most `STEPS_PER_SEARCH` steps of this budget.
     pub fn with_limit_of_one_search<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
         let granted = self.steps_left.min(STEPS_PER_SEARCH);
-        let mut part = Self {
-            steps_left: granted,
-        };
+        let mut part = Self::of(granted);
         let result = search(&mut part);
         self.steps_left -= granted - part.steps_left;
         result

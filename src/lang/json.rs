@@ -9,13 +9,26 @@ use itertools::Itertools;
 use serde::Deserialize as _;
 use serde_json::value::RawValue;
 
-use super::error::ParseError;
-
 /// The maximum nesting depth of arrays and objects. Each nested record takes up to five levels.
 const MAX_DEPTH: usize = 500;
 
 /// Bounds memory use for inputs such as `[0,0,0…`.
 const MAX_VALUES: usize = 2_000_000;
+
+/// A syntax error, or an exceeded limit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct JsonError {
+    /// The byte offset in the text.
+    pub offset: usize,
+    pub message: String,
+}
+
+impl JsonError {
+    pub fn new(offset: usize, message: impl Into<String>) -> Self {
+        let message = message.into();
+        Self { offset, message }
+    }
+}
 
 /// A JSON value and its position in the text.
 #[derive(Clone, Debug)]
@@ -130,11 +143,33 @@ impl fmt::Display for JsonValue {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct JsonMember {
     pub key: Box<str>,
+    pub key_offset: usize,
     pub node: JsonNode,
 }
+
+impl JsonMember {
+    /// Creates a member whose key has no position of its own.
+    pub fn new(key: Box<str>, node: JsonNode) -> Self {
+        let key_offset = node.offset;
+        Self {
+            key,
+            key_offset,
+            node,
+        }
+    }
+}
+
+/// Equality ignores offsets.
+impl PartialEq for JsonMember {
+    fn eq(&self, other: &Self) -> bool {
+        self.key == other.key && self.node == other.node
+    }
+}
+
+impl Eq for JsonMember {}
 
 impl fmt::Display for JsonMember {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -153,7 +188,7 @@ pub fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
 /// Parses `text` as a single JSON value, skipping any byte order mark.
 ///
 /// All offsets, including error offsets, are shifted by `start`.
-pub fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
+pub fn parse(text: &str, start: usize) -> Result<JsonNode, JsonError> {
     let mut parser = JsonParser {
         rest: text.strip_prefix('\u{feff}').unwrap_or(text),
         end: start + text.len(),
@@ -170,7 +205,7 @@ pub fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
 
 /// Returns the offset just past an object's last value. `text` can start at any value in the
 /// object.
-pub fn end_of_last_member(text: &str) -> Result<usize, ParseError> {
+pub fn end_of_last_member(text: &str) -> Result<usize, JsonError> {
     let mut parser = JsonParser {
         rest: text,
         end: text.len(),
@@ -198,7 +233,7 @@ struct JsonParser<'a> {
 
 impl JsonParser<'_> {
     /// Parses any value. `depth` is the number of enclosing arrays and objects.
-    fn parse_node(&mut self, depth: usize) -> Result<JsonNode, ParseError> {
+    fn parse_node(&mut self, depth: usize) -> Result<JsonNode, JsonError> {
         self.skip_space()?;
         let offset = self.offset();
 
@@ -228,8 +263,8 @@ impl JsonParser<'_> {
     fn parse_list<T>(
         &mut self,
         closing: char,
-        parse_item: impl Fn(&mut Self) -> Result<T, ParseError>,
-    ) -> Result<Vec<T>, ParseError> {
+        parse_item: impl Fn(&mut Self) -> Result<T, JsonError>,
+    ) -> Result<Vec<T>, JsonError> {
         let mut items = Vec::new();
         while !self.consume(closing)? {
             if !items.is_empty() && !self.consume(',')? {
@@ -241,18 +276,23 @@ impl JsonParser<'_> {
     }
 
     /// Parses `"key": value`.
-    fn parse_member(&mut self, depth: usize) -> Result<JsonMember, ParseError> {
+    fn parse_member(&mut self, depth: usize) -> Result<JsonMember, JsonError> {
         self.skip_space()?;
+        let key_offset = self.offset();
         let key = self.parse_string()?;
         if !self.consume(':')? {
             return Err(self.error("expected `:`"));
         }
         let node = self.parse_node(depth)?;
-        Ok(JsonMember { key, node })
+        Ok(JsonMember {
+            key,
+            key_offset,
+            node,
+        })
     }
 
     /// Parses and unescapes a quoted string.
-    fn parse_string(&mut self) -> Result<Box<str>, ParseError> {
+    fn parse_string(&mut self) -> Result<Box<str>, JsonError> {
         let mut strings = serde_json::Deserializer::from_str(self.rest).into_iter();
         let Some(Ok(string)) = strings.next() else {
             return Err(self.error("not a valid JSON string"));
@@ -262,7 +302,7 @@ impl JsonParser<'_> {
     }
 
     /// Parses a number, `true`, `false` or `null`.
-    fn parse_literal(&mut self) -> Result<JsonValue, ParseError> {
+    fn parse_literal(&mut self) -> Result<JsonValue, JsonError> {
         let mut deserializer = serde_json::Deserializer::from_str(self.rest);
         let Ok(raw) = <&RawValue>::deserialize(&mut deserializer) else {
             return Err(self.error("expected a JSON value"));
@@ -284,7 +324,7 @@ impl JsonParser<'_> {
     }
 
     /// Skips whitespace, then consumes `symbol` if it is next. Returns whether it was consumed.
-    fn consume(&mut self, symbol: char) -> Result<bool, ParseError> {
+    fn consume(&mut self, symbol: char) -> Result<bool, JsonError> {
         self.skip_space()?;
         let Some(rest) = self.rest.strip_prefix(symbol) else {
             return Ok(false);
@@ -294,7 +334,7 @@ impl JsonParser<'_> {
     }
 
     /// Skips whitespace and comments. Fails on an unterminated `/*` comment.
-    fn skip_space(&mut self) -> Result<(), ParseError> {
+    fn skip_space(&mut self) -> Result<(), JsonError> {
         loop {
             self.rest = self.rest.trim_start_matches([' ', '\t', '\r', '\n']);
 
@@ -317,8 +357,8 @@ impl JsonParser<'_> {
     }
 
     /// Creates an error at the next byte.
-    fn error(&self, message: impl Into<String>) -> ParseError {
-        ParseError::new(self.offset(), message)
+    fn error(&self, message: impl Into<String>) -> JsonError {
+        JsonError::new(self.offset(), message)
     }
 }
 
@@ -383,7 +423,7 @@ mod tests {
             ("1 2", 2, "unexpected text after the schema"),
         ];
         for (text, offset, message) in cases {
-            let expected = ParseError::new(offset, message);
+            let expected = JsonError::new(offset, message);
             assert_eq!(parse(text, 0), Err(expected), "{text}");
         }
 

@@ -8,7 +8,7 @@ use regex_automata::nfa::thompson::{self, WhichCaptures};
 use regex_automata::util::start;
 use regex_syntax::hir::Hir;
 
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use super::budget::{Budget, Undecidable};
 
 /// The memory limit for a compiled pattern and, separately, for its state cache.
 const MAX_BYTES: usize = 2 << 20;
@@ -88,6 +88,15 @@ impl Automaton {
                 Ok(last.map_err(|_| Undecidable)?.is_match())
             }
         }
+    }
+
+    /// Whether the pattern matches `text`.
+    pub fn matches(&mut self, text: &str) -> Result<bool, Undecidable> {
+        let mut state = self.start()?;
+        for character in text.chars() {
+            state = self.next(state, character)?;
+        }
+        self.matches_at_end(state)
     }
 
     /// Returns the size of the state cache, in bytes.

@@ -1,13 +1,13 @@
-//! Parses patterns in RE2 syntax, which both libraries use.
+//! Parses patterns in the syntax of RE2 or ECMAScript.
 //!
 //! `regex-syntax` accepts nearly the same syntax, but the semantics differ: `\d` and `\b` are
 //! Unicode-aware, `\<` is an assertion, and classes can be nested and intersected. Patterns are
-//! therefore rewritten first. A pattern is not compared if RE2 rejects it or if it cannot be
+//! therefore rewritten first. A pattern is not compared if its dialect rejects it or if it cannot be
 //! translated reliably.
 
 use regex_syntax::hir::Hir;
 
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use super::budget::{Budget, Undecidable};
 
 /// The maximum supported pattern length, in bytes.
 const MAX_LENGTH: usize = 4_000;
@@ -24,13 +24,27 @@ const STEPS_PER_LARGE_CLASS: usize = 2_000;
 /// The cost multiplier for large classes in case-insensitive patterns.
 const CASE_FOLDING_FACTOR: usize = 50;
 
-pub fn parse(pattern: &str, budget: &mut Budget) -> Result<Hir, Undecidable> {
+/// What `\s` matches in ECMAScript.
+const ECMA_SPACES: &str = r"\t-\r \xA0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000\uFEFF";
+
+/// A syntax of regular expressions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Dialect {
+    /// That of Protobuf's validation rules.
+    Re2,
+    /// That of JSON Schema: <https://tc39.es/ecma262/#sec-patterns>, on code points. What means something else
+    /// in other engines, such as `\A` or `[[:alpha:]]`, is not compared, because validators use those engines too.
+    Ecma,
+}
+
+pub fn parse(pattern: &str, dialect: Dialect, budget: &mut Budget) -> Result<Hir, Undecidable> {
     if pattern.len() > MAX_LENGTH {
         return Err(Undecidable);
     }
     budget.spend(pattern.len() * STEPS_PER_BYTE)?;
 
     let mut rewriter = PatternRewriter {
+        dialect,
         rest: pattern,
         output: String::new(),
         ignores_case: false,
@@ -46,8 +60,9 @@ pub fn parse(pattern: &str, budget: &mut Budget) -> Result<Hir, Undecidable> {
     regex_syntax::parse(&rewriter.output).map_err(|_| Undecidable)
 }
 
-/// Translates an RE2 pattern for `regex-syntax`. Methods return `None` on unsupported input.
+/// Translates a pattern for `regex-syntax`. Methods return `None` on unsupported input.
 struct PatternRewriter<'a> {
+    dialect: Dialect,
     rest: &'a str,
     output: String,
     /// Whether the `i` flag appears anywhere in the pattern.
@@ -62,7 +77,8 @@ impl<'a> PatternRewriter<'a> {
         while !self.rest.is_empty() {
             if let Some(repetition) = self.repetition() {
                 // RE2 rejects `a++`, which other engines call possessive.
-                if follows_repetition || !has_small_counts(repetition) {
+                let is_too_large = self.dialect == Dialect::Re2 && !has_small_counts(repetition);
+                if follows_repetition || is_too_large {
                     return None;
                 }
                 self.output.push_str(repetition);
@@ -107,13 +123,22 @@ impl<'a> PatternRewriter<'a> {
         if self.eat("[") {
             return self.class();
         }
+        if self.dialect == Dialect::Ecma {
+            if self.starts_with_any(&[r"\Q", r"\A", r"\z", "{,"]) {
+                return None;
+            }
+            if self.eat(".") {
+                self.output.push_str(r"[^\n\r\u2028\u2029]");
+                return Some(());
+            }
+        }
         if self.eat(r"\Q") {
             let (quoted, rest) = self.rest.split_once(r"\E").unwrap_or((self.rest, ""));
             self.rest = rest;
             self.output.push_str(&regex_syntax::escape(quoted));
             return Some(());
         }
-        // Word boundaries are ASCII-only in RE2.
+        // Word boundaries are ASCII-only in both dialects.
         for assertion in [r"\b", r"\B", r"\A", r"\z"] {
             if self.eat(assertion) {
                 self.output.extend(["(?-u:", assertion, ")"]);
@@ -152,6 +177,9 @@ impl<'a> PatternRewriter<'a> {
             return None;
         }
         let flags = self.take(end + 1);
+        if self.dialect == Dialect::Ecma && flags.contains(['m', 's', 'U']) {
+            return None;
+        }
         self.ignores_case |= flags.contains('i');
         self.output.extend(["(?", flags]);
         Some(())
@@ -164,7 +192,10 @@ impl<'a> PatternRewriter<'a> {
             self.output.push('^');
         }
 
-        // A leading `]` is a literal.
+        // In RE2, a leading `]` is a literal.
+        if self.dialect == Dialect::Ecma && self.rest.starts_with(']') {
+            return None;
+        }
         self.class_item()?;
         while !self.eat("]") {
             self.class_item()?;
@@ -178,6 +209,9 @@ impl<'a> PatternRewriter<'a> {
         if self.rest.starts_with("[:")
             && let Some(name_length) = self.rest["[:".len()..].find(":]")
         {
+            if self.dialect == Dialect::Ecma {
+                return None;
+            }
             let class = self.take(name_length + "[::]".len());
             let name = class.trim_matches(['[', ':', '^', ']']);
             // RE2 rejects unknown class names.
@@ -208,6 +242,7 @@ impl<'a> PatternRewriter<'a> {
         let members = match name.to_ascii_lowercase() {
             'd' => "0-9",
             'w' => "0-9A-Za-z_",
+            's' if self.dialect == Dialect::Ecma => ECMA_SPACES,
             's' => r"\t\n\f\r ",
             'p' => return self.unicode_class(),
             _ => return None,
@@ -241,24 +276,25 @@ impl<'a> PatternRewriter<'a> {
             return Some(first);
         }
         match self.take_char()? {
-            'a' => Some('\x07'),
+            'a' if self.dialect == Dialect::Re2 => Some('\x07'),
+            'u' if self.dialect == Dialect::Ecma => self.hexadecimal_character(4),
             'f' => Some('\x0C'),
             'n' => Some('\n'),
             'r' => Some('\r'),
             't' => Some('\t'),
             'v' => Some('\x0B'),
-            'x' => self.hexadecimal_character(),
+            'x' => self.hexadecimal_character(2),
             other if other.is_ascii() && !other.is_ascii_alphanumeric() => Some(other),
             _ => None,
         }
     }
 
-    /// Consumes the digits after `\x`: exactly two, or any number in braces.
-    fn hexadecimal_character(&mut self) -> Option<char> {
+    /// Consumes the digits after `\x` or `\u`: exactly `count`, or any number in braces.
+    fn hexadecimal_character(&mut self, count: usize) -> Option<char> {
         let (digits, rest) = if self.eat("{") {
             self.rest.split_once('}')?
         } else {
-            self.rest.split_at_checked(2)?
+            self.rest.split_at_checked(count)?
         };
         self.rest = rest;
         char::from_u32(u32::from_str_radix(digits, 16).ok()?)
@@ -270,6 +306,10 @@ impl<'a> PatternRewriter<'a> {
             self.output.push('\\');
         }
         self.output.push(character);
+    }
+
+    fn starts_with_any(&self, starts: &[&str]) -> bool {
+        starts.iter().any(|start| self.rest.starts_with(start))
     }
 
     fn eat(&mut self, expected: &str) -> bool {

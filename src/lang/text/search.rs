@@ -12,8 +12,8 @@ use regex_syntax::hir::Hir;
 use super::Encoding;
 use super::alphabet::{self, Letter};
 use super::automaton::{Automaton, MatchState};
+use super::budget::{Budget, Undecidable};
 use super::witness::Witness;
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
 
 /// The maximum length of a UTF-8 character, in bytes.
 const MAX_WIDTH: u64 = 4;

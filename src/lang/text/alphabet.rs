@@ -10,7 +10,7 @@ use itertools::Itertools;
 use regex_syntax::hir::{Class, Hir, HirKind};
 
 use super::Encoding;
-use crate::lang::protobuf::annotations::validation::budget::{Budget, Undecidable};
+use super::budget::{Budget, Undecidable};
 
 /// The preferred characters for examples, best first.
 const PREFERRED: &str = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ\

@@ -1,0 +1,164 @@
+//! Tells a JSON Schema from other JSON and YAML, which a file's name does not.
+
+use memchr::memmem;
+
+use crate::lang::json_schema::model::{Kind, Kinds, Member, Value};
+use crate::lang::json_schema::read::SchemaFile;
+use crate::model::Origin;
+
+/// Keywords that other files rarely have at their top level with this kind of value.
+const TELLING_KEYWORDS: [(&str, Kind); 14] = [
+    ("properties", Kind::Object),
+    ("patternProperties", Kind::Object),
+    ("additionalProperties", Kind::Object),
+    ("additionalProperties", Kind::Boolean),
+    ("$defs", Kind::Object),
+    ("definitions", Kind::Object),
+    ("$ref", Kind::String),
+    ("allOf", Kind::Array),
+    ("anyOf", Kind::Array),
+    ("oneOf", Kind::Array),
+    ("prefixItems", Kind::Array),
+    ("enum", Kind::Array),
+    ("minLength", Kind::Integer),
+    ("maxLength", Kind::Integer),
+];
+
+/// Keywords that only tell beside a `type`, and that Avro lacks.
+const COMMON_KEYWORDS: [&str; 16] = [
+    "$schema",
+    "$id",
+    "title",
+    "description",
+    "const",
+    "required",
+    "minimum",
+    "maximum",
+    "minItems",
+    "maxItems",
+    "pattern",
+    "format",
+    "not",
+    "if",
+    "then",
+    "else",
+];
+
+/// The keys of documents that contain schemas, but are none.
+const API_KEYS: [&str; 3] = ["openapi", "swagger", "asyncapi"];
+
+const SPECIFICATION: &str = "json-schema.org/";
+
+/// How sure it is that a file is a JSON Schema, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Recognition {
+    No,
+    /// It has a keyword such as `properties`.
+    Keywords,
+    /// Its `$schema` names a draft.
+    Draft,
+}
+
+/// Recognizes a schema by its contents. A text that cannot be parsed counts by the words in it, so that its error is shown.
+pub fn recognize(origin: &Origin, bytes: &[u8]) -> Recognition {
+    // Without its zero bytes, UTF-16 has the same keywords.
+    let is_wide = bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff");
+    let narrowed = is_wide.then(|| {
+        bytes
+            .iter()
+            .copied()
+            .filter(|byte| *byte != 0)
+            .collect::<Vec<_>>()
+    });
+    let has =
+        |word: &str| memmem::find(narrowed.as_deref().unwrap_or(bytes), word.as_bytes()).is_some();
+    if !has("$schema") && !has("type") && !TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword))
+    {
+        return Recognition::No;
+    }
+    match SchemaFile::parse(origin.clone(), bytes) {
+        Ok(file) => Recognition::of(&file),
+        Err(_) if has("$schema") && has(SPECIFICATION) => Recognition::Draft,
+        Err(_) if has("\nproperties:") || (has("\"properties\"") && has("\"object\"")) => {
+            Recognition::Keywords
+        }
+        Err(_) => Recognition::No,
+    }
+}
+
+impl Recognition {
+    pub(super) fn of(file: &SchemaFile) -> Self {
+        let top = &file.top;
+        let specification = top.get("$schema").and_then(Value::as_str);
+        if specification.is_some_and(|address| address.contains(SPECIFICATION)) {
+            return Self::Draft;
+        }
+        let is_api = API_KEYS.iter().any(|key| top.member(key).is_some());
+        if !is_api && has_keywords(top) {
+            Self::Keywords
+        } else {
+            Self::No
+        }
+    }
+}
+
+fn has_keywords(schema: &Value) -> bool {
+    let has_keyword = |(keyword, kind): &(&str, Kind)| {
+        schema
+            .get(keyword)
+            .is_some_and(|value| value.kind() == *kind)
+    };
+    let is_telling = TELLING_KEYWORDS.iter().any(has_keyword);
+    let Some(types) = schema.get("type").map(type_names) else {
+        // An event can have `"properties": {"color": "red"}`.
+        let mut properties = schema
+            .get("properties")
+            .into_iter()
+            .flat_map(Value::members);
+        return is_telling
+            && properties
+                .all(|member| matches!(member.value.kind(), Kind::Object | Kind::Boolean));
+    };
+    // Avro has the other types, too.
+    let has_own_type = types
+        .iter()
+        .any(|name| matches!(*name, "object" | "integer" | "number"));
+    let has_common = COMMON_KEYWORDS
+        .iter()
+        .any(|keyword| schema.member(keyword).is_some());
+    !types.is_empty()
+        && (is_telling
+            || has_own_type
+            || has_common
+            || schema.get("items").is_some_and(has_keywords))
+}
+
+/// Returns the types of JSON Schema in the value of a key `type`.
+fn type_names(value: &Value) -> Vec<&str> {
+    let names = value
+        .items()
+        .iter()
+        .chain([value])
+        .filter_map(Value::as_str);
+    names
+        .map(|name| &**name)
+        .filter(|name| Kinds::named(name).is_some())
+        .collect()
+}
+
+/// Whether a file may be quoted although git does not track it. A key file is JSON, too, and would be a valid schema.
+pub(super) fn is_no_secret(file: &SchemaFile) -> bool {
+    let has_type = |value: &Value| {
+        value
+            .get("type")
+            .is_some_and(|name| !type_names(name).is_empty())
+    };
+    let is_harmless = |member: &Member| {
+        has_type(&member.value)
+            || has_keywords(&member.value)
+            || COMMON_KEYWORDS.contains(&&*member.key)
+    };
+    Recognition::of(file) > Recognition::No
+        || has_type(&file.top)
+        || file.top.members().iter().all(is_harmless)
+}
