@@ -121,5 +121,5 @@ pub use output::Format;
 pub use pip246::can_read;
 pub use prost_reflect;
 pub use registry::{Locator, Topic};
-pub use source::{InputType, Inputs, Source};
+pub use source::{HistoryPattern, InputType, Inputs, Source};
 pub use vfs::{Environment, GitPath, MaxSize, MemoryFiles, Revision};

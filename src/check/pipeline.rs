@@ -21,7 +21,7 @@ use super::{coverage, denied_rules, found_versions, old_reuse, summary, uncompar
 use crate::lang::{ComparisonResult, Mode, Rollout};
 use crate::model::{
     AuditReport, AuditResult, CheckReport, CheckResult, Comparison, Diagnostic, Diagnostics,
-    ErrorKind, Finding, InputLog, Ledger, Level, RejectedClients, SubjectResult, Summary, Verdict,
+    ErrorKind, Finding, Gaps, InputLog, Level, RejectedClients, SubjectResult, Summary, Verdict,
     Version,
 };
 use crate::registry::{CheckRequest, Evaluation, RegistryVerdict, SelectedComparisons};
@@ -71,7 +71,11 @@ pub fn plan(subjects: &mut [Subject], branch: BranchChanges, mode: Mode) -> Plan
 
 /// Checks `subject`, which is at `index` in `plan`.
 pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
-    let mut loaded = source::load(plan, index, subject.load_options(), Mode::Check);
+    let loaded = source::load(plan, index, subject.load_options(), Mode::Check);
+    check_loaded(plan, index, subject, loaded)
+}
+
+fn check_loaded(plan: &Plan, index: usize, subject: &Subject, mut loaded: Loaded) -> CheckReport {
     let allowed_paths = allowed_paths(subject, &mut loaded.diagnostics);
     if loaded.histories.is_empty() && !loaded.diagnostics.has_errors() {
         loaded
@@ -79,24 +83,38 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
             .note("nothing to check: no schemas found");
     }
 
-    let subjects = run(
+    let checked = run(
         subject,
         &loaded,
         &allowed_paths,
         Mode::Check,
         |context, describer| {
-            check_latest(context, describer, check_readings(context, &allowed_paths))
+            let result = check_latest(context, describer, check_readings(context, &allowed_paths));
+            (result, Arc::clone(&context.history.changed_files))
         },
     );
+    let (subjects, compared): (Vec<_>, Vec<_>) = checked.into_iter().unzip();
+
+    // After an input error, nearly everything is a gap, and the error already stops the check and says why.
+    let has_errors = |result: &CheckResult| result.subject.diagnostics.has_errors();
+    let mut gaps = Gaps::default();
+    let history = &loaded.uncompared_files;
+    if !loaded.diagnostics.has_errors() && !subjects.iter().any(has_errors) {
+        let compared = compared.iter().flat_map(|files| &**files);
+        gaps = coverage::of_files(&plan.subjects[index], compared, &history.notes.violations);
+    }
+
     let mut findings = Vec::new();
-    let mut ledger = Ledger::default();
-    if let Some(history) = &loaded.uncompared_files {
+    if !history.notes.violations.is_empty()
+        || !history.notes.diagnostics.is_empty()
+        || !gaps.is_empty()
+    {
         let context = CheckContext::new(subject, &loaded, history, None, Mode::Check);
-        let (uncompared, diagnostics) =
-            report_uncompared_files(&context, &mut Describer::new(&context, &allowed_paths));
+        let mut describer = Describer::new(&context, &allowed_paths);
+        let (uncompared, diagnostics) = report_uncompared_files(&context, &mut describer, &gaps);
+        drop(describer);
         drop(context);
         findings = uncompared;
-        ledger.clone_from(&history.ledger);
         loaded.diagnostics.extend(diagnostics);
     }
 
@@ -105,7 +123,7 @@ pub fn execute(plan: &Plan, index: usize, subject: &Subject) -> CheckReport {
         accept_arguments: None,
         subjects,
         findings,
-        ledger,
+        gaps,
         diagnostics: loaded.diagnostics,
         inputs: InputLog {
             lines: loaded.log,
@@ -160,15 +178,12 @@ fn allowed_paths(subject: &Subject, diagnostics: &mut Diagnostics) -> AllowedPat
 fn report_uncompared_files(
     context: &CheckContext<'_>,
     describer: &mut Describer<'_>,
+    gaps: &Gaps,
 ) -> (Vec<Finding>, Diagnostics) {
     let request = context.request(0);
     let mut diagnostics = denied_rules::enforce(context.history.notes.diagnostics.clone(), context);
     let mut results = uncompared::find(context, &request, None, &mut diagnostics);
-    results.extend(coverage::report_gaps(
-        &context.history.ledger,
-        0,
-        &diagnostics,
-    ));
+    results.extend(coverage::report_gaps(gaps, 0, &diagnostics));
     let findings = findings(context, describer, &request, &results, &mut diagnostics);
     (findings, diagnostics)
 }
@@ -222,11 +237,11 @@ fn check_latest(
     let Gathered {
         all,
         mut evaluation,
-        ledger,
+        gaps,
         reused,
     } = gather(context, &request, &mut diagnostics);
     let mut results = all.results;
-    results.extend(others.take_gaps(request.proposed, &diagnostics));
+    results.extend(others.take_gaps(context, &results, &diagnostics));
     let mut findings = findings(context, describer, &request, &results, &mut diagnostics);
     if others.add_to(&mut findings, &mut diagnostics) {
         evaluation.verdict = evaluation.verdict.max(RegistryVerdict::Unknown);
@@ -243,7 +258,7 @@ fn check_latest(
         &results,
         &findings,
         &evaluation,
-        &ledger,
+        &gaps,
         &diagnostics,
     );
     let declared = context.declared_names(&findings);
@@ -252,7 +267,7 @@ fn check_latest(
     let outcome = Outcome {
         comparisons: all.comparisons,
         findings,
-        ledger,
+        gaps,
         diagnostics,
     };
     CheckResult {
@@ -280,7 +295,7 @@ fn check_latest(
 struct Gathered {
     all: AllComparisons,
     evaluation: Evaluation,
-    ledger: Ledger,
+    gaps: Gaps,
     /// The index of the registered version that equals the proposed one.
     reused: Option<usize>,
 }
@@ -292,9 +307,8 @@ fn gather(
     diagnostics: &mut Diagnostics,
 ) -> Gathered {
     let (compared, mut evaluation) = compare_and_evaluate(context, request);
-    let mut ledger = context.history.ledger.clone();
     let receipts = compared.results.iter().filter_map(|result| result.existing);
-    ledger.append(coverage::of_versions(context, request, receipts));
+    let gaps = coverage::of_versions(context, request, receipts);
     let mut results = compared.results;
     results.append(&mut evaluation.rejections);
     results.append(&mut evaluation.warnings);
@@ -318,15 +332,11 @@ fn gather(
         uncompared::extend_once(results, mem::take(&mut evaluation.missing_types));
         uncompared::extend_once(results, uncompared);
     }
-    results.extend(coverage::report_gaps(
-        &ledger,
-        request.proposed,
-        diagnostics,
-    ));
+    results.extend(coverage::report_gaps(&gaps, request.proposed, diagnostics));
     Gathered {
         all,
         evaluation,
-        ledger,
+        gaps,
         reused: compared.reused,
     }
 }
@@ -377,7 +387,7 @@ fn check_every_version(
 
     let mut reported = ReportedRejections::default();
     let mut all_findings = Vec::new();
-    let mut ledger = Ledger::default();
+    let mut gaps = Gaps::default();
     for (proposed, results) in audit.results_by_version.into_iter().enumerate() {
         let request = context.request(proposed);
         let compared = SelectedComparisons {
@@ -391,7 +401,7 @@ fn check_every_version(
         diagnostics.extend(evaluation.diagnostics);
 
         let receipts = audit.compared_by_version[proposed].iter().copied();
-        let gaps = coverage::of_versions(context, &request, receipts);
+        let own_gaps = coverage::of_versions(context, &request, receipts);
         let mut results = compared.results;
         results.extend(reported.only_new(evaluation.rejections));
         if proposed == context.last() {
@@ -399,8 +409,8 @@ fn check_every_version(
         }
         let uncompared = uncompared::find(context, &request, None, &mut diagnostics);
         results.extend(uncompared);
-        results.extend(coverage::report_gaps(&gaps, proposed, &diagnostics));
-        ledger.append(gaps);
+        results.extend(coverage::report_gaps(&own_gaps, proposed, &diagnostics));
+        gaps.append(own_gaps);
         let introduced = findings(context, describer, &request, &results, &mut diagnostics);
         all_findings.extend(introduced);
     }
@@ -417,7 +427,7 @@ fn check_every_version(
     let outcome = Outcome {
         comparisons: audit.comparisons,
         findings: all_findings,
-        ledger,
+        gaps,
         diagnostics,
     };
     AuditResult {
@@ -494,7 +504,7 @@ fn findings(
 struct Outcome {
     comparisons: Vec<Comparison>,
     findings: Vec<Finding>,
-    ledger: Ledger,
+    gaps: Gaps,
     diagnostics: Diagnostics,
 }
 
@@ -508,7 +518,7 @@ fn subject_result(
     let Outcome {
         comparisons,
         findings,
-        ledger,
+        gaps,
         diagnostics,
     } = outcome;
     let history = context.history;
@@ -541,7 +551,7 @@ fn subject_result(
         size: context.size(context.last()),
         comparisons,
         findings,
-        ledger,
+        gaps,
         registry_accepts: verdict.accepts(&context.history.notes.violations, &diagnostics),
         diagnostics,
         summary,
@@ -555,6 +565,7 @@ mod tests {
     use strum::VariantArray;
 
     use super::*;
+    use crate::history::LoadedVersion;
     use crate::model::{AllowEntry, Cause, Rule};
     use crate::source::Source;
 
@@ -588,6 +599,19 @@ mod tests {
         // The verdict comes from the ledger, even if its gap is never reported.
         report.findings.clear();
         assert_eq!(report.verdict().exit_code(), 3);
+    }
+
+    #[test]
+    fn a_changed_file_that_is_loaded_but_not_compared_is_undecided() {
+        let mut subjects = [subject()];
+        let plan = plan(&mut subjects, BranchChanges::default(), Mode::Check);
+        let mut loaded = source::load(&plan, 0, subjects[0].load_options(), Mode::Check);
+        let skipped = loaded.histories.remove(0);
+        assert!(skipped.versions.iter().all(LoadedVersion::is_valid));
+
+        let report = check_loaded(&plan, 0, &subjects[0], loaded);
+        assert_eq!(report.verdict().exit_code(), 3);
+        assert!(matches!(gaps(&report.findings)[..], [file] if file.ends_with("new/pot.proto")));
     }
 
     /// Checks `subject` with a baseline that is dropped without an error.

@@ -1,8 +1,11 @@
 //! Adds the breaks that only another [reading](Reading) of the inputs has.
 
+use std::cell::LazyCell;
+
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::context::CheckContext;
 use crate::history::{Evidence, History, LoadedVersion, Premise, Reading};
 use crate::lang::{ComparisonResult, removes_type};
 use crate::model::rules::not_compared;
@@ -20,6 +23,8 @@ pub struct OtherBreaks {
     findings: Vec<(Finding, Vec<String>)>,
     /// The readings that an error kept from being compared.
     violations: Vec<FileViolation>,
+    /// The readings whose breaks only leave the check undecided, each with those breaks.
+    doubts: Vec<(FileViolation, Vec<Finding>)>,
 }
 
 impl OtherBreaks {
@@ -39,7 +44,7 @@ impl OtherBreaks {
         match &reading.premise {
             Premise::UneditedBaseline => self.violations.extend(error.map(unusable_baseline)),
             // The check of the history itself reports what cannot be compared.
-            Premise::EmptyBaseline | Premise::LiveOriginal => {
+            Premise::EmptyBaseline | Premise::LiveOriginal | Premise::Exempt => {
                 findings.retain(|finding| finding.cause.is_none());
             }
             // If the copies are live, a client has only dropped its own, and nothing was removed.
@@ -62,13 +67,13 @@ impl OtherBreaks {
                 }
                 if *evidence != Evidence::Strong {
                     findings.retain(Finding::fails);
-                    self.violations
-                        .extend(ambiguous_layout(versions, &findings));
+                    let doubt = ambiguous_layout(versions, &findings);
+                    self.doubts.extend(doubt.map(|doubt| (doubt, findings)));
                     return;
                 }
                 let OldNew { old, new } = versions;
                 notes.push(format!(
-                    "`{new}` looks like a later version of `{old}`, so the two were compared"
+                    "`{new}` looks like a later version of `{old}`, so the two were compared; if that is wrong, declare the `histories` in protoward.toml"
                 ));
             }
             Premise::RivalImport { help } => {
@@ -111,17 +116,37 @@ impl OtherBreaks {
         findings
     }
 
-    /// Returns a result for each reading that could not be compared. After an input error, they would only repeat it.
+    /// Returns a result for each reading that could not be compared, or whose breaks are in doubt and not among the `known` ones.
+    /// After an input error, they would only repeat it.
     pub fn take_gaps(
         &mut self,
-        proposed: usize,
+        context: &CheckContext<'_>,
+        known: &[ComparisonResult],
         diagnostics: &Diagnostics,
     ) -> Vec<ComparisonResult> {
+        if diagnostics.has_errors() {
+            return Vec::new();
+        }
+        let errors = LazyCell::new(|| {
+            let mut errors = HashSet::default();
+            for result in known {
+                let violations = result.violations.iter();
+                let failing =
+                    violations.filter(|each| result.level(context.levels(), each) == Level::Error);
+                errors.extend(failing.map(|violation| (violation.rule.id, &*violation.element)));
+            }
+            errors
+        });
+        let is_new = |finding: &Finding| !errors.contains(&(finding.rule.id, &*finding.element));
+        let doubts = self
+            .doubts
+            .drain(..)
+            .filter(|(_, breaks)| breaks.iter().any(is_new));
         let gaps = self
             .violations
             .drain(..)
-            .filter(|_| !diagnostics.has_errors());
-        gaps.map(|gap| ComparisonResult::of_version(proposed, gap))
+            .chain(doubts.map(|(doubt, _)| doubt));
+        gaps.map(|gap| ComparisonResult::of_version(context.last(), gap))
             .collect()
     }
 
@@ -163,15 +188,17 @@ fn ambiguous_layout(
         format!("tree:{}", old.argument())
     };
     let command = CommandLine::protoward(["check", &new.operand(), "--against", &baseline]);
-    let help = format!(
-        "if it is, see the breaks with `{command}`; if it is not, or they are intended, accept this"
-    );
     // Accepting these breaks must not cover later ones.
     let keys = breaks
         .iter()
         .map(|finding| format!("{} {}", finding.rule.id, finding.element))
         .join("\n");
-    let violation = not_compared::change(Cause::AmbiguousLayout, new.path(), message, help);
+    let mut violation = not_compared::unclear_layout(Cause::AmbiguousLayout, new.path(), message);
+    violation
+        .node
+        .description
+        .help
+        .extend([format!("to see all breaks, run `{command}`")]);
     Some(
         violation
             .with_content([file_name(old.path()).to_owned(), keys].into())
@@ -194,8 +221,7 @@ fn unusable_layout(OldNew { old, new }: OldNew<&Origin>, error: &InputError) -> 
         error.file(),
         error.message
     );
-    let help = "correct that file, or review the two by hand and accept this";
-    not_compared::change(Cause::AmbiguousLayout, new.path(), message, help)
+    not_compared::unclear_layout(Cause::AmbiguousLayout, new.path(), message)
         .with_content([file_name(old.path()).to_owned(), error.message.clone()].into())
         .located(error.location.clone())
 }

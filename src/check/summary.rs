@@ -7,7 +7,7 @@ use super::context::CheckContext;
 use crate::history::FormerState;
 use crate::lang::{ComparisonResult, Rollout};
 use crate::model::{
-    Diagnostics, Direction, Finding, Ledger, Level, Operation, Strategy, Summary, UpgradeOrder,
+    Diagnostics, Direction, Finding, Gaps, Level, Operation, Strategy, Summary, UpgradeOrder,
     Verdict,
 };
 use crate::registry::{Evaluation, RegistryVerdict};
@@ -18,7 +18,7 @@ pub fn for_check(
     results: &[ComparisonResult],
     findings: &[Finding],
     evaluation: &Evaluation,
-    ledger: &Ledger,
+    gaps: &Gaps,
     diagnostics: &Diagnostics,
 ) -> Option<Summary> {
     // If the branch edits a version in a history directory, or inserts one before the latest, the
@@ -27,7 +27,7 @@ pub fn for_check(
         context.history.former_state,
         Some(FormerState::Unedited(_) | FormerState::Predecessor(_))
     );
-    if Verdict::of(ledger, findings, diagnostics) != Verdict::Compatible || is_rewrite {
+    if Verdict::of(gaps, findings, diagnostics) != Verdict::Compatible || is_rewrite {
         return None;
     }
 

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::version::LoadedVersion;
 use crate::model::{
     Diagnostics, ErrorKind, Exclusions, FileViolation, GitBaseline, Incomplete, IncompleteCause,
-    InputError, Ledger, Origin, Strategy,
+    InputError, Origin, Strategy,
 };
 use crate::registry::confluent::LiveResponse;
 use crate::registry::{LiveRegistry, Locator};
@@ -25,8 +25,10 @@ pub struct History {
     pub former_state: Option<FormerState<LoadedVersion>>,
     pub provenance: Provenance,
     pub notes: Notes,
-    /// The changed files that this history is responsible for, but that loading did not read.
-    pub ledger: Ledger,
+    /// The changed files that these versions have read. Checking this history settles them in the ledger.
+    pub changed_files: Arc<[Origin]>,
+    /// The changed files in the compared directories that loading should have read, but did not.
+    pub unread_files: Vec<Origin>,
     pub readings: Vec<Reading>,
     /// The exclusions that the versions were loaded with.
     pub exclusions: Arc<Exclusions>,
@@ -64,6 +66,8 @@ pub enum Premise {
     StaleCopies,
     /// Something else still builds a file that the branch edits, although buf now builds a copy of it.
     LiveOriginal,
+    /// A history in a test or vendor directory is in use. Its breaks are shown, and allowed.
+    Exempt,
 }
 
 /// What suggests that two paths are versions of one schema.
@@ -134,8 +138,10 @@ pub struct Provenance {
     pub why_new: Option<NewSchema>,
     /// Set if there may be earlier versions that the history lacks.
     pub gap: Option<HistoryGap>,
-    /// Whether the checked path has changed files that other histories compare, such as a new `v3.proto`.
+    /// Whether the checked path has changed schemas that this history does not compare, such as a new `v3.proto`.
     pub has_separate_changes: bool,
+    /// Whether the versions are in a test or vendor directory, which the names of their files do not show.
+    pub is_exempt: bool,
 }
 
 /// Who chose the versions of a history, and whether they can stand for those in a registry.

@@ -31,7 +31,6 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use copies::is_archived;
 use engine::Engine;
 pub use engine::{BranchLookup, EngineOptions, InvalidFile, Mode, SavedPast};
 pub use found::{FollowedType, FoundTypes, TypeAddress};
@@ -50,7 +49,7 @@ use crate::compiler;
 use crate::model::rules::message_removed;
 use crate::model::{
     Change, Description, FileViolation, Incomplete, InputError, OldNew, Property, Result, Rule,
-    ScannedFile, Version,
+    ScannedFile, Version, extensions,
 };
 use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
 
@@ -99,8 +98,8 @@ impl Language {
 
     pub fn suffixes(self) -> &'static [&'static str] {
         match self {
-            Self::Protobuf => &[".proto"],
-            Self::Avro => &[".avsc", ".avdl", ".avpr"],
+            Self::Protobuf => &[extensions::PROTO],
+            Self::Avro => extensions::OF_AVRO,
             // Only its contents and the settings tell a JSON Schema from other JSON and YAML.
             Self::JsonSchema => &[],
         }
@@ -252,9 +251,6 @@ impl Language {
 pub fn is_schema(path: &Path) -> bool {
     Language::of(path).is_some()
 }
-
-/// The extensions of all languages.
-pub const SCHEMA_SUFFIXES: &[&str] = &[".proto", ".avsc", ".avdl", ".avpr"];
 
 /// Whether a file can be imported even if git does not track it.
 fn is_importable(path: &Path) -> bool {

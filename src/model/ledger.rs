@@ -1,7 +1,7 @@
 //! Keeps account of what a check must compare, so that skipping something cannot end in a pass.
 //!
-//! One stage records an obligation, and a later one settles it. The planner requires each changed file, which
-//! loading settles by reading it. The strategy requires versions, which the engines settle with their results,
+//! One stage records an obligation, and a later one settles it. The inventory requires each changed file, which
+//! is settled once a history that has read it is checked. The strategy requires versions, which the engines settle with their results,
 //! or on a topic, the broker's algorithm.
 //! An obligation is also settled if the user excluded it, or if an undecided finding gives the
 //! [cause](super::Cause) for which it was skipped.
@@ -53,19 +53,33 @@ impl Obligation {
     }
 }
 
-/// The obligations that are not settled yet.
-#[derive(Clone, Debug, Default)]
+/// The obligations that are not settled yet. It has no default, because an empty ledger would pass.
+#[derive(Debug)]
 pub struct Ledger(IndexSet<Obligation, RandomState>);
 
 impl Ledger {
-    pub fn require(&mut self, obligation: Obligation) {
-        self.0.insert(obligation);
+    pub fn requiring(obligations: impl IntoIterator<Item = Obligation>) -> Self {
+        Self(obligations.into_iter().collect())
+    }
+
+    pub fn requires(&self, obligation: &Obligation) -> bool {
+        self.0.contains(obligation)
     }
 
     pub fn settle(&mut self, obligation: &Obligation) {
         self.0.swap_remove(obligation);
     }
 
+    pub fn close(self) -> Gaps {
+        Gaps(Vec::from_iter(self.0))
+    }
+}
+
+/// The obligations that nothing has settled.
+#[derive(Clone, Debug, Default)]
+pub struct Gaps(Vec<Obligation>);
+
+impl Gaps {
     pub fn append(&mut self, other: Self) {
         self.0.extend(other.0);
     }
@@ -75,12 +89,12 @@ impl Ledger {
     }
 
     /// Returns a `NOT_COMPARED` violation for each gap.
-    pub fn gaps(&self) -> impl Iterator<Item = FileViolation> {
+    pub fn violations(&self) -> impl Iterator<Item = FileViolation> {
         self.0.iter().map(Obligation::to_violation)
     }
 
     /// Whether there is no gap, apart from those whose finding the user has accepted.
-    pub(super) fn is_closed(&self, findings: &[&Finding]) -> bool {
+    pub(super) fn are_accepted(&self, findings: &[&Finding]) -> bool {
         self.0.iter().map(Obligation::element).all(|element| {
             findings.iter().any(|finding| {
                 finding.cause == Some(Cause::Overlooked)

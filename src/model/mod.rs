@@ -39,8 +39,12 @@ pub use finding::help::Help;
 pub use finding::impact::Impact;
 pub use finding::violation::{DedupKey, Violation};
 pub use incomplete::{Incomplete, IncompleteCause, MissingData};
-pub use layout::{SourceFile, file_name, is_for_tests, is_test_or_third_party, shared_parts};
-pub use ledger::{Ledger, Obligation};
+pub use layout::{
+    INSTALLED_PACKAGES, SourceFile, extensions, file_name, further_copy_directories, is_archived,
+    is_downloaded, is_for_tests, is_in_copy_directory, is_in_release, is_named_like_copy,
+    is_test_or_third_party, shared_parts,
+};
+pub use ledger::{Gaps, Ledger, Obligation};
 pub use level_policy::LevelPolicy;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32, with_lf};
 pub use old_new::OldNew;

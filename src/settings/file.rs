@@ -13,7 +13,7 @@ use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{
     BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin, PathPatterns,
 };
-use crate::source::{Inputs, NameResolver, Source};
+use crate::source::{HistoryPattern, Inputs, NameResolver, Source};
 use crate::vfs::Snapshot;
 
 pub const FILE_NAME: &str = "protoward.toml";
@@ -64,11 +64,34 @@ pub fn parse_in(
     file.check_subjects(&top)?;
     file.check_allow_entries(&top)?;
 
+    let patterns = top.histories.iter().map(|text| file.history_pattern(text));
+    top.history_patterns = patterns.collect::<Result<_, _>>()?;
     file.resolve_paths(&mut top);
     for subject in &mut top.subject {
         file.resolve_paths(subject.get_mut());
     }
     Ok(top)
+}
+
+/// Returns the `text` of a new settings file, with `patterns` in its `histories`.
+pub fn with_histories(text: &str, patterns: &[HistoryPattern]) -> String {
+    if patterns.is_empty() {
+        return text.to_owned();
+    }
+    let mut setting = "# The paths that are versions of each other, as their names and types suggest.\nhistories = [\n".to_owned();
+    for pattern in patterns {
+        let quoted = toml_edit::Value::from(pattern.to_string()).to_string();
+        setting.extend(["  ", &quoted, ",\n"]);
+    }
+
+    // A first paragraph of comments is about the whole file.
+    let is_heading = |heading: &str| heading.lines().all(|line| line.starts_with('#'));
+    match text.split_once("\n\n") {
+        Some((heading, rest)) if is_heading(heading) => {
+            format!("{heading}\n\n{setting}]\n\n{rest}")
+        }
+        _ => format!("{setting}]\n\n{text}"),
+    }
 }
 
 /// Whether the text of a settings file has the key `extends`, even if its other keys are invalid.
@@ -141,10 +164,14 @@ impl SettingsText<'_> {
             if !subject.subject.is_empty() {
                 return Err(self.error(span, "a subject cannot contain subjects"));
             }
-            if !subject.extends.is_empty() {
-                return Err(
-                    self.error(span, "`extends` belongs at the top level, before any table")
-                );
+            let top_level_keys = [
+                ("extends", !subject.extends.is_empty()),
+                ("histories", !subject.histories.is_empty()),
+                ("guess-histories", subject.guess_histories.is_some()),
+            ];
+            if let Some((key, _)) = top_level_keys.iter().find(|(_, is_set)| *is_set) {
+                let message = format!("`{key}` belongs at the top level, before any table");
+                return Err(self.error(span, message));
             }
             if subject.auto_update == Some(false) && !registers(subject, top) {
                 return Err(self.error(span, NEEDS_REGISTER));
@@ -182,6 +209,14 @@ impl SettingsText<'_> {
             }
         }
         Ok(())
+    }
+
+    fn history_pattern(&self, text: &Spanned<String>) -> Result<HistoryPattern, InputError> {
+        let parsed = text.get_ref().parse::<HistoryPattern>();
+        let mut pattern =
+            parsed.map_err(|error| self.error(Some(text.span()), error.to_string()))?;
+        pattern.location = Some(self.location(text.span()));
+        Ok(pattern)
     }
 
     /// Resolves the revisions in each subject's `against` that have no prefix.

@@ -50,6 +50,9 @@ impl SubjectLayers<'_> {
             against: self.against.to_vec(),
             has_subjects: !self.top_level.subject.is_empty(),
             exclude: self.exclude(),
+            ignored_by_buf: self.subject.ignored_by_buf.clone(),
+            histories: self.top_level.history_patterns.clone(),
+            only_declared_histories: self.top_level.guess_histories == Some(false),
             proto_paths: proto_paths.unwrap_or_default(),
             ..self.template.inputs.clone()
         };

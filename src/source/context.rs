@@ -85,6 +85,12 @@ impl<'a> LoadContext<'a> {
         is_test_or_third_party(&inside, "") || self.exclusions().excludes_file(file, checked)
     }
 
+    /// Returns the directory of the settings, on disk.
+    pub fn project(&self) -> TreePath {
+        let directory = Path::new(".").join(&self.inputs.project_directory);
+        self.workspace().disk().at(directory)
+    }
+
     pub fn workspace(&self) -> &Workspace {
         &self.loader.workspace
     }

@@ -32,8 +32,8 @@ mod skipped_versions;
 mod load;
 
 pub use arguments::{
-    Extent, FILE_TYPES, InputType, Inputs, LoadOptions, NameResolver, Source, is_input_name,
-    place_of,
+    Extent, FILE_TYPES, HistoryPattern, InputType, Inputs, LoadOptions, NameResolver, Source,
+    is_input_name, place_of,
 };
 pub use baseline::{BRANCH_LOOKUP, name_or_head};
 pub use contents::Contents;
@@ -43,7 +43,7 @@ pub use formats::accept_file::text as accept_file_text;
 pub use load::{Loaded, load, load_all};
 pub use plan::{
     BranchChanges, Plan, SubjectPlan, holds_histories, in_version_order, is_named_like_version,
-    is_saved_history,
+    is_saved_history, patterns_for,
 };
 pub use project::{
     Branch, BranchSearch, NextCommit, SettingsFile, SettingsScope, baseline_commits,

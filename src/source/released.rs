@@ -5,8 +5,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::plan::{Intent, Series};
-use crate::model::Result;
+use super::plan::{Intent, SavedCopies, Series};
+use crate::model::{OldNew, Result};
 use crate::source::arguments::Inputs;
 use crate::source::context::LoadContext;
 use crate::source::project::merged_commits;
@@ -59,18 +59,9 @@ fn saved_version_around(file: &TrackedPath, inputs: &Inputs) -> Result<Option<Pa
         Some(intent)
     };
     let context = LoadContext::new(inputs)?;
-    for history in Series::around(&context, &file.top(), [&*file.path].into_iter(), intent) {
-        let (directory, series) = history?;
-        let mut versions = series.paths_from(&directory);
-        if let Some(version) = versions.find(|version| file.path.starts_with(version)) {
-            return Ok(Some(version));
-        }
-    }
-
-    let mut baselines = inputs
-        .saved_releases
-        .iter()
-        .filter_map(|path| from_top(path));
-    let is_baseline = baselines.any(|baseline| file.path.starts_with(baseline));
-    Ok(is_baseline.then(|| file.path.clone()))
+    let top = file.top();
+    let found = Series::around(&context, &top, [&*file.path].into_iter(), intent);
+    let mut places = SavedCopies::new(&context, &OldNew::from([top.clone(), top]));
+    places.add_histories(&found.into_iter().collect::<Result<Vec<_>>>()?);
+    Ok(places.version_around(&file.path).map(Path::to_owned))
 }

@@ -13,11 +13,12 @@ use itertools::Itertools;
 use super::arguments::Inputs;
 use super::context::LoadContext;
 use super::plan::{
-    Intent, Series, VersionName, is_named_like_copy, is_named_like_version, is_within,
-    movable_names, unless_unfetched,
+    SavedAs, SavedCopies, VersionName, is_named_like_version, movable_names, unless_unfetched,
 };
 use crate::lang::{Language, SavedPast};
-use crate::model::{Result, file_name, is_test_or_third_party, shared_parts};
+use crate::model::{
+    OldNew, Result, file_name, is_in_copy_directory, is_test_or_third_party, shared_parts,
+};
 use crate::vfs::TreePath;
 
 /// Returns the saved versions that the commit at `top` has of its `sources`.
@@ -77,7 +78,7 @@ fn possibly_saved<'f>(files: &[&'f str], sources: &[&'f str]) -> Vec<&'f str> {
 
     let mut saved = files.to_vec();
     saved.retain(|file| {
-        let is_copy = || is_named_like_copy(file.as_ref(), Path::new(""));
+        let is_copy = || is_in_copy_directory(file);
         versions_of(file).any(|version| series.contains(&version.parent()) || is_copy())
     });
     saved
@@ -116,23 +117,20 @@ fn versions_among(
     source: &str,
     copies: Vec<&str>,
 ) -> Result<Vec<String>> {
-    let mut versions = HashSet::default();
-    for found in Series::around(context, top, copies.iter().map(Path::new), |_| {
-        Some(Intent::Discovered)
-    }) {
-        let (directory, series) = found?;
-        versions.extend(series.paths_from(&directory));
-    }
+    let mut places = SavedCopies::new(context, &OldNew::from([top, top]).map(Clone::clone));
+    places.find_histories(context, top, copies.iter().map(Path::new))?;
     // A version has successors too, and is already compared with its predecessors.
-    if is_within(source.as_ref(), &versions) {
+    if places.is_in_history(source.as_ref()) {
         return Ok(Vec::new());
     }
 
     let (mut saved, live): (Vec<_>, Vec<_>) = copies.into_iter().partition(|copy| {
         let copy = Path::new(copy);
-        is_within(copy, &versions)
-            || (is_named_like_copy(copy, source.as_ref())
-                && copy.ancestors().any(is_named_like_version))
+        places.is_in_history(copy)
+            || (matches!(
+                places.why_saved(copy, source.as_ref()),
+                Some(SavedAs::Directory(_))
+            ) && copy.ancestors().any(is_named_like_version))
     });
     // If `us/` and `eu/` each have the type, `us/history/` is not the past of the one in `eu/`.
     saved.retain(|version| {

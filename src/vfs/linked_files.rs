@@ -10,7 +10,7 @@
 use std::path::Path;
 
 use super::file_index::{FileIndex, IndexedSymlink};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, INSTALLED_PACKAGES, InputError, Origin, Result};
 
 /// The maximum total length of the paths behind symlinks, in bytes.
 const MAX_PATH_BYTES: usize = 32 << 20;
@@ -51,7 +51,7 @@ pub(super) fn add_to(
 /// Whether `symlink` is in `node_modules`. Package managers such as pnpm link every package to its
 /// dependencies, so following these symlinks could list each package thousands of times.
 pub(super) fn is_in_node_modules(symlink: &Path) -> bool {
-    symlink.iter().any(|part| part == "node_modules")
+    symlink.iter().any(|part| part == INSTALLED_PACKAGES)
 }
 
 fn too_many(directory: &Origin) -> InputError {

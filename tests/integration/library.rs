@@ -2,7 +2,7 @@
 
 use base64::prelude::{BASE64_STANDARD, Engine};
 use protoward::pip246::{InvalidSchema, Readability, RootMessage, can_read};
-use protoward::{Direction, Source, Strategy, Subject, audit};
+use protoward::{Direction, Source, Strategy, Subject, Verdict, audit, check};
 use serde_json::{Value, json};
 
 #[test]
@@ -98,6 +98,20 @@ fn message(data: &Value) -> Result<RootMessage, InvalidSchema> {
         .decode(text("fileDescriptorSet"))
         .expect("base64");
     RootMessage::decode(&set, text("rootMessageTypeName"))
+}
+
+#[test]
+fn declared_histories_apply_to_files_in_memory() {
+    let order = |id_type: &str| format!("syntax = 'proto3'; message Order {{ {id_type} id = 1; }}");
+    let first = ("vendor/1.proto", order("int32"));
+    let old = Source::directory("old", [first.clone()]);
+    let new = Source::directory("new", [first, ("vendor/2.proto", order("string"))]);
+    let mut subject = Subject::new(new, [old]);
+    subject.inputs.histories = vec!["new/*/{version}.proto".parse().expect("a pattern")];
+    assert_eq!(check(&subject).verdict(), Verdict::Incompatible);
+
+    subject.inputs.histories = vec!["topics/{version}.proto".parse().expect("a pattern")];
+    assert_eq!(check(&subject).verdict(), Verdict::Invalid);
 }
 
 #[test]

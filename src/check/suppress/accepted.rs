@@ -21,6 +21,7 @@ use crate::lang::{AnyViolation, ComparisonResult};
 use crate::model::rules::{not_compared, settings_changed};
 use crate::model::{
     AcceptFile, AcceptedBreak, AcceptedChange, Change, Level, Rule, SuppressionKey, file_name,
+    is_in_release,
 };
 use crate::source::is_named_like_version;
 use crate::vfs::{absolute_path, path_from_directory};
@@ -215,7 +216,7 @@ impl<'a> AcceptedBreaks<'a> {
             directory,
             in_baselines: paths
                 .iter()
-                .filter(|path| is_in_baseline(path))
+                .filter(|path| is_in_release(path.as_ref(), |_| false))
                 .cloned()
                 .collect(),
             paths,
@@ -244,8 +245,9 @@ impl<'a> AcceptedBreaks<'a> {
             existing, proposed, ..
         } = *leveled.result;
         // A plain check sees the same break again in a baseline that the branch has refreshed, such as `released/a.proto`.
-        let is_refreshed_copy =
-            |path: &String| file_name(path) == file_name(file) && !is_in_baseline(file);
+        let is_refreshed_copy = |path: &String| {
+            file_name(path) == file_name(file) && !is_in_release(file.as_ref(), |_| false)
+        };
         if files.in_baselines.iter().any(is_refreshed_copy)
             || self.is_saved_copy(proposed, directory, paths, file)
         {
@@ -345,12 +347,6 @@ fn unlisted_fields(violation: &AnyViolation, breaks: &[AcceptedIn<'_>]) -> Vec<C
     let mut fields = violation.node.switched_fields();
     fields.retain(|field| !is_listed(&field.new) && !is_listed(&field.old));
     fields.into_iter().map(|field| field.new).collect()
-}
-
-/// Other names of copies, such as `export`, can be those of live services.
-fn is_in_baseline(path: &str) -> bool {
-    path.split('/')
-        .any(|name| matches!(name, "released" | "baseline"))
 }
 
 fn by_element(accept_files: &[Arc<AcceptFile>]) -> BreaksByElement<'_> {

@@ -9,6 +9,9 @@ use crate::vfs::buf::is_enforced_by_buf;
 
 /// Whether only files in test and vendor directories declare and use the element.
 pub(super) fn affects_only_tests(context: &CheckContext<'_>, group: &ViolationGroup<'_>) -> bool {
+    if context.history.provenance.is_exempt {
+        return true;
+    }
     // If the input contains only test schemas, the user wants them checked.
     if context
         .history

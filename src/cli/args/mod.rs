@@ -300,7 +300,7 @@ fn describe_as_elements(argument: Arg) -> Arg {
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::help("audit"))]
 pub struct AuditArgs {
-    /// Versions from oldest to newest, or a directory.
+    /// Versions from oldest to newest, or a directory. By default, each declared or found history.
     ///
     /// A history directory contains one file or subdirectory per version, ordered by number or
     /// date: `1.proto`, `v2/`, `order-2024-03-01.proto`. Each history below a directory is audited
@@ -313,7 +313,7 @@ pub struct AuditArgs {
     /// `pulsar:TOPIC` and `confluent:SUBJECT` fetch the versions from a live registry. Pass
     /// several, or a pattern such as 'pulsar:shop/prod/*', to get a table of the topics or subjects
     /// with problems.
-    #[arg(required = true, value_hint = ValueHint::AnyPath)]
+    #[arg(value_hint = ValueHint::AnyPath)]
     pub history: Vec<Source>,
 
     #[command(flatten)]

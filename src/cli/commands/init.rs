@@ -7,8 +7,8 @@ use anyhow::bail;
 
 use crate::cli::files;
 use crate::output::{escape, escape_controls};
-use crate::settings::{FILE_NAME, NEW_FILE, Translation};
-use crate::source::{Inputs, SettingsFile};
+use crate::settings::{FILE_NAME, NEW_FILE, Translation, with_histories};
+use crate::source::{HistoryPattern, Inputs, SettingsFile, patterns_for};
 use crate::vfs::{absolute_path, repository_top};
 use crate::wording;
 
@@ -33,10 +33,15 @@ impl Form {
 
 /// Returns the text of a new settings file, for `--print`.
 pub fn preview(form: Form) -> anyhow::Result<String> {
-    Ok(match Translation::find()? {
-        Some(translation) => escape_controls(form.text(&translation)),
-        None => NEW_FILE.to_owned(),
-    })
+    let translation = Translation::find()?;
+    let text = translation
+        .as_ref()
+        .map_or(NEW_FILE, |translation| form.text(translation));
+    Ok(escape_controls(&with_histories(text, &find_histories()?)))
+}
+
+fn find_histories() -> anyhow::Result<Vec<HistoryPattern>> {
+    Ok(patterns_for(&Inputs::default())?)
 }
 
 /// Writes a new settings file, and returns the text to print.
@@ -66,18 +71,25 @@ pub fn run(form: Form) -> anyhow::Result<String> {
 /// Creates the settings file in the working directory and returns the status lines to print.
 fn create_file(form: Form) -> anyhow::Result<Vec<String>> {
     let path = Path::new(FILE_NAME);
+    let patterns = find_histories()?;
+    let declared = format!(
+        "declared the histories {}",
+        wording::list(patterns.iter().map(ToString::to_string))
+    );
+    let declared = (!patterns.is_empty()).then_some(declared);
     let Some(translation) = Translation::find()? else {
-        files::create(path, NEW_FILE)?;
+        files::create(path, &with_histories(NEW_FILE, &patterns))?;
         let line = format!("wrote {FILE_NAME} with the default settings");
-        return Ok(vec![line]);
+        return Ok([line].into_iter().chain(declared).collect());
     };
 
-    files::create(path, form.text(&translation))?;
+    files::create(path, &with_histories(form.text(&translation), &patterns))?;
     let sources = wording::list(translation.files.iter().map(|file| file.to_string_lossy()));
     let mut lines = vec![match form {
         Form::Extending => format!("wrote {FILE_NAME}, which reads {sources}"),
         Form::Standalone => format!("wrote {FILE_NAME}, translated from {sources}"),
     }];
+    lines.extend(declared);
     lines.extend(translation.notes);
     Ok(lines)
 }

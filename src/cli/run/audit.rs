@@ -1,5 +1,7 @@
 //! Runs `audit`, either on a single history or on several registry topics or subjects.
 
+use std::path::{Path, PathBuf};
+
 use anyhow::Error;
 use itertools::Itertools;
 
@@ -16,6 +18,7 @@ use crate::output::{self, AuditFormat, AuditLayout, Verbosity};
 use crate::registry::Locator;
 use crate::settings::{Selection, Settings};
 use crate::source::Source;
+use crate::vfs::{absolute_path, relative_to_here, repository_top};
 use crate::{check, client};
 
 /// Comparing this many declarations takes about a second, and covers most real histories. Skipping pairs would
@@ -105,7 +108,12 @@ fn audit_selection(
     if let Some(locators) = separate_histories(&args.history) {
         return audit_each(&locators, selection, progress);
     }
-    let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
+    let mut history = args.history.clone();
+    if history.is_empty() {
+        history.push(Source::Path(whole_project(selection)));
+    }
+    let mut subject = selection.to_audit(&history).map_err(Error::msg)?;
+    subject.inputs.invocation.covers_branch = args.history.is_empty();
     Ok(match selection.divide(&[subject], Mode::Audit) {
         Ok(subjects) => subjects
             .iter()
@@ -115,12 +123,21 @@ fn audit_selection(
     })
 }
 
+/// Returns the directory of the settings, or else the top of the repository.
+fn whole_project(selection: &Selection) -> PathBuf {
+    let project = Path::new(".").join(&selection.template.inputs.project_directory);
+    let top = repository_top(&project).filter(|_| selection.file.is_none());
+    top.or_else(|| absolute_path(&project))
+        .map_or(project, |top| relative_to_here(&top))
+}
+
 /// Returns the registry topics or subjects to audit separately, if `sources` lists several or
 /// contains a pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single
 /// history.
 fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
     let locators: Vec<_> = sources.iter().map(Source::locator).collect::<Option<_>>()?;
     match locators.as_slice() {
+        [] => None,
         [only] if !only.is_pattern() => None,
         _ => Some(locators),
     }

@@ -36,10 +36,7 @@ pub(super) fn check_all(
         add_notes_on_versions(&mut report, &plan, command_line);
     }
     if verbosity == Verbosity::Verbose {
-        report
-            .inputs
-            .lines
-            .extend(plan.files().iter().map(ToString::to_string));
+        report.inputs.lines.extend(plan.describe_files());
     }
     Ok(report)
 }
@@ -68,11 +65,7 @@ fn plan_outside_subjects(
         })
     };
 
-    let outside = plan.outside(
-        &selection.template.inputs,
-        &added[0].inputs.against,
-        is_allowed,
-    )?;
+    let outside = plan.outside(&added[0].inputs, is_allowed)?;
     plan.branch
         .violations
         .extend(outside.allowed.iter().map(file_skipped::is_allowed));

@@ -71,9 +71,10 @@ impl Project {
         } else {
             parse_leniently(here.settings.as_deref(), inputs)
         };
-        if local
-            .subjects()
-            .any(|subject| are_same_sources(&subject.against, history))
+        if history.is_empty()
+            || local
+                .subjects()
+                .any(|subject| are_same_sources(&subject.against, history))
         {
             return Ok(here);
         }

@@ -12,7 +12,7 @@ use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
 use crate::model::rules::copy_conflict::{self, CopySite};
 use crate::model::rules::message_removed;
-use crate::model::{ElementKind, FileViolation, Level, OldNew, Property};
+use crate::model::{ElementKind, FileViolation, Level, OldNew, Property, Rule};
 
 /// The limit on the [cost](CopyComparer::cost) of all comparisons of copies in two versions.
 const MAX_COST: usize = 50_000_000;
@@ -97,20 +97,16 @@ impl<D> Ambiguity<D> {
         }
     }
 
-    /// Drops each added or deleted variant that equals a copy on the other side, since switching between
-    /// identical copies is harmless. Deleted services are kept, because they are always reported. Returns
-    /// `None` if nothing is left to compare.
+    /// Drops each added variant that equals an old copy, since switching between identical copies is harmless. Returns `None`
+    /// if nothing is left to compare.
     pub(super) fn without_known_copies(mut self) -> Option<Self> {
-        let counts = self.counts();
-        let OldNew { old, new } = &mut self.variants;
-        match self.kind {
-            AmbiguityKind::Added => new.retain(|new| !counts.old.contains_key(&new.digest)),
-            AmbiguityKind::Deleted if !self.is_service => {
-                old.retain(|old| !counts.new.contains_key(&old.digest));
-            }
-            AmbiguityKind::Deleted | AmbiguityKind::Replaced | AmbiguityKind::Renamed => {}
+        if self.kind == AmbiguityKind::Added {
+            let known = self.counts().old;
+            self.variants
+                .new
+                .retain(|new| !known.contains_key(&new.digest));
         }
-        (!old.is_empty() && !new.is_empty()).then_some(self)
+        (!self.variants.new.is_empty()).then_some(self)
     }
 
     /// Maps each variant's digest to its number of copies.
@@ -135,6 +131,11 @@ pub trait CopyComparer: Sized {
 
     /// Returns the name and location of a definition, for messages.
     fn site(&self, definition: &Self::Definition) -> CopySite;
+
+    /// Returns the rule that reports the removal of a definition.
+    fn removal_rule(&self, _definition: &Self::Definition) -> &'static Rule {
+        &message_removed::RULE
+    }
 
     /// Compares the `ambiguities` under every reading, and adds the violations to `certain`, the result
     /// for all unambiguous pairs. Stops with a violation if that exceeds [`MAX_COST`].
@@ -203,6 +204,9 @@ struct Readings<'a, C> {
 impl<C: CopyComparer> Readings<'_, C> {
     fn try_all(&mut self, ambiguity: &Ambiguity<C::Definition>) -> Result<(), LimitExceeded> {
         let OldNew { old, new } = &ambiguity.variants;
+        if ambiguity.kind == AmbiguityKind::Deleted {
+            self.report_if_removal_fails(ambiguity);
+        }
         match ambiguity.kind {
             AmbiguityKind::Replaced => return self.try_predecessors(ambiguity),
             AmbiguityKind::Renamed => return self.try_rename(ambiguity),
@@ -211,7 +215,10 @@ impl<C: CopyComparer> Readings<'_, C> {
             AmbiguityKind::Added | AmbiguityKind::Deleted => {}
         }
 
-        for (old, new) in old.iter().cartesian_product(new) {
+        // Switching between identical copies is harmless.
+        let known = ambiguity.counts().new;
+        let differing = old.iter().filter(|old| !known.contains_key(&old.digest));
+        for (old, new) in differing.cartesian_product(new) {
             let variants = OldNew { old, new };
             let reading = self.compare(variants)?;
             self.report_conflict(variants, &reading);
@@ -222,14 +229,25 @@ impl<C: CopyComparer> Readings<'_, C> {
                 skips_changes: true,
                 ..self.request.empty_result()
             });
-            if ambiguity.is_service
-                && ambiguity.kind == AmbiguityKind::Deleted
-                && let Some(sites) = self.mark_reported(variants)
-            {
-                self.report(copy_conflict::deleted_service(sites));
-            }
         }
         Ok(())
+    }
+
+    /// Nothing shows whether programs were built from the deleted file, or from the copy that remains. So if the removal would
+    /// fail, only the user can settle it.
+    fn report_if_removal_fails(&mut self, ambiguity: &Ambiguity<C::Definition>) {
+        let request = self.request;
+        if let Some(variants) = ambiguity.variants.as_ref().map(|side| side.first()).both()
+            && request
+                .levels
+                .enforces(self.comparer.removal_rule(&variants.old.definition))
+            && request.is_latest()
+        {
+            let sites = variants.map(|variant| self.comparer.site(&variant.definition));
+            if !self.broken_elements.contains(&sites.old.name) {
+                self.report(copy_conflict::only_in_copy(sites));
+            }
+        }
     }
 
     /// Reports a removed type whose members would break, had it been renamed.

@@ -25,5 +25,5 @@ mod pairing;
 mod renames;
 
 pub use ambiguity::{Ambiguity, AmbiguityKind, CopyComparer};
-pub use pairing::{Definition, FileRole, Pairing, gains_version, is_archived, version_of};
+pub use pairing::{Definition, FileRole, Pairing, gains_version, version_of};
 pub use renames::{Likeness, RenameChoice, RenameEvidence, stands_out};

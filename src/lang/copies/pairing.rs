@@ -9,11 +9,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::ambiguity::{Ambiguity, AmbiguityKind, Variant};
-use crate::model::OldNew;
+use crate::model::{OldNew, is_archived};
 use crate::wording::simple_name;
-
-/// Conventional names for directories of retired files.
-const ARCHIVES: [&str; 4] = ["archive", "attic", "deprecated", "legacy"];
 
 /// One definition of a name, in one version.
 pub trait Definition: Copy {
@@ -195,11 +192,12 @@ impl<D: Definition> Pairing<D> {
             self.add_ambiguity(AmbiguityKind::Replaced, &gone, &edited);
             unpaired.new.retain(|new| !new.is_retired());
         } else {
-            self.add_successors(&gone, &auxiliary.new);
             // Clients lose a service that only survives in a test, vendored or archived file.
-            gone.retain(|old| old.is_service() && old.is_selected());
-            self.add_ambiguity(AmbiguityKind::Deleted, &gone, &auxiliary.new);
-            unpaired.old.retain(is_lost);
+            gone.retain(|old| !old.is_service());
+            if !gone.is_empty() {
+                self.add_successors(&gone, &auxiliary.new);
+            }
+            unpaired.old.retain(|old| old.is_service());
             unpaired.new.clear();
         }
     }
@@ -373,12 +371,6 @@ fn displaced<D: Definition>(copies: &OldNew<Vec<D>>) -> OldNew<Vec<D>> {
         })
 }
 
-/// Whether a file is in a directory for retired files.
-pub fn is_archived(path: &Path) -> bool {
-    path.iter()
-        .any(|name| ARCHIVES.iter().any(|archive| name == *archive))
-}
-
 /// Whether only the new package ends in a version, like `shop.v2` after `shop`. A major version
 /// usually starts as a copy, so any other package is the more likely destination of a move.
 pub fn gains_version(packages: OldNew<&str>) -> bool {
@@ -391,7 +383,7 @@ pub fn version_of(package: &str) -> Option<&str> {
     matches!(last.as_bytes(), [b'v', b'0'..=b'9', ..]).then_some(last)
 }
 
-/// The paths in [archive directories](ARCHIVES) at which a gone definition appeared unchanged.
+/// The paths in [archive directories](is_archived) at which a gone definition appeared unchanged.
 ///
 /// These copies count as auxiliary. Suppose that a branch renames `Order` to `Purchase`, changes a
 /// field's type, and saves the old file in `archive/`. If `Order` were paired with its backup, the rename
@@ -400,7 +392,7 @@ struct Backups<D: Definition>(HashSet<D::Path>);
 
 impl<D: Definition> Backups<D> {
     fn among(OldNew { old, new }: &OldNew<Vec<D>>) -> Self {
-        let in_archive = |copy: &&D| is_archived(copy.path().as_ref());
+        let in_archive = |copy: &&D| is_archived(copy.path());
         // If a gone definition was already in an archive, as in a move within `legacy/`, the new one may be
         // its successor rather than a backup.
         if old.iter().any(|old| in_archive(&old)) {

@@ -11,7 +11,7 @@ use super::matrix::Matrix;
 use super::rejected_clients::{RejectedClients, Rejection};
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Ledger, Version};
+use crate::model::{Finding, Gaps, InputError, Version};
 
 /// The report of an [audit](crate::audit()).
 #[derive(Debug, Default)]
@@ -29,7 +29,7 @@ impl AuditReport {
     /// Returns the worst verdict of all histories and of the run itself.
     pub fn verdict(&self) -> Verdict {
         // Each obligation of an audit belongs to one of its histories.
-        let run_verdict = Verdict::of(&Ledger::default(), [], &self.diagnostics);
+        let run_verdict = Verdict::of(&Gaps::default(), [], &self.diagnostics);
         self.histories
             .iter()
             .map(AuditResult::verdict)

@@ -11,7 +11,7 @@ use super::input_log::InputLog;
 use super::rejected_clients::Rejection;
 use super::subject::SubjectResult;
 use super::verdict::Verdict;
-use crate::model::{Finding, InputError, Ledger, Level, OldNew, Origin};
+use crate::model::{Finding, Gaps, InputError, Level, OldNew, Origin};
 
 /// The report of a [check](crate::check()).
 #[derive(Debug, Default)]
@@ -24,7 +24,7 @@ pub struct CheckReport {
     /// findings.
     pub findings: Vec<Finding>,
     /// The changed files that no subject has accounted for.
-    pub(crate) ledger: Ledger,
+    pub(crate) gaps: Gaps,
     /// Run-level errors and notes, such as an error in the settings.
     pub diagnostics: Diagnostics,
     /// The inputs that were read.
@@ -36,7 +36,7 @@ pub struct CheckReport {
 impl CheckReport {
     /// Returns the worst verdict of all subjects and of the run itself.
     pub fn verdict(&self) -> Verdict {
-        let run_verdict = Verdict::of(&self.ledger, &self.findings, &self.diagnostics);
+        let run_verdict = Verdict::of(&self.gaps, &self.findings, &self.diagnostics);
         self.subjects
             .iter()
             .map(CheckResult::verdict)
@@ -85,7 +85,7 @@ impl FromIterator<Self> for CheckReport {
         for report in reports {
             joined.subjects.extend(report.subjects);
             joined.findings.extend(report.findings);
-            joined.ledger.append(report.ledger);
+            joined.gaps.append(report.gaps);
             joined.diagnostics.extend(report.diagnostics);
             joined.inputs.append(report.inputs);
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::diagnostic::Diagnostics;
 use super::verdict::Verdict;
 use crate::model::{
-    Broker, Component, Direction, Finding, Fingerprint, Ledger, Profile, Strategy, Version, Work,
+    Broker, Component, Direction, Finding, Fingerprint, Gaps, Profile, Strategy, Version, Work,
 };
 
 /// The settings, comparisons and findings of one subject and root message.
@@ -39,7 +39,7 @@ pub struct SubjectResult {
     /// first error, unless its level was overridden.
     pub findings: Vec<Finding>,
     /// The gaps. Unless there is an input error, each is also one of the findings.
-    pub(crate) ledger: Ledger,
+    pub(crate) gaps: Gaps,
     /// Input errors and notes, without duplicates.
     pub diagnostics: Diagnostics,
     /// Whether the registry accepts the schema (in an audit, every version), regardless of levels
@@ -61,7 +61,7 @@ impl SubjectResult {
 
     /// Returns the verdict, ignoring rejected clients. Audits account for those separately.
     pub(crate) fn verdict(&self) -> Verdict {
-        Verdict::of(&self.ledger, &self.findings, &self.diagnostics)
+        Verdict::of(&self.gaps, &self.findings, &self.diagnostics)
     }
 }
 

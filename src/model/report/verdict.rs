@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::model::{Diagnostics, Finding, Ledger, Status};
+use crate::model::{Diagnostics, Finding, Gaps, Status};
 
 /// The result of a comparison, a subject or a run, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -18,18 +18,18 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Returns the worst verdict implied by the gaps in the `ledger`, the findings and the errors.
+    /// Returns the worst verdict implied by the `gaps` in the ledger, the findings and the errors.
     ///
     /// All output formats and the exit code derive their verdict from this function.
     pub(crate) fn of<'f>(
-        ledger: &Ledger,
+        gaps: &Gaps,
         findings: impl IntoIterator<Item = &'f Finding>,
         diagnostics: &Diagnostics,
     ) -> Self {
         let findings = Vec::from_iter(findings);
         let mut worst = if diagnostics.has_errors() {
             Self::Invalid
-        } else if ledger.is_closed(&findings) {
+        } else if gaps.are_accepted(&findings) {
             Self::Compatible
         } else {
             Self::Undecided

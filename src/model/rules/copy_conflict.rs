@@ -1,7 +1,7 @@
 //! The rule for breaks that depend on which copy of a declaration is in use.
 
-use super::comparison_limit_exceeded;
-use crate::model::{Description, FileViolation, Location, OldNew, Rule, SourceFile, rule};
+use super::{comparison_limit_exceeded, not_compared};
+use crate::model::{Cause, Description, FileViolation, Location, OldNew, Rule, SourceFile, rule};
 
 pub static RULE: Rule = rule!(
     COPY_CONFLICT,
@@ -29,21 +29,34 @@ pub fn conflict(sites: OldNew<CopySite>, first_break: &str) -> FileViolation {
         "if one copy replaces the other, make them compatible",
     )
     .or("if they are unrelated, give them different packages, or `exclude` one");
-    violation(sites, description, first_break)
+    let OldNew { old, new } = sites;
+    FileViolation::file_level(&RULE, new.name, description)
+        .located(new.location)
+        .formerly_at(old.location)
+        // Accepting this conflict must accept no other.
+        .with_content(OldNew {
+            old: old.file.path.clone(),
+            new: first_break.to_owned(),
+        })
+        .affecting([new.file, old.file])
 }
 
-/// Reports a service that only remains in another file, which may be an archive.
-pub fn deleted_service(sites: OldNew<CopySite>) -> FileViolation {
-    let OldNew { old, new } = sites.as_ref().map(|site| &site.file.path);
+/// Reports a declaration whose removal would fail, and that only remains in a copy that was already there.
+pub fn only_in_copy(OldNew { old, new }: OldNew<CopySite>) -> FileViolation {
     let message = format!(
-        "`{}` was deleted with `{old}`, and only remains in `{new}`",
-        sites.new.name
+        "`{}` was deleted with `{}`, and only remains in `{}`",
+        old.name, old.file.path, new.file.path
     );
     let description = Description::new(
         message,
-        "restore the file, unless servers are built from the remaining copy",
-    );
-    violation(sites, description, "deleted")
+        "if programs are built from the deleted file, restore it",
+    )
+    .or("if they are built from the remaining copy, or the removal is intended, accept this");
+    FileViolation::file_level(&not_compared::RULE, old.name, description)
+        .caused_by(Cause::AmbiguousLayout)
+        .located(new.location)
+        .formerly_at(old.location)
+        .affecting([new.file, old.file])
 }
 
 /// Reports that the copies of a declaration were not all compared.
@@ -54,20 +67,4 @@ pub fn too_many(CopySite { name, location, .. }: CopySite) -> FileViolation {
     )
     .or("`exclude` the copies that are not in use");
     FileViolation::file_level(&comparison_limit_exceeded::RULE, name, description).located(location)
-}
-
-/// `problem` identifies the conflict, so that accepting it accepts no other.
-fn violation(
-    OldNew { old, new }: OldNew<CopySite>,
-    description: Description,
-    problem: &str,
-) -> FileViolation {
-    FileViolation::file_level(&RULE, new.name, description)
-        .located(new.location)
-        .formerly_at(old.location)
-        .with_content(OldNew {
-            old: old.file.path.clone(),
-            new: problem.to_owned(),
-        })
-        .affecting([new.file, old.file])
 }

@@ -4,7 +4,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    AuditResult, Cause, Cell, Diagnostics, Direction, Finding, Impact, Ledger, Matrix, OldNew,
+    AuditResult, Cause, Cell, Diagnostics, Direction, Finding, Gaps, Impact, Matrix, OldNew,
     Verdict, WriterReader,
 };
 use crate::output::parts::entry::{Entry, Severity};
@@ -231,7 +231,7 @@ fn describe_effect(
 
     // The gaps of this version are among its findings.
     let verdict = Verdict::of(
-        &Ledger::default(),
+        &Gaps::default(),
         findings.iter().copied(),
         &Diagnostics::default(),
     );

@@ -132,10 +132,7 @@ fn print_total(out: &mut Printer, report: ReportView<'_>) {
 
 /// Counts the run-level findings, if there are any: `1 warning about settings`.
 pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> {
-    let ReportView::Check(CheckReport {
-        findings, ledger, ..
-    }) = report
-    else {
+    let ReportView::Check(CheckReport { findings, gaps, .. }) = report else {
         return None;
     };
     let passing = PassingCounts::new(findings.iter());
@@ -150,7 +147,7 @@ pub fn describe_run_findings(report: ReportView<'_>) -> Option<VerdictSentence> 
         }
     });
     Some(VerdictSentence {
-        verdict: Verdict::of(ledger, findings, &Diagnostics::default()),
+        verdict: Verdict::of(gaps, findings, &Diagnostics::default()),
         start: counts,
         rest: format!(" about {}", topics.unique().join(" and ")),
     })

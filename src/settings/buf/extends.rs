@@ -242,6 +242,12 @@ fn merge(top: &mut Settings, translated: Settings) {
         merged.proposed = chain(module.proposed, merged.proposed.drain(..))
             .unique()
             .collect();
+        let of_user = chain(&top.exclude, &merged.exclude).flatten().collect_vec();
+        let of_buf = module.exclude.iter().flatten();
+        merged.ignored_by_buf = of_buf
+            .filter(|pattern| !of_user.contains(pattern))
+            .cloned()
+            .collect();
         let patterns = [&module.exclude, &top.exclude, &merged.exclude];
         merged.exclude = Some(patterns.into_iter().flatten().flatten().cloned().collect());
         subjects.push(table);

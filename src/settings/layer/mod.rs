@@ -14,7 +14,7 @@ use crate::model::{
     AllowEntry, ChangeClass, Checker, Choice, ElementKind, Level, Operation, Profile, Rule,
     RuleClass, Strategy,
 };
-use crate::source::Source;
+use crate::source::{HistoryPattern, Source};
 
 /// One layer of settings: the command line, a `[[subject]]`, or the top level of the file. Unset
 /// keys fall through to the next layer.
@@ -34,6 +34,9 @@ pub struct Settings {
     /// The paths with schemas that no module of `extends` builds, relative to the working directory.
     #[serde(skip)]
     pub outside_modules: Vec<PathBuf>,
+    /// The patterns in `exclude` that come from a module of `extends`, and not from the user.
+    #[serde(skip)]
+    pub ignored_by_buf: Vec<String>,
     /// The rule set that determines which changes fail the check. Defaults to `confluent` for registry subjects, `pulsar` with `as` or `checker`, and `standard` otherwise.
     #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
@@ -46,6 +49,14 @@ pub struct Settings {
     pub rules: Vec<(&'static Rule, Level)>,
     /// Packages and paths to exclude. A pattern containing `/` is a path, with .gitignore-style globs. `@unstable` matches alpha and beta versions.
     pub exclude: Option<Vec<String>>,
+    /// The paths that are versions of each other, such as `topics/*/{version}.avsc`. With a `/` at the end, each version is a directory.
+    #[cfg_attr(test, schemars(with = "Vec<String>"))]
+    pub histories: Vec<Spanned<String>>,
+    /// The `histories`, parsed after the file so that an error can point at one of them.
+    #[serde(skip)]
+    pub history_patterns: Vec<HistoryPattern>,
+    /// Whether numbered files, and a new file that declares a type a second time, are taken for versions without a pattern in `histories`. Defaults to `true`.
+    pub guess_histories: Option<bool>,
     /// Directories to search first for imports.
     pub proto_path: Option<Vec<PathBuf>>,
     /// The Pulsar broker operation to emulate.

@@ -10,8 +10,7 @@ use std::path::{Path, PathBuf};
 use itertools::{Itertools, chain};
 use toml::Spanned;
 
-use crate::lang::SCHEMA_SUFFIXES;
-use crate::model::Result;
+use crate::model::{Result, extensions};
 use crate::settings::file::parse;
 use crate::settings::layer::Settings;
 use crate::settings::selection::Selection;
@@ -82,7 +81,9 @@ impl Selection {
             .flat_map(|directory| BUF_FILES.map(|name| directory.join(name)))
             .collect();
 
-        let suffixes = chain(&BUF_FILES, SCHEMA_SUFFIXES).copied().collect_vec();
+        let suffixes = chain(&BUF_FILES, extensions::OF_ALL_LANGUAGES)
+            .copied()
+            .collect_vec();
         let mut log = repository.log_of_suffixes("HEAD", &suffixes)?;
         log.retain(|commit| {
             commit.files.iter().any(|file| {

@@ -11,8 +11,8 @@ use foldhash::{HashMap, HashSet};
 use itertools::{Itertools, chain};
 
 use crate::compiler::FileHeader;
-use crate::lang::{Language, SCHEMA_SUFFIXES, is_schema};
-use crate::model::Result;
+use crate::lang::{Language, is_schema};
+use crate::model::{Result, extensions};
 use crate::source::{Contents, Inputs, baseline_commits};
 use crate::vfs::{Snapshot, TreePath, trailing_paths};
 use crate::wording::simple_name;
@@ -298,7 +298,7 @@ impl<'a> SourceFinder<'a> {
             {
                 for commit in project
                     .repository
-                    .log_of_suffixes("HEAD", SCHEMA_SUFFIXES)?
+                    .log_of_suffixes("HEAD", extensions::OF_ALL_LANGUAGES)?
                 {
                     paths.extend(commit.files.iter().map(|file| self.top.join(&file.path)));
                 }

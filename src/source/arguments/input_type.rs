@@ -59,10 +59,12 @@ impl InputType {
     /// Infers the type from the file extension. A plain `.yaml` file is no input unless it is named, because
     /// nearly all of them are something else.
     pub(crate) fn of_name(path: &Path) -> Option<Self> {
+        if let Some(language) = Language::of(path) {
+            let mut types = <Self as strum::VariantArray>::VARIANTS.iter().copied();
+            return types.find(|input| input.language() == Some(language));
+        }
         match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
-            "proto" => Some(Self::Proto),
             "json" => Some(Self::Native),
-            "avsc" | "avdl" | "avpr" => Some(Self::Avro),
             "gz" | "zst" => {
                 let inner = Path::new(path.file_stem()?).extension()?.to_str()?;
                 let is_image = SET_EXTENSIONS.contains(&inner) || matches!(inner, "json" | "yaml");

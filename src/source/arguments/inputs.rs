@@ -6,21 +6,22 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
+use super::history_pattern::HistoryPattern;
 use super::input_type::{InputType, is_input_name};
 use super::source::{Source, place_of};
 use crate::client::Connection;
 #[cfg(feature = "registries")]
 use crate::client::Registries;
+use crate::lang::Language;
 use crate::lang::protobuf::image::Images;
-use crate::lang::{Language, SCHEMA_SUFFIXES};
-use crate::model::{ErrorKind, Exclusions, InputError, Result, Share};
+use crate::model::{ErrorKind, Exclusions, InputError, Result, Share, extensions};
 use crate::registry::Locator;
 use crate::shell::CommandLine;
 use crate::vfs::{Environment, FileTypes, MaxSize, Workspace};
 
 /// The files that protoward can read.
 pub const FILE_TYPES: FileTypes = FileTypes {
-    schema_suffixes: SCHEMA_SUFFIXES,
+    schema_suffixes: extensions::OF_ALL_LANGUAGES,
     is_input: is_input_name,
     type_names: |path, text| Language::of_schema(path).scan_type_names(path, text),
     fingerprint: |path, text| Language::of_schema(path).scan_fingerprint(path, text),
@@ -29,6 +30,10 @@ pub const FILE_TYPES: FileTypes = FileTypes {
 /// The schemas to check and how to read them.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the settings are independent"
+)]
 pub struct Inputs {
     /// The schemas to check. If empty, all schemas in the repository are checked.
     pub proposed: Vec<Source>,
@@ -54,6 +59,13 @@ pub struct Inputs {
     pub(crate) is_deployment: bool,
     /// Patterns for packages and paths to treat as import-only.
     pub exclude: Vec<String>,
+    /// Those of `exclude` that only `extends` adds. A declaration in `histories` outranks them.
+    pub(crate) ignored_by_buf: Vec<String>,
+    /// The paths that are versions of each other, relative to [`Self::project_directory`].
+    pub histories: Vec<HistoryPattern>,
+    /// Whether only [`Self::histories`] and a directory in `proposed` or `against` have versions. Otherwise, numbered
+    /// files are taken for versions, and so is a new file that declares a type a second time.
+    pub only_declared_histories: bool,
     /// Which files of the inputs are this subject's, if they are not simply in its directory.
     pub(crate) share: Arc<Share>,
     /// The `-I` directories, in order.

@@ -52,9 +52,7 @@ pub(super) fn load(
         if base.is_some() {
             directory.read_since(base)?;
         }
-        let uncompared_files = loaded
-            .uncompared_files
-            .iter()
+        let uncompared_files = std::iter::once(&loaded.uncompared_files)
             .filter(|history| !history.notes.violations.is_empty());
         for history in loaded.histories.iter().chain(uncompared_files) {
             directory.read_for(history)?;

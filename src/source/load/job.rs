@@ -122,7 +122,7 @@ impl<'a> JobLoader<'a> {
         }
         history.versions.push(proposed);
         history.former_state = former_state;
-        history.ledger = unread_files::find(self.context, job, selection.as_ref(), &history);
+        history.unread_files = unread_files::find(self.context, job, selection.as_ref(), &history);
         if let Baseline::New(why_new) = history.baseline() {
             history.notes.log.push(format!("no baseline: {why_new}"));
         }

@@ -13,7 +13,7 @@ pub struct Loaded {
     pub histories: Vec<History>,
     /// The violations that belong to no job, such as a changed file that no subject checks. They are
     /// wrapped in a history without schemas, so that they pass through the same pipeline as the others.
-    pub uncompared_files: Option<History>,
+    pub uncompared_files: History,
     /// The files in `.protoward/` that apply to the histories.
     pub accept_files: AcceptFiles,
     /// Diagnostics not tied to a specific history.

@@ -17,10 +17,12 @@ use super::save_commits::{SaveCommits, Saved};
 use crate::history::{History, LoadedVersion};
 use crate::lang::{Choice, Import, Language, Resolution, is_schema};
 use crate::model::rules::not_compared;
-use crate::model::{Cause, FileViolation, OldNew, Result, is_for_tests, operand, with_slashes};
+use crate::model::{
+    Cause, FileViolation, OldNew, Result, is_for_tests, is_named_like_copy, operand, with_slashes,
+};
 use crate::shell::CommandLine;
 use crate::source::context::LoadContext;
-use crate::source::plan::{Job, PlannedVersion, is_named_like_copy};
+use crate::source::plan::{Job, PlannedVersion};
 use crate::vfs::{FileChange, TrackedPath, TreeDiff, TreePath, origin_of, relative_to_here};
 
 /// The number of directories whose rivals are compared. Each costs as much as the check itself.

@@ -18,7 +18,8 @@ use crate::history::{History, LoadedVersion};
 use crate::lang::{Choice, Import, Language, Resolution};
 use crate::model::rules::not_compared;
 use crate::model::{
-    Cause, FileViolation, Result, is_for_tests, is_test_or_third_party, shared_parts, with_slashes,
+    Cause, FileViolation, Result, is_downloaded, is_for_tests, is_test_or_third_party,
+    shared_parts, with_slashes,
 };
 use crate::source::context::LoadContext;
 use crate::source::plan::{
@@ -29,9 +30,6 @@ use crate::wording;
 
 /// Where a version from outside the repository goes in an overlay. Git has no such path.
 const OUTSIDE: &str = ".git-outside";
-
-/// Where builds unpack their libraries. Outside git, nothing else says that these are not the project's own files.
-const DOWNLOAD_DIRECTORIES: [&str; 3] = ["node_modules", "target", "build"];
 
 /// A saved version that lacks some of its imports.
 struct Borrower<'j> {
@@ -405,11 +403,10 @@ impl Borrower<'_> {
         let disk = context.workspace().disk();
         for listed in disk.files_below(directory)? {
             let path = directory.join(&listed.name);
-            let is_downloaded = listed
-                .name
-                .split('/')
-                .any(|name| DOWNLOAD_DIRECTORIES.contains(&name));
-            if is_downloaded || path.starts_with(history) || !Language::Avro.owns(&path) {
+            if is_downloaded(&listed.name)
+                || path.starts_with(history)
+                || !Language::Avro.owns(&path)
+            {
                 continue;
             }
             let text = disk

@@ -10,9 +10,7 @@ use super::readings::ReadingLoader;
 use super::{accept_files, links};
 use crate::history::{History, LoadedVersion, Notes};
 use crate::lang::Mode;
-use crate::model::{
-    Diagnostics, ErrorKind, InputError, Ledger, Origin, Result, is_test_or_third_party,
-};
+use crate::model::{Diagnostics, ErrorKind, InputError, Origin, Result, is_test_or_third_party};
 use crate::source::arguments::{Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, Plan};
@@ -37,8 +35,10 @@ pub fn load(plan: &Plan, index: usize, options: LoadOptions<'_>, mode: Mode) -> 
     };
 
     let job_loader = ReadingLoader::new(&context, options, mode, plan);
-    for job in &subject.jobs {
+    for (job, mut files) in subject.jobs.iter().zip(subject.files_by_job()) {
         let mut history = job_loader.load(job);
+        files.retain(|file| !history.unread_files.contains(file));
+        history.changed_files = files.into();
         let errors = errors_in_buf_modules(job, &history);
         history.notes.diagnostics.extend(errors);
         loaded.log.append(&mut history.notes.log);
@@ -91,14 +91,13 @@ fn errors_in_buf_modules(job: &Job, history: &History) -> Vec<InputError> {
 
 /// Collects the violations and diagnostics that belong to none of a subject's jobs. Those about the whole
 /// branch go to the first subject, so that they are reported only once.
-fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Option<History> {
+fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> History {
     let subject = &plan.subjects[index];
     let no_schemas = LoadedVersion::empty(Path::new(".").into());
 
     let mut notes = Notes::default();
-    let mut ledger = Ledger::default();
     if index == 0 {
-        notes.violations = plan.violations(&mut ledger);
+        notes.violations = plan.violations();
         notes.diagnostics = plan.branch.diagnostics.clone();
     }
     notes.violations.extend(subject.violations.iter().cloned());
@@ -108,15 +107,11 @@ fn uncompared_files(plan: &Plan, index: usize, context: &LoadContext<'_>) -> Opt
             Err(error) => notes.diagnostics.push(error),
         }
     }
-    if notes.violations.is_empty() && notes.diagnostics.is_empty() && ledger.is_empty() {
-        return None;
-    }
 
     let mut history = History::from(no_schemas);
     history.notes = notes;
-    history.ledger = ledger;
     history.provenance.base = plan.branch.base.clone().or_else(|| subject.base.clone());
-    Some(history)
+    history
 }
 
 /// Fails unless `history` has the versions of exactly one schema.

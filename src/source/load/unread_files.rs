@@ -7,24 +7,24 @@ use std::path::Path;
 
 use crate::history::{History, LoadedVersion};
 use crate::lang::{LoadSelection, Schemas, is_schema};
-use crate::model::{Ledger, Obligation, OldNew, with_slashes};
+use crate::model::{OldNew, Origin, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::plan::{ChangeScope, Job};
 use crate::vfs::{FileChange, TreeDiff, origin_of};
 
-/// Returns an obligation for each changed schema in the directories that `job` compares, unless the last two
+/// Returns each changed schema in the directories that `job` compares, unless the last two
 /// versions of `history` have it, or it is excluded or left to another job.
 pub(super) fn find(
     context: &LoadContext<'_>,
     job: &Job,
     selection: OldNew<&LoadSelection>,
     history: &History,
-) -> Ledger {
-    let mut ledger = Ledger::default();
+) -> Vec<Origin> {
+    let mut unread = Vec::new();
     let (Some(ChangeScope { diff, checked }), Some(directories), [.., old, new]) =
         (job.changes(), job.directories(), &history.versions[..])
     else {
-        return ledger;
+        return unread;
     };
 
     // Git lists the files of a moved directory as added, although they are paired by name.
@@ -52,11 +52,10 @@ pub(super) fn find(
             || !by_name.differs(name);
         if !is_settled {
             let location = diff.roots.new.join(file).location();
-            let origin = origin_of(&location);
-            ledger.require(Obligation::File(origin));
+            unread.push(origin_of(&location));
         }
     }
-    ledger
+    unread
 }
 
 fn has_read(version: &LoadedVersion, name: &Path) -> bool {

@@ -9,13 +9,14 @@ use itertools::Itertools;
 use super::directories::entries::{
     covered_histories, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
 };
-use super::directories::layout::{
-    DeclaredTypes, Intent, Series, VersionEntry, VersionName, entries_of, in_version_order,
-    is_hidden_or_document, is_named_like_version,
-};
 use super::directories::version_changes::{VersionChange, VersionChanges};
 use super::existing::BaselinePlanner;
 use super::git::commits::CommitPlanner;
+use super::inventory::Inventory;
+use super::inventory::layout::{
+    DeclaredTypes, Intent, Series, VersionEntry, VersionName, entries_of, in_version_order,
+    is_hidden_or_document, is_named_like_version,
+};
 use super::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use super::{named_versions, saved_copies};
 use crate::history::{HistoryGap, HistoryKind};
@@ -128,6 +129,22 @@ fn all_histories(
     roots: &[String],
     diagnostics: &mut Diagnostics,
 ) -> Result<Vec<Series>> {
+    // Without an argument, nobody has said that the entries at the top are versions.
+    if context.inputs.invocation.covers_branch {
+        let series = Series::below(context, directory, Intent::Discovered)?;
+        let histories = covered_histories(context, directory, series, roots)?;
+        if histories.is_empty() {
+            let help = "declare them with `histories` in protoward.toml, or name the versions, as in `protoward audit 'git:v*'`";
+            let error = InputError::new(
+                ErrorKind::NothingToCompare,
+                &directory.origin(),
+                "contains no history",
+            );
+            return Err(error.help(help));
+        }
+        return Ok(histories);
+    }
+
     let series = Series::below(within, directory, Intent::Versions)?;
     if !series.iter().any(Series::is_history) {
         ensure_first_version(context, directory, &series)?;
@@ -326,7 +343,8 @@ fn of_added_versions(
     for (old, new) in directories.tuple_windows() {
         let top = new.location();
         let scope = ChangeScope::from(TreeDiff::of_names(OldNew { old, new })?);
-        for added in VersionChanges::find(context, &scope, Intent::Discovered)?.list()? {
+        let inventory = Inventory::of_histories(context, scope, Intent::Discovered)?;
+        for added in VersionChanges::new(context, &inventory).list()? {
             let earlier = added.history.before(added.index);
             let (Some(previous), VersionChange::Added) = (earlier.last(), &added.change) else {
                 continue;

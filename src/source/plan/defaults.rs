@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
-use super::directories::layout::in_version_order;
+use super::inventory::layout::in_version_order;
 use super::job::Against;
 use crate::lang::is_schema;
 use crate::model::{ErrorKind, InputError, Result};

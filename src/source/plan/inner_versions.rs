@@ -11,8 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::{DeclaredTypes, is_named_like_version};
 use super::git::moves::TypeFlow;
+use super::inventory::layout::{DeclaredTypes, is_named_like_version};
 use super::job::{ChangeScope, Job, PlannedVersion, VersionSource};
 use super::named_versions::SchemaPaths;
 use crate::lang::is_schema;

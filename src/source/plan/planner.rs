@@ -11,8 +11,7 @@
 //! 4. Each directory leaves out the versions inside it, or the subject fails.
 //! 5. If the branch edits a saved baseline, its job gets a second one with the unedited baseline.
 //!
-//! The jobs of an audit have only a baseline. Afterwards, `status` verifies that the jobs
-//! leave out no changed file.
+//! The jobs of an audit have only a baseline. Afterwards, `status` holds the jobs against the inventory.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -25,12 +24,14 @@ use super::directories::histories::HistoryPlanner;
 use super::existing::BaselinePlanner;
 use super::git::followed::FollowedPath;
 use super::git::submodule;
+use super::inventory::layout::ensure_patterns_match;
+use super::inventory::{Inventory, uploads};
 use super::job::{
     Against, ChangeScope, Job, Parts, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, separate_files,
-    unedited_baseline, uploads, version_roots,
+    unedited_baseline, version_roots,
 };
 use crate::history::HistoryKind;
 use crate::lang::avro::{AvroInJson, may_hold_avro};
@@ -42,6 +43,25 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
 use crate::vfs::{Revision, Snapshot, TreeDiff, TreePath, absolute_path, repository_top};
+
+/// Everything that one run compares.
+#[derive(Debug)]
+pub struct Plan {
+    pub subjects: Vec<SubjectPlan>,
+    pub branch: BranchChanges,
+}
+
+/// What the branch changes, regardless of the subjects and their baselines.
+#[derive(Debug, Default)]
+pub struct BranchChanges {
+    pub base: Option<Snapshot>,
+    pub diff: Option<TreeDiff>,
+    /// The absolute directory whose schemas should all belong to a subject, if there is one.
+    pub project: Option<PathBuf>,
+    /// Edits to the settings.
+    pub violations: Vec<FileViolation>,
+    pub diagnostics: Diagnostics,
+}
 
 /// The jobs of one subject.
 #[derive(Debug, Default)]
@@ -59,8 +79,8 @@ pub struct SubjectPlan {
     /// The baseline commit of the last comparison that was planned, if that compares a path with its git
     /// history.
     pub base: Option<Snapshot>,
-    /// The changes that the jobs must account for.
-    pub(super) changes: Vec<ChangeScope>,
+    /// The changes that the jobs must account for, for each checked path.
+    pub(super) inventories: Vec<Inventory>,
     /// The possible upload files of two compared directories. In a repository, their diff only lists schema sources.
     pub(super) uploads: Vec<ChangeScope>,
     /// The locations of files and directories that are left out on purpose.
@@ -105,6 +125,10 @@ impl SubjectPlan {
         })
     }
 
+    pub(super) fn context(&self) -> LoadContext<'_> {
+        LoadContext::with_exclusions(&self.inputs, Arc::clone(&self.exclusions))
+    }
+
     /// Whether each version is a file whose format can specify its own root, like an `.avsc` file or a saved
     /// response. A pipe does not count, because it cannot be read twice.
     pub fn has_only_rooted_files(&self) -> bool {
@@ -132,6 +156,7 @@ impl SubjectPlan {
             plan.exclusions = Arc::clone(context.exclusions());
             ensure_one_stdin(context.inputs)?;
             fill(&context, &mut plan)?;
+            ensure_patterns_match(&context, &states_of_project(&context, &plan)?)?;
             inner_versions::omit(&context, &mut plan.jobs)
         });
         if let Err(error) = result {
@@ -319,7 +344,6 @@ impl Planner<'_> {
             unedited_baseline::plan(self.context, self.options, source, against, &whole)?;
         whole.rivals.extend(unedited);
         let changes = whole.changes();
-        self.plan.changes.extend(changes.clone());
         if let Some(directories) = &whole.directory_diff {
             let diff = TreeDiff::of_matching(directories.roots.clone(), uploads::may_be_upload)?;
             self.plan.uploads.push(diff.into());
@@ -330,8 +354,21 @@ impl Planner<'_> {
             return Ok(());
         }
 
-        let mut parts = self.changed_histories(source, changes.as_ref())?;
-        separate_files::add(self.context, self.options.extent, &whole, &mut parts);
+        let mut parts = Parts::default();
+        if let Some(scope) = changes {
+            let inventory;
+            (inventory, parts) = self.take_inventory(source, scope, &whole)?;
+            separate_files::add(
+                self.context,
+                self.options.extent,
+                &whole,
+                &inventory,
+                &mut parts,
+            )?;
+            whole.provenance.has_separate_changes =
+                inventory.has_changes_besides_sources() || !parts.omitted.new.is_empty();
+            self.plan.inventories.push(inventory);
+        }
         let needs_whole = !parts.replaces_whole && !parts.cover_all_changes(&whole);
         self.plan.jobs.extend(parts.jobs);
         self.plan.diagnostics.extend(parts.notes);
@@ -340,11 +377,10 @@ impl Planner<'_> {
         // If only some files moved here, their former path needs a job of its own.
         let paths = whole.former_paths.clone().into_iter().chain(parts.paths);
         if needs_whole {
-            whole.provenance.has_separate_changes =
-                !parts.omitted.new.is_empty() || !parts.covered.is_empty();
             whole.omitted = parts.omitted;
             whole.shared_types = parts.shared_types;
             whole.notes.violations.extend(parts.violations);
+            whole.rivals.append(&mut parts.rivals);
             self.push(source, whole, followed)?;
         } else {
             self.plan.violations.extend(parts.violations);
@@ -361,12 +397,14 @@ impl Planner<'_> {
         Ok(())
     }
 
-    /// A new version in a history directory is compared with its predecessor, not with git. The prefix `tree:` turns
-    /// off the detection of history directories.
-    fn changed_histories(&self, source: &Source, changes: Option<&ChangeScope>) -> Result<Parts> {
-        let (Some(scope), false) = (changes, source.is_tree()) else {
-            return Ok(Parts::default());
-        };
+    /// Classifies the changed files of the `whole` job, and plans the versions among them. A new version in a history is
+    /// compared with its predecessor, not with git. The prefix `tree:` turns off the detection of histories.
+    fn take_inventory(
+        &self,
+        source: &Source,
+        scope: ChangeScope,
+        whole: &Job,
+    ) -> Result<(Inventory, Parts)> {
         // `diff main history` reads an excluded history, so it must also recognize its versions.
         let context = if self.options.names_both_versions {
             let checked = scope.diff.roots.new.join(&scope.checked);
@@ -374,7 +412,14 @@ impl Planner<'_> {
         } else {
             self.context
         };
-        HistoryPlanner::new(context, self.options, source)?.plan_changes(scope)
+        let inventory = Inventory::take(self.context, scope, &whole.avro_in_json);
+        if source.is_tree() {
+            return Ok((inventory, Parts::default()));
+        }
+        let planner = HistoryPlanner::new(context, self.options, source)?;
+        let inventory = inventory.with_histories(context, planner.intent())?;
+        let parts = planner.plan_changes(&inventory)?;
+        Ok((inventory, parts))
     }
 
     /// Finds `source` in git. Returns `None` unless `source` is compared with its own git history.
@@ -636,6 +681,32 @@ fn untracked_error(context: &LoadContext<'_>, source: &Source) -> Result<InputEr
 fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
     job.versions.len() == 1
         && changes.is_none_or(|scope| scope.files_in(&scope.checked).next().is_none())
+}
+
+/// Returns the directory of the settings on disk, and in each tree that the `plan` reads.
+fn states_of_project(context: &LoadContext<'_>, plan: &SubjectPlan) -> Result<Vec<TreePath>> {
+    let mut states = vec![context.project()];
+    if context.inputs.histories.is_empty() {
+        return Ok(states);
+    }
+    let tracked = context.workspace().try_track(&states[0].path)?;
+    let versions = plan
+        .jobs
+        .iter()
+        .flat_map(|job| job.versions.iter().rev().take(2));
+    let places = versions.filter_map(|version| version.source.place());
+    let roots = plan.inventories.iter().flat_map(|inventory| {
+        let roots = &inventory.scope.diff.roots;
+        [&roots.old, &roots.new]
+    });
+    for place in places.chain(roots) {
+        match (place.tree.snapshot(), &tracked) {
+            (Some(_), Some(tracked)) => states.push(place.tree.at(&tracked.path)),
+            (None, _) if place.location().is_relative() => states.push(place.tree.at("")),
+            _ => {}
+        }
+    }
+    Ok(states.into_iter().unique().collect())
 }
 
 fn ensure_one_stdin(inputs: &Inputs) -> Result<()> {

@@ -4,51 +4,32 @@
 //! deletion looks like the removal of a duplicate. But no program is built from a saved release, so the
 //! comparison with git lets no type live on in such a [`SavedCopy`].
 //!
-//! The name of a directory is not enough evidence, because a live service can be called `history`. The file
-//! must also share a type with a live file that the branch deletes or edits. An export can have any name, and is
-//! recognized by what it mirrors, or because buf does not build it.
-//!
-//! Both guesses can be wrong. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that
-//! the copies in ordinary directories are stale.
+//! The [inventory](super::inventory) says which files are such copies. That can be wrong, because a live service can be
+//! called `history`. So a copy is still checked if the branch may affect it, and a [`Rival`] assumes that the copies in
+//! ordinary directories are stale.
 
-use std::iter::zip;
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::directories::layout::{Intent, Series, is_named_like_version, is_within};
-use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan};
+use super::git::moves::{TypeFlow, is_saved_from, movable_names, read_for_scan, unless_unfetched};
 use super::git::renames::MAX_NAMESAKES;
+use super::inventory::layout::is_named_like_version;
+use super::inventory::{SavedAs, SavedCopies, role_by_name};
 use super::job::{ChangeScope, Job, PlannedVersion, Rival, VersionRole};
 use crate::compiler::{FileHeader, import_root};
 use crate::history::{Notes, Premise};
 use crate::lang::{Language, is_schema};
-use crate::model::{OldNew, Result, SavedCopy, file_name, is_test_or_third_party, with_slashes};
+use crate::model::{
+    OldNew, Result, SavedCopy, file_name, further_copy_directories, is_in_release,
+    is_named_like_copy, with_slashes,
+};
 use crate::source::context::LoadContext;
-use crate::vfs::buf::BufWorkspaces;
-use crate::vfs::{FileChange, FileIndex, TreeDiff, TreePath, path_below, trailing_paths};
+use crate::vfs::{Child, FileChange, FileIndex, TreeDiff, TreePath, path_below, trailing_paths};
 use crate::{parallel, wording};
-
-/// Conventional names for directories of saved releases and exports.
-const RELEASE_DIRECTORIES: [&str; 15] = [
-    "archive",
-    "backup",
-    "baseline",
-    "dist",
-    "export",
-    "exported",
-    "gen",
-    "generated",
-    "history",
-    "release",
-    "released",
-    "releases",
-    "snapshot",
-    "snapshots",
-    "versions",
-];
 
 /// The number of changed files above which it is cheaper to find all histories than to scan those files.
 const MANY_CHANGES: usize = 100;
@@ -221,13 +202,22 @@ fn find(
     let index = roots.old.tree.index(&roots.old.path)?.files;
     let changed = paths.iter().flat_map(|path| files.below(path));
     let changed = changed.map(|(file, _)| with_slashes(file)).unique();
-    let regular = changed.filter(|file| index.files().binary_search(file).is_ok());
+    let (regular, others): (Vec<_>, Vec<_>) =
+        changed.partition(|file| index.files().binary_search(file).is_ok());
 
-    let releases = context.inputs.saved_releases.iter();
-    let releases: HashSet<_> = releases.filter_map(in_repository).collect();
-    let workspaces = roots.clone().map(BufWorkspaces::below);
-
+    // A symlink such as `latest` only repeated its target, so deleting it removes nothing, unless it was replaced.
     let mut copies = Vec::new();
+    if !files
+        .all()
+        .any(|(file, change)| change == FileChange::Added && is_schema(file))
+    {
+        let is_deleted_link = |file: &Path| files.is_deleted(file) && !files.is_mirrored(file);
+        let links = others
+            .into_iter()
+            .filter(|file| is_deleted_link(file.as_ref()));
+        copies.extend(links.map(|file| (file, Some(SavedCopy::Checked))));
+    }
+    let regular = regular.into_iter();
     for (language, changed) in regular.into_group_map_by(|file| Language::of(file.as_ref())) {
         if let Some(language) = language {
             let search = CopySearch {
@@ -236,8 +226,6 @@ fn find(
                 language,
                 changed,
                 move_candidates,
-                releases: &releases,
-                workspaces: &workspaces,
             };
             copies.extend(search.run()?);
             copies.extend(search.deleted_copies(&index)?);
@@ -253,81 +241,97 @@ struct CopySearch<'a> {
     /// The files that the branch deletes or edits. Some may only have a new timestamp.
     changed: Vec<String>,
     move_candidates: &'a [PathBuf],
-    /// The paths that the settings name as baselines.
-    releases: &'a HashSet<PathBuf>,
-    workspaces: &'a OldNew<BufWorkspaces>,
 }
 
 impl CopySearch<'_> {
     fn run(&self) -> Result<Vec<FoundCopy>> {
         let diff = &self.scope.diff;
-        let candidates = self.candidates()?;
+        let mut places = SavedCopies::new(self.context, &diff.roots);
+        let candidates = self.candidates(&mut places)?;
         // Without evidence in its path, a file can only be taken for the copy of a type that was lost.
-        let is_unmarked = |(_, evidence): &(_, _)| *evidence == ReleaseEvidence::default();
-        if candidates.is_empty() || (candidates.iter().all(is_unmarked) && !self.loses_type()?) {
+        let is_marked = |file: &String| places.is_marked(file.as_ref());
+        if candidates.is_empty() || !(candidates.iter().any(is_marked) || self.loses_type()?) {
             return Ok(Vec::new());
         }
-        let originals = self.originals()?;
-        if originals.is_empty() {
+        let sources = self.sources()?;
+        if sources.is_empty() {
             return Ok(Vec::new());
         }
 
         let imports = ChangedImports::find(self.context, self.scope)?;
         let top = diff.roots.new.for_reading(candidates.len())?;
-        let copies = parallel::map(candidates, FILES_PER_TASK, |(file, evidence)| {
+        let copies = parallel::map(candidates, FILES_PER_TASK, |file| {
             let path = Path::new(&file);
             let text = unless_unfetched(&top, read_for_scan(self.context, &top.join(path)))?;
             let names = self.language.scan_movable_names(path, &text);
             let is_changed = diff.files.contains(path) && diff.differs(path);
 
-            let related = names.iter().filter_map(|name| originals.get(name));
+            let related = names.iter().filter_map(|name| sources.get(name));
             let mut may_be_stale = false;
             // The types of one file all get the same answer.
-            for original in related
+            for source in related
                 .flatten()
-                .unique_by(|original| (original.file, original.is_lost))
+                .unique_by(|source| (source.file, source.is_lost))
             {
-                let is_saved = if is_changed {
-                    self.is_saved_anew(original, &file, evidence, &names)?
-                } else {
-                    original.is_saved_as(&file, evidence)
+                let is_copy = match places.why_saved(path, source.file) {
+                    Some(saved) if is_changed => {
+                        self.is_saved_anew(source, path, &saved, &names)?
+                    }
+                    Some(saved) => source.is_lost || source.is_named_like(path, &saved),
+                    None => false,
                 };
-                if is_saved || self.is_export(original, &file)? {
-                    let is_certain =
-                        is_within(path, self.releases) || original.is_released_as(&file, evidence);
-                    if !is_changed && (is_certain || !imports.may_affect(path, &text, original)) {
+                if is_copy || self.is_export(source, path)? {
+                    let is_certain = source.is_released_as(path, &places);
+                    if !is_changed && (is_certain || !imports.may_affect(path, &text, source)) {
                         return Ok(Some((file, Some(SavedCopy::Excluded))));
                     }
                     return Ok(Some((file, Some(SavedCopy::Checked))));
                 }
-                may_be_stale |= original.is_lost && !is_changed;
+                may_be_stale |= source.is_lost && !is_changed;
             }
             Ok(may_be_stale.then_some((file, None)))
         });
         copies.into_iter().flatten_ok().collect()
     }
 
-    /// Returns the deleted files that were saved from a source which remains. A stale `dist/oven.proto` can have a service
-    /// that `proto/oven.proto` dropped long ago.
+    /// Returns the deleted files that were saved from a source which remains. Deleting those removes nothing, although a stale
+    /// `dist/oven.proto` can have a service that `proto/oven.proto` dropped long ago.
     fn deleted_copies(&self, old_files: &FileIndex) -> Result<Vec<FoundCopy>> {
-        let ChangeScope { diff, checked } = self.scope;
-        let is_deleted = |file: &str| diff.files.is_deleted(file.as_ref());
+        let diff = &self.scope.diff;
+        let places = SavedCopies::new(self.context, &diff.roots);
+        let gained = LazyCell::new(|| flow_in(self.context, self.scope).map(|flow| flow.gained));
         let mut copies = Vec::new();
-        for copy in self.changed.iter().filter(|file| is_deleted(file)) {
-            let is_source = |source: &&str| {
-                !is_deleted(source)
-                    && is_named_like_copy(copy.as_ref(), source.as_ref())
-                    && !self.context.is_exempt(source.as_ref(), checked)
-            };
-            let namesakes = old_files.matches(file_name(copy)).take(MAX_NAMESAKES);
-            for source in namesakes.filter(is_source) {
+        for copy in self
+            .changed
+            .iter()
+            .map(Path::new)
+            .filter(|file| diff.files.is_deleted(file))
+        {
+            let name = Child::name_of(copy);
+            for source in old_files.matches(&name).take(MAX_NAMESAKES).map(Path::new) {
+                if diff.files.is_deleted(source)
+                    || places.why_saved(copy, source).is_none()
+                    || role_by_name(self.context, self.scope, source).is_some()
+                {
+                    continue;
+                }
+                let is_named_so = is_named_like_copy(copy, source);
                 let [saved, source] = [copy, source].map(|file| diff.roots.old.join(file));
                 let saved_names = movable_names(self.context, &saved)?;
                 let names = movable_names(self.context, &source)?;
-                // Without a type of its own, the file can be a live one in `services/history/`, and the other its copy.
-                let is_stale = !saved_names.is_disjoint(&names) && !saved_names.is_subset(&names);
-                if is_stale && is_saved_from(self.context, &saved, &source)? {
-                    copies.push((copy.clone(), Some(SavedCopy::Excluded)));
+                let state = if saved_names.is_subset(&names) {
+                    // It can be a live file in `services/history/` that moves, so its types must not appear elsewhere.
+                    let has_moved =
+                        !saved_names.is_disjoint(gained.as_ref().map_err(Clone::clone)?);
+                    (!has_moved).then_some(SavedCopy::Checked)
+                } else {
+                    let is_stale = is_named_so
+                        && !saved_names.is_disjoint(&names)
+                        && is_saved_from(self.context, &saved, &source)?;
+                    is_stale.then_some(SavedCopy::Excluded)
+                };
+                if state.is_some() {
+                    copies.push((with_slashes(copy), state));
                     break;
                 }
             }
@@ -347,7 +351,7 @@ impl CopySearch<'_> {
 
     /// Returns the files in histories and release directories, and those that may be exports. A symlink such as
     /// `latest` is judged by its target.
-    fn candidates(&self) -> Result<Vec<(String, ReleaseEvidence)>> {
+    fn candidates(&self, places: &mut SavedCopies) -> Result<Vec<String>> {
         let ChangeScope { diff, checked } = self.scope;
         let top = &diff.roots.new;
         let index = top.tree.index(&top.path)?.files;
@@ -369,68 +373,59 @@ impl CopySearch<'_> {
             Some(endings) => searched.retain(|path| endings.iter().any(|end| path.ends_with(end))),
             None => exported_names.extend(self.changed.iter().map(|file| file_name(file))),
         }
-        let versions = self.versions_around(&top.for_reading(files.len())?, &searched)?;
+        let searched = searched.into_iter().map(Path::new);
+        places.find_histories(self.context, &top.for_reading(files.len())?, searched)?;
 
-        let mut candidates = Vec::new();
-        for file in files {
-            let evidence = ReleaseEvidence::of(file.path, &versions);
-            if evidence != ReleaseEvidence::default()
-                || exported_names.contains(file_name(file.name))
-            {
-                candidates.push((file.name.to_owned(), evidence));
-            }
-        }
-        Ok(candidates)
+        files.retain(|file| {
+            places.is_marked(file.path.as_ref()) || exported_names.contains(file_name(file.name))
+        });
+        Ok(files.iter().map(|file| file.name.to_owned()).collect())
     }
 
-    /// Like [`Original::is_saved_as`], for an added or edited `file` that declares `names`. That takes more
-    /// evidence, because the branch may really move the type there.
+    /// Whether an added or edited `file` that declares `names` is the copy that it looks like. That takes more evidence,
+    /// because the branch may really move the type there.
     fn is_saved_anew(
         &self,
-        original: &Original<'_>,
-        file: &str,
-        mut copy: ReleaseEvidence,
+        source: &SourceType<'_>,
+        file: &Path,
+        saved: &SavedAs,
         names: &[String],
     ) -> Result<bool> {
-        if !original.is_lost || !original.may_be_source_of(file, copy) {
+        let is_named_alike = *saved == SavedAs::Unbuilt || source.is_named_like(file, saved);
+        if !source.is_lost || !is_named_alike {
             return Ok(false);
         }
         let old = &self.scope.diff.roots.old;
-        if let Some(depth) = copy.depth_in_version
-            && !is_within(file.as_ref(), self.releases)
-        {
+        match saved {
+            SavedAs::Baseline { .. } | SavedAs::Unbuilt => Ok(true),
             // A team can turn its sources into a new history, or add a type to its next `history/v3.proto`.
-            let history = Path::new(file).ancestors().nth(depth + 1);
-            let known = movable_names(self.context, &old.join(original.file))?;
-            let is_copy = depth > 0 || names.iter().all(|name| known.contains(name));
-            return Ok(is_copy && old.join(history.unwrap_or(Path::new(""))).exists()?);
-        }
-
-        // `export/api.proto` is the natural place of an `ExportService`, and of a file from `export-service/`.
-        let names = names.join(" ").to_lowercase();
-        let old_words = || original.file.split(|c: char| !c.is_alphabetic());
-        for (index, directory) in RELEASE_DIRECTORIES.iter().enumerate() {
-            let is_its_name =
-                original.evidence.counts[index] == 0 && old_words().contains(directory);
-            if names.contains(directory) || is_its_name {
-                copy.counts[index] = original.evidence.counts[index];
+            SavedAs::Version { depth } => {
+                let history = file.ancestors().nth(depth + 1);
+                let known = movable_names(self.context, &old.join(source.file))?;
+                let is_copy = *depth > 0 || names.iter().all(|name| known.contains(name));
+                Ok(is_copy && old.join(history.unwrap_or(Path::new(""))).exists()?)
+            }
+            // `export/api.proto` is the natural place of an `ExportService`, and of a file from `export-service/`.
+            SavedAs::Directory(_) => {
+                let names = names.join(" ").to_lowercase();
+                let path = with_slashes(source.file);
+                let is_own_name = |directory: &&str| {
+                    let mut words = path.split(|c: char| !c.is_alphabetic());
+                    names.contains(directory)
+                        || (words.contains(directory) && !path.split('/').contains(directory))
+                };
+                let directories = further_copy_directories(file, source.file).unwrap_or_default();
+                Ok(!directories.iter().all(is_own_name))
             }
         }
-        Ok(original.is_saved_as(file, copy))
     }
 
-    /// Whether `copy` is an export of the file that lost `original`, whatever its directory is called.
-    fn is_export(&self, original: &Original<'_>, copy: &str) -> Result<bool> {
-        if !original.is_lost || file_name(original.file) != file_name(copy) {
-            return Ok(false);
-        }
+    /// Whether the branch adds `copy` as an export of the file that lost the type, whatever its directory is called.
+    fn is_export(&self, lost: &SourceType<'_>, copy: &Path) -> Result<bool> {
         let TreeDiff { roots, files } = &self.scope.diff;
-        let (source, copy) = (Path::new(original.file), Path::new(copy));
-        let mut changes = files.below(copy);
-        if !changes.any(|(_, change)| change == FileChange::Added) {
-            let OldNew { old, new } = self.workspaces;
-            let is_built = old.around(copy).or_else(|| new.around(copy)).is_some();
-            return Ok(!is_built && old.around(source).is_some());
+        let source = lost.file;
+        if !lost.is_lost || source.file_name() != copy.file_name() || !files.is_added(copy) {
+            return Ok(false);
         }
         // That many files are a reorganization, in which searching each directory would take quadratic time.
         if self.changed.len() > MANY_CHANGES {
@@ -484,59 +479,34 @@ impl CopySearch<'_> {
     ///
     /// A nested Avro type only counts if its file lost it. Otherwise, a header that all records contain would
     /// make them copies of each other.
-    fn originals(&self) -> Result<HashMap<String, Vec<Original<'_>>>> {
+    fn sources(&self) -> Result<HashMap<String, Vec<SourceType<'_>>>> {
         let TreeDiff { roots, files } = &self.scope.diff;
-        let changed = self.changed.iter().map(String::as_str).collect_vec();
-        let versions = self.versions_around(&roots.old, &changed)?;
+        let changed = || self.changed.iter().map(Path::new);
+        let mut places = SavedCopies::new(self.context, roots);
+        places.find_histories(self.context, &roots.old, changed())?;
 
-        let mut originals: HashMap<_, Vec<_>> = HashMap::default();
-        for file in changed {
-            let path = Path::new(file);
-            let evidence = ReleaseEvidence::of(file, &versions);
-            let old = read_for_scan(self.context, &roots.old.join(path))?;
-            let new = read_for_scan(self.context, &roots.new.join(path))?;
-            let fingerprint = |text| self.language.scan_fingerprint(path, text);
-            let is_changed = files.is_deleted(path) || fingerprint(&old) != fingerprint(&new);
-            if evidence.depth_in_version.is_some() || !is_changed || !self.is_production(path, &old)
+        let mut sources: HashMap<_, Vec<_>> = HashMap::default();
+        for file in changed() {
+            let old = read_for_scan(self.context, &roots.old.join(file))?;
+            let new = read_for_scan(self.context, &roots.new.join(file))?;
+            let fingerprint = |text| self.language.scan_fingerprint(file, text);
+            let is_changed = files.is_deleted(file) || fingerprint(&old) != fingerprint(&new);
+            if places.depth_in_version(file).is_some()
+                || !is_changed
+                || role_by_name(self.context, self.scope, file).is_some()
             {
                 continue;
             }
 
-            let lost = TypeFlow::scan(self.context, &self.scope.diff, path)?.lost;
-            let top_level = self.language.scan_identity(path, &old);
+            let lost = TypeFlow::scan(self.context, &self.scope.diff, file)?.lost;
+            let top_level = self.language.scan_identity(file, &old);
             for name in top_level.iter().chain(&lost) {
-                let original = Original {
-                    file,
-                    evidence,
-                    is_lost: lost.contains(name),
-                };
-                originals.entry(name.clone()).or_default().push(original);
+                let is_lost = lost.contains(name);
+                let source = SourceType { file, is_lost };
+                sources.entry(name.clone()).or_default().push(source);
             }
         }
-        Ok(originals)
-    }
-
-    fn is_production(&self, file: &Path, text: &[u8]) -> bool {
-        let checked = &self.scope.checked;
-        let exclusions = self.context.exclusions();
-        let namespace = self.language.scan_namespace(file, text);
-        let inside = with_slashes(file.strip_prefix(checked).unwrap_or(file));
-        !is_test_or_third_party(&inside, &namespace)
-            && !exclusions.excludes_file(file, checked)
-            && !exclusions.excludes_namespace(&namespace)
-    }
-
-    /// Returns the paths of all versions in the histories that contain one of `files`, and the configured baselines.
-    fn versions_around(&self, top: &TreePath, files: &[&str]) -> Result<HashSet<PathBuf>> {
-        let intent = |_: &Path| Some(Intent::Discovered);
-        let histories = Series::around(self.context, top, files.iter().map(Path::new), intent);
-        let mut versions = self.releases.clone();
-        let (histories, errors): (Vec<_>, Vec<_>) = histories.into_iter().partition_result();
-        unless_unfetched(top, errors.into_iter().try_for_each(Err))?;
-        for (directory, history) in histories {
-            versions.extend(history.paths_from(&directory));
-        }
-        Ok(versions)
+        Ok(sources)
     }
 }
 
@@ -576,10 +546,10 @@ impl<'a> ChangedImports<'a> {
     /// Whether a `copy` must stay checked. If `archive/` is a live service, excluding it would hide that the branch
     /// deletes a message that it imports. A complete Protobuf release must be excluded, because `-I` would give it
     /// today's imports in place of its own.
-    fn may_affect(&self, copy: &Path, text: &[u8], original: &Original<'_>) -> bool {
-        let is_in_release = |outer: &&Path| !Path::new(original.file).starts_with(outer);
+    fn may_affect(&self, copy: &Path, text: &[u8], source: &SourceType<'_>) -> bool {
+        let is_in_copy = |outer: &&Path| !source.file.starts_with(outer);
         let is_affected = |import: &str| {
-            let roots = copy.ancestors().take_while(is_in_release);
+            let roots = copy.ancestors().take_while(is_in_copy);
             let mut saved = roots.map(|root| root.join(import));
             match saved.find(|file| self.index.contains(&with_slashes(file))) {
                 Some(file) => self.diff.files.contains(&file) && self.diff.differs(&file),
@@ -592,80 +562,35 @@ impl<'a> ChangedImports<'a> {
     }
 }
 
-/// Whether the names of their directories suggest that `copy` was saved or generated from `source`.
-pub fn is_named_like_copy(copy: &Path, source: &Path) -> bool {
-    let evidence = |file| ReleaseEvidence::of(&with_slashes(file), &HashSet::default());
-    evidence(copy).outweighs(evidence(source))
-}
-
-/// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
-/// Such a file stands in for nothing, and loading adds a note about it.
-pub fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
-    if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
-        return Ok(T::default());
-    }
-    result
-}
-
-/// The evidence in a file's path that it is part of a release.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-struct ReleaseEvidence {
-    /// How far the file is below a version of a history, or a configured baseline: 1 for `history/v1/oven.proto`,
-    /// and 0 for `history/v1.proto`, whose name says nothing about its source.
-    depth_in_version: Option<usize>,
-    /// How often the path has each of the [`RELEASE_DIRECTORIES`].
-    counts: [usize; RELEASE_DIRECTORIES.len()],
-}
-
-impl ReleaseEvidence {
-    fn of(path: &str, versions: &HashSet<PathBuf>) -> Self {
-        let parts = path.split('/').collect_vec();
-        let count = |name| parts.iter().filter(|part| **part == name).count();
-        Self {
-            depth_in_version: Path::new(path)
-                .ancestors()
-                .position(|outer| versions.contains(outer)),
-            counts: RELEASE_DIRECTORIES.map(count),
-        }
-    }
-
-    /// Whether this file is part of a release, and `source` is live. Names in both paths cancel out, so
-    /// `proto/history/a.proto` is live beside `released/history/a.proto` and `history/v1/history/a.proto`.
-    fn outweighs(self, source: Self) -> bool {
-        let is_live = zip(source.counts, self.counts).all(|(theirs, ours)| theirs <= ours);
-        is_live && (self.depth_in_version.is_some() || self.counts != source.counts)
-    }
-}
-
-/// The old definition of a type, in a file that the branch deletes or edits.
-struct Original<'a> {
-    file: &'a str,
-    evidence: ReleaseEvidence,
+/// The old definition of a type, in a live file that the branch deletes or edits.
+struct SourceType<'a> {
+    file: &'a Path,
     /// Whether the file no longer has the type.
     is_lost: bool,
 }
 
-impl Original<'_> {
-    /// Whether this definition is live, and the one in the unchanged `file` is part of a release.
-    fn is_saved_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
-        // An edit to `cart/cart.proto` must not exclude `api/v2/oven.proto` because both have an `Empty`.
-        copy.outweighs(self.evidence) && (self.is_lost || self.may_be_source_of(file, copy))
+impl SourceType<'_> {
+    /// Whether `copy` has the name of this file, or is named after its version. An edit to `cart/cart.proto` must not exclude
+    /// `api/v2/oven.proto` because both have an `Empty`. A file that buf does not build may be built by something else.
+    fn is_named_like(&self, copy: &Path, saved: &SavedAs) -> bool {
+        match saved {
+            SavedAs::Unbuilt => false,
+            SavedAs::Version { depth: 0 } | SavedAs::Baseline { depth: 0 } => true,
+            _ => self.file.file_name() == copy.file_name(),
+        }
     }
 
-    /// Whether all signs agree that `file` is a release: a version, the name of a directory, and its own name, as
-    /// with `releases/v2/oven.proto` for `oven.proto`. No live service is called `released`, so that needs no version.
-    fn is_released_as(&self, file: &str, copy: ReleaseEvidence) -> bool {
-        let is_release = |(directory, next): (&str, &str)| {
-            matches!(directory, "backup" | "baseline" | "released")
-                || (RELEASE_DIRECTORIES.contains(&directory)
-                    && is_named_like_version(next.as_ref()))
+    /// Whether all signs agree that `copy` is a release: a version, the name of a directory, and its own name, as
+    /// with `releases/v2/oven.proto` for `oven.proto`.
+    fn is_released_as(&self, copy: &Path, places: &SavedCopies) -> bool {
+        let Some(saved) = places.why_saved(copy, self.file) else {
+            return false;
         };
-        let is_version =
-            copy.depth_in_version.is_some() || file.split('/').tuple_windows().any(is_release);
-        is_version && copy.counts != self.evidence.counts && self.may_be_source_of(file, copy)
-    }
-
-    fn may_be_source_of(&self, file: &str, copy: ReleaseEvidence) -> bool {
-        copy.depth_in_version == Some(0) || file_name(self.file) == file_name(file)
+        let has_version =
+            matches!(saved, SavedAs::Version { .. }) || is_in_release(copy, is_named_like_version);
+        matches!(saved, SavedAs::Baseline { .. })
+            || (has_version
+                && is_named_like_copy(copy, self.file)
+                && self.is_named_like(copy, &saved))
     }
 }

@@ -1,16 +1,16 @@
 //! Finds the changed files below a checked directory that are a version by themselves.
 //!
-//! A directory is read as a collection of sources. That leaves out the [upload files](super::uploads), and
-//! [descriptor sets](super::committed_sets). So each of those that changes needs a job of its own.
+//! A directory is read as a collection of sources. That leaves out the upload files and descriptor sets.
+//! So each of those that changes needs a job of its own.
 
 use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 
-use super::committed_sets::{self, SetChange};
 use super::git::followed::FollowedPath;
-use super::job::{ChangeScope, Job, Parts, PlannedVersion, VersionRole, VersionSource};
-use super::uploads::{has_references, is_upload_at};
+use super::inventory::uploads::{has_references, is_upload_at};
+use super::inventory::{Entry, Inventory, Kind, Role, SetChange, role_by_name};
+use super::job::{ChangeScope, Job, Parts, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::history::HistoryKind;
 use crate::model::rules::not_compared;
 use crate::model::{Cause, ErrorKind, FileViolation, OldNew, Result, with_slashes};
@@ -20,11 +20,17 @@ use crate::source::context::LoadContext;
 use crate::vfs::{FileChange, TreeDiff, TreePath, origin_of};
 
 /// Adds those in the directory of the `whole` job to `parts`, unless a job there has them as a version.
-pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts: &mut Parts) {
-    let Some(ChangeScope { diff, checked }) = whole.proposed().and_then(|new| new.changes.as_ref())
-    else {
-        return;
-    };
+pub(super) fn add(
+    context: &LoadContext<'_>,
+    extent: Extent,
+    whole: &Job,
+    inventory: &Inventory,
+    parts: &mut Parts,
+) -> Result<()> {
+    let ChangeScope { diff, checked } = &inventory.scope;
+    if whole.directory_diff.is_none() {
+        add_edited_versions(context, inventory, parts)?;
+    }
     let location = |version: &PlannedVersion| version.source.place().map(TreePath::location);
     let versions = parts.jobs.iter().flat_map(|job| &job.versions);
     let claimed: HashSet<_> = versions.filter_map(location).collect();
@@ -32,43 +38,79 @@ pub(super) fn add(context: &LoadContext<'_>, extent: Extent, whole: &Job, parts:
     let compared_with_past: HashSet<_> = proposed.filter_map(location).collect();
     let name = |path: &Path| path.strip_prefix(checked).ok().map(Path::to_owned);
 
-    for (path, change) in diff.files.below(checked) {
+    for Entry {
+        path, change, kind, ..
+    } in &inventory.entries
+    {
         let file = diff.roots.new.join(path);
         // The job of a history compares an edited version with its neighbors, but not with what it was.
         let claimed = match change {
             FileChange::Edited => &compared_with_past,
             FileChange::Added | FileChange::Deleted => &claimed,
         };
-        let change = match change {
-            _ if path == checked || context.is_exempt(path, checked) => None,
-            FileChange::Added | FileChange::Edited if is_upload_at(&file) => {
-                let is_whole =
-                    !has_references(&file) && !has_references(&diff.roots.old.join(path));
-                is_whole.then_some(SetChange::InPlace)
+        let change = match kind {
+            _ if path == checked || whole.directory_diff.is_some() => continue,
+            Kind::Upload if *change == FileChange::Deleted => continue,
+            Kind::Upload if has_references(&file) || has_references(&diff.roots.old.join(path)) => {
+                continue;
             }
+            Kind::Upload => &SetChange::InPlace,
             // A root selects its own files, so a check with one leaves sets alone.
-            _ if extent == Extent::Roots => None,
-            _ => committed_sets::classify(context, diff, path, change),
+            Kind::Set(_) if extent == Extent::Roots => {
+                parts
+                    .skipped
+                    .push((file.location(), SkipReason::OnlyImported));
+                continue;
+            }
+            Kind::Set(change) => change,
+            Kind::Source(_) | Kind::Saved | Kind::Lock => continue,
         };
         match change {
-            None => continue,
-            Some(_) if !diff.differs(path) || claimed.contains(&file.location()) => continue,
-            Some(SetChange::Unreadable) => {
+            SetChange::Added | SetChange::Redundant => continue,
+            _ if !diff.differs(path) || claimed.contains(&file.location()) => continue,
+            SetChange::Unreadable => {
                 parts.violations.push(unreadable_set(diff, path));
                 continue;
             }
-            Some(SetChange::InPlace) => parts.paths.push(file.path),
-            Some(SetChange::MovedTo(new)) => {
-                parts.jobs.push(moved_schema(whole, diff, path, &new));
-                parts.covered.extend(name(&new));
+            SetChange::InPlace => parts.paths.push(file.path),
+            SetChange::MovedTo(new) => {
+                parts.jobs.push(moved_schema(whole, diff, path, new));
+                parts.covered.extend(name(new));
             }
-            Some(SetChange::Replaces(sources)) => {
-                let compare = |source: PathBuf| moved_schema(whole, diff, &source, path);
-                parts.jobs.extend(sources.into_iter().map(compare));
+            SetChange::Replaces(sources) => {
+                let compare = |source: &PathBuf| moved_schema(whole, diff, source, path);
+                parts.jobs.extend(sources.iter().map(compare));
             }
         }
         parts.covered.extend(name(path));
     }
+    Ok(())
+}
+
+/// Compares each declared version that the branch edits with its own past. Among the other sources, it would be exempt in a
+/// directory named `vendor`, and the versions of other histories would be its copies.
+fn add_edited_versions(
+    context: &LoadContext<'_>,
+    inventory: &Inventory,
+    parts: &mut Parts,
+) -> Result<()> {
+    let scope @ ChangeScope { diff, checked } = &inventory.scope;
+    for (directory, history) in &inventory.histories.new {
+        for (path, entry) in history.paths_from(directory).zip(&history.entries) {
+            let is_checked = |(file, _)| role_by_name(context, scope, file) != Some(Role::Excluded);
+            if entry.pattern.is_some()
+                && path.starts_with(checked)
+                && path != *checked
+                && diff.differing_below(&path).any(is_checked)
+                && diff.roots.old.join(&path).exists()?
+            {
+                parts.paths.push(entry.place.path.clone());
+                parts.omitted.old.extend(scope.files_in(&path));
+                parts.omitted.new.extend(scope.files_in(&path));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Makes both versions of the `whole` job empty if its directory has uploads, and no sources. Such a directory cannot be

@@ -5,9 +5,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::directories::layout::is_named_like_version;
 use super::existing::BaselinePlanner;
 use super::git::checked_commit::BaselinePath;
+use super::inventory::layout::is_named_like_version;
 use super::job::{Against, Job, PlannedVersion, Rival, VersionRole, VersionSource};
 use crate::history::{FormerState, HistoryKind, Notes, Premise};
 use crate::lang::avro::may_hold_avro;

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::model::{Result, is_test_or_third_party};
+use crate::model::{INSTALLED_PACKAGES, Result, is_test_or_third_party};
 use crate::source::arguments::{Inputs, Source, place_of};
 use crate::vfs::{
     LocatedPath, MaxSize, Snapshot, Workspace, absolute_path, relative_to_here, repository_top,
@@ -138,7 +138,7 @@ fn real_directory_around(place: &Path, workspace: &Workspace) -> Result<Option<P
 /// Whether a directory is hidden or contains tests or third-party code.
 fn is_foreign_directory(name: &str) -> bool {
     name.starts_with('.')
-        || name == "node_modules"
+        || name == INSTALLED_PACKAGES
         || is_test_or_third_party(&format!("{name}/"), "")
 }
 

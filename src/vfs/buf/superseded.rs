@@ -10,7 +10,7 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::{BUF_FILES, BufConfig, BufWorkspaces};
-use crate::model::OldNew;
+use crate::model::{OldNew, extensions};
 use crate::vfs::{FileIndex, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
 /// How far buf's files include a source. A module that a workspace no longer lists can keep its own `buf.yaml`.
@@ -143,7 +143,7 @@ fn only_built_by_old<'f>(
     let mut files = Vec::new();
     for name in indexes.old.files() {
         let path = Path::new(name);
-        if !is_file_of_type(path, ".proto") {
+        if !is_file_of_type(path, extensions::PROTO) {
             continue;
         }
         let Some(config) = workspaces.old.around(path) else {

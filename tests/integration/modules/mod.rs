@@ -92,6 +92,20 @@ fn one_file_parses_the_syntax_of_sources() {
 }
 
 #[test]
+fn one_module_knows_extensions_and_the_names_of_directories() {
+    let extensions = [".proto", ".avsc", ".avdl", ".avpr", "avsc", "avdl", "avpr"];
+    let directories = ["vendor", "testdata", "node_modules", "archive", "released"];
+    for (file, code) in code_by_file() {
+        for name in extensions.iter().chain(&directories) {
+            assert!(
+                file.starts_with("model/layout/") || !code.contains(&format!("\"{name}\"")),
+                "src/{file} spells `{name}`"
+            );
+        }
+    }
+}
+
+#[test]
 fn languages_and_registries_stay_behind_their_boundaries() {
     let all = [
         "protobuf",

@@ -813,7 +813,7 @@ fn deleted_protocol(files: OldNew<PairedFile<'_>>) -> FileViolation {
         file: file.to_source_file(),
         location: None,
     });
-    copy_conflict::deleted_service(sites).in_file(&files.new.index.files[files.new.file].origin)
+    copy_conflict::only_in_copy(sites).in_file(&files.new.index.files[files.new.file].origin)
 }
 
 /// If each version has exactly one schema, pairs them regardless of name. This does not apply to a

@@ -31,12 +31,12 @@ use crate::lang::is_schema;
 use crate::lang::loader::{
     DirectoryInput, FileInput, FileOptions, Loader, SearchScope, VersionRoot,
 };
-use crate::model::{Result, Version};
+use crate::model::{Result, Version, extensions};
 use crate::vfs::{FileTree, TrackedPath, TreePath, is_file_of_type};
 
 /// Whether a path has an Avro schema, protocol or IDL extension.
 pub fn is_avro(path: impl AsRef<Path>) -> bool {
-    [".avsc", ".avpr", ".avdl"]
+    extensions::OF_AVRO
         .iter()
         .any(|extension| is_file_of_type(path.as_ref(), extension))
 }

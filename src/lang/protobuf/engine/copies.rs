@@ -11,11 +11,13 @@ use super::compare::DiffChecker;
 use crate::compiler::schema::ElementId;
 use crate::lang::copies::{Ambiguity, CopyComparer};
 use crate::lang::protobuf::rules::violation::RuleOptions;
+use crate::lang::protobuf::rules::{enum_removed, service_removed};
 use crate::lang::protobuf::{Diff, FileSet, Matching};
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::ComparisonResult;
-use crate::model::OldNew;
 use crate::model::rules::copy_conflict::CopySite;
+use crate::model::rules::message_removed;
+use crate::model::{OldNew, Rule};
 
 impl ProtobufEngine {
     /// Compares the copies in `ambiguities`, and adds the violations to `certain`, the result for the
@@ -90,6 +92,14 @@ impl<'a> CopyComparer for Comparer<'a> {
 
     fn cost(&self, copies: OldNew<&Declaration<'a>>) -> usize {
         copies.old.files.pool().declaration_count() + copies.new.files.pool().declaration_count()
+    }
+
+    fn removal_rule(&self, declaration: &Declaration<'a>) -> &'static Rule {
+        match declaration.id {
+            ElementId::Service(_) => &service_removed::RULE,
+            ElementId::Enum(_) => &enum_removed::RULE,
+            _ => &message_removed::RULE,
+        }
     }
 
     fn site(&self, &Declaration { files, id, .. }: &Declaration<'a>) -> CopySite {

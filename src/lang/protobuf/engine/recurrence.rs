@@ -2,10 +2,9 @@
 
 use super::ProtobufEngine;
 use crate::compiler::schema::{ElementId, Field, Pool, Target};
-use crate::lang::copies::is_archived;
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::load::files::FileSet;
-use crate::model::OldNew;
+use crate::model::{OldNew, is_archived};
 
 impl ProtobufEngine {
     /// Whether the reading rules give the same result for two `fields` if the `later` version takes the place of the new one.
@@ -67,7 +66,7 @@ impl ProtobufEngine {
                 .pool()
                 .file_named(&address.file)
                 .is_some_and(is_production)
-            && !is_archived((*address.file).as_ref())
+            && !is_archived(&*address.file)
             && !files.is_broken(&address.file)
             && !files.shared_types.leaves_out(&*address.file, &address.name)
     }

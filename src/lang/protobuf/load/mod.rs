@@ -28,11 +28,11 @@ use crate::lang::is_schema;
 use crate::lang::loader::{DirectoryInput, FileInput, Loader};
 use crate::lang::resolution::Resolution;
 use crate::lang::schemas::{Dependency, SetContents};
-use crate::model::{InputError, Origin, Result};
+use crate::model::{InputError, Origin, Result, extensions};
 use crate::vfs::is_file_of_type;
 
 pub fn is_proto(path: impl AsRef<Path>) -> bool {
-    is_file_of_type(path.as_ref(), ".proto")
+    is_file_of_type(path.as_ref(), extensions::PROTO)
 }
 
 /// Loads a single file. Fails if errors prevent comparing it.

@@ -11,6 +11,7 @@ use itertools::Itertools;
 use super::option_changed;
 use super::prelude::*;
 use crate::lang::protobuf::annotations::http::{self, Reordering, Shadowing};
+use crate::model::is_in_copy_directory;
 use crate::wording;
 use crate::wording::simple_name;
 
@@ -105,7 +106,7 @@ fn without_releases(pool: &Pool, mut methods: Vec<ElementId>) -> Vec<ElementId> 
         let file = &pool[pool.file(id)];
         let is_release = |(parent, version, next): (&str, &str, &str)| {
             let is_package = file.name.ends_with(next) && simple_name(&file.package) == version;
-            matches!(parent, "history" | "releases" | "snapshots" | "versions")
+            is_in_copy_directory(parent)
                 && version
                     .trim_start_matches('v')
                     .starts_with(|first: char| first.is_ascii_digit())

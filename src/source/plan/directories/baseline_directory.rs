@@ -11,10 +11,6 @@ use super::entries::{
     DirectoryFiles, note_on_other_files, notes_on_unnumbered, other_entries, plan_entry,
     unread_versions,
 };
-use super::layout::{
-    DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name, entries_of,
-    forms_of, is_hidden_or_document, naming_error,
-};
 use crate::compiler::schema::FileId;
 use crate::history::Evidence;
 use crate::lang::protobuf::FileSet;
@@ -23,6 +19,10 @@ use crate::model::{InputError, Origin, Result, is_test_or_third_party};
 use crate::shell::CommandLine;
 use crate::source::arguments::Source;
 use crate::source::context::LoadContext;
+use crate::source::plan::inventory::layout::{
+    DeclaredTypes, Intent, NAMING_HELP, Series, VersionEntry, declare_same_name, entries_of,
+    forms_of, is_hidden_or_document, naming_error,
+};
 use crate::source::plan::job::{Job, PlannedVersion, Rival, invalid};
 use crate::vfs::{Child, DirectoryFile, TreePath, trailing_paths};
 use crate::wording;

@@ -6,10 +6,6 @@ use std::sync::Arc;
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::layout::{
-    DeclaredTypes, Intent, Series, VersionEntry, entries_of, forms_of, is_hidden_or_document,
-    is_packed, is_within,
-};
 use crate::lang::is_schema;
 use crate::model::rules::not_compared;
 use crate::model::{
@@ -17,6 +13,10 @@ use crate::model::{
 };
 use crate::source::arguments::{Inputs, LoadOptions, Source, is_input_name};
 use crate::source::context::LoadContext;
+use crate::source::plan::inventory::layout::{
+    DeclaredTypes, Intent, Series, VersionEntry, entries_of, forms_of, is_hidden_or_document,
+    is_packed, is_within,
+};
 use crate::source::plan::job::PlannedVersion;
 use crate::source::plan::named_versions::{context_within, is_wholly_excluded};
 use crate::vfs::{Child, DirectoryFile, TreePath, walk_files};
@@ -100,7 +100,7 @@ fn may_be_failed_export(TreePath { tree, path }: &TreePath) -> bool {
 }
 
 /// Whether an entry is excluded, by its path or by all of its packages, or is in a test or vendor directory
-/// below the `checked` path.
+/// below the `checked` path, and not declared.
 pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &TreePath) -> bool {
     let TreePath { tree, path } = &entry.place;
     let below = |top: &Path| tree.path_below(top, path).map(|path| with_slashes(&path));
@@ -108,7 +108,8 @@ pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &Tree
 
     let exclusions = context.exclusions();
     let is_exempt = |namespace| {
-        exclusions.excludes_namespace(namespace) || is_test_or_third_party(&inside, namespace)
+        exclusions.excludes_namespace(namespace)
+            || (entry.pattern.is_none() && is_test_or_third_party(&inside, namespace))
     };
     let mut namespaces = entry.types.namespaces().pad_using(1, |_| "");
     entry.is_excluded(exclusions)

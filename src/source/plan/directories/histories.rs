@@ -11,18 +11,19 @@ use super::entries::{
     by_version, compared_later, covered_histories, note_on_other_files, notes_on_unnumbered,
     plan_entry, unread_versions,
 };
-use super::layout::{
-    DeclaredTypes, Intent, Series, VersionEntry, declare_same_name, entries_of, forms_of,
-    is_named_like_version, schemas_below,
-};
 use super::version_changes::{HistoryVersion, VersionChange, VersionChanges};
-use super::{new_files, shared_types, successors};
-use crate::history::{Evidence, FormerState, HistoryKind};
+use super::{second_declarations, shared_types, successors};
+use crate::history::{Evidence, FormerState, HistoryKind, NewSchema, Premise};
 use crate::lang::is_schema;
 use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
+use crate::source::plan::inventory::Inventory;
+use crate::source::plan::inventory::layout::{
+    DeclaredTypes, Intent, Series, VersionEntry, declare_same_name, entries_of, forms_of,
+    is_named_like_version, schemas_below,
+};
 use crate::source::plan::job::{
     ChangeScope, Job, Parts, PlannedVersion, Rival, SkipReason, VersionRole,
 };
@@ -72,7 +73,7 @@ impl<'a> HistoryPlanner<'a> {
         })
     }
 
-    fn intent(&self) -> Intent {
+    pub fn intent(&self) -> Intent {
         match self.named {
             Some(_) => Intent::Named,
             None => Intent::Discovered,
@@ -94,11 +95,21 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     /// Plans the versions that the branch changed, and the latest versions directly in a named directory.
-    pub fn plan_changes(mut self, scope: &ChangeScope) -> Result<Parts> {
-        let changes = VersionChanges::find(self.context, scope, self.intent())?;
+    pub fn plan_changes(mut self, inventory: &Inventory) -> Result<Parts> {
+        let scope = &inventory.scope;
+        let is_guessing = !self.context.inputs.only_declared_histories;
+        let changes = VersionChanges::new(self.context, inventory);
         self.add_changes(scope, &changes.list()?)?;
-        let successors = successors::find(self.context, scope, &changes.continued_versions())?;
-        self.planned.rivals.extend(successors);
+        for new in changes.added_to_exempt_histories()? {
+            let previous = new.history.before(new.index).last();
+            self.planned
+                .rivals
+                .extend(previous.map(|old| only_shown(old, new.entry())));
+        }
+        if is_guessing {
+            let successors = successors::find(self.context, scope, &changes.continued_versions())?;
+            self.planned.rivals.extend(successors);
+        }
 
         if let Some(directory) = self.directory.take()
             && self.named.is_some()
@@ -127,8 +138,9 @@ impl<'a> HistoryPlanner<'a> {
         let compared: HashSet<_> = compared.flat_map(comparisons).collect();
         rivals.retain(|rival| !comparisons(&rival.job).all(|pair| compared.contains(&pair)));
 
-        let namesakes = new_files::find(self.context, scope, &self.planned)?;
-        self.planned.rivals.extend(namesakes);
+        if is_guessing {
+            second_declarations::add(self.context, inventory, &mut self.planned)?;
+        }
         Ok(self.planned)
     }
 
@@ -136,7 +148,8 @@ impl<'a> HistoryPlanner<'a> {
     /// version with its predecessors. Also adds notes on the entries that remain unchecked.
     fn add_latest(&mut self, directory: &TreePath, histories: &[Series]) -> Result<()> {
         let plan = |history: &Series| self.job(history, history.entries.len() - 1);
-        let latest = histories.iter().map(plan).collect_vec();
+        let with_past = histories.iter().filter(|history| history.entries.len() > 1);
+        let latest = with_past.map(plan).collect_vec();
         let targets: BTreeSet<_> = latest.iter().map(target).collect();
         let is_kept = |job: &Job| job.proposed().is_some() || !targets.contains(&target(job));
         self.planned.jobs.retain(is_kept);
@@ -164,7 +177,7 @@ impl<'a> HistoryPlanner<'a> {
             .map(|new| &new.entry().place.path)
             .collect();
         let lost_latest = with(VersionChange::Deleted).filter(|old| !old.is_superseded());
-        let lost_latest = lost_latest.into_group_map_by(|old| old.path.parent());
+        let lost_latest = lost_latest.into_group_map_by(|old| old.directory());
 
         let roots = self.options.roots;
         let mut added = Vec::new();
@@ -174,11 +187,17 @@ impl<'a> HistoryPlanner<'a> {
             // An added version is normally left out of the comparison with git. But if the branch deletes the
             // latest version `v2.proto` and adds `v3.proto` with the same types, `v3.proto` stays in, so that
             // it is compared with `v2.proto` like a moved file.
-            let mut lost = lost_latest.get(&new.path.parent()).into_iter().flatten();
-            if new.has_predecessor() && !lost.any(|old| new.history.overlaps(&old.entry().types)) {
-                self.planned.omitted.new.extend(scope.files_in(&new.path));
-                added.push(new);
+            let mut lost = lost_latest.get(&new.directory()).into_iter().flatten();
+            if new.history.pattern().is_some() {
+                let lost = lost.find(|old| old.entry().name.prefix == new.entry().name.prefix);
+                self.add_declared(scope, new, lost.copied());
+            } else if !new.has_predecessor()
+                || lost.any(|old| new.history.overlaps(&old.entry().types))
+            {
+                continue;
             }
+            self.planned.omitted.new.extend(scope.files_in(&new.path));
+            added.push(new);
         }
         for version in versions {
             let HistoryVersion { history, path, .. } = version;
@@ -233,6 +252,29 @@ impl<'a> HistoryPlanner<'a> {
         }
     }
 
+    /// Keeps a declared version that the branch adds out of the comparison with git, where the versions of other histories
+    /// would be its copies. So it needs a job even without a predecessor, and one with the `lost` latest version.
+    fn add_declared(
+        &mut self,
+        scope: &ChangeScope,
+        new: &HistoryVersion<'_>,
+        lost: Option<&HistoryVersion<'_>>,
+    ) {
+        if let Some(old) = lost {
+            self.planned.omitted.old.extend(scope.files_in(&old.path));
+            let proposed = plan_entry(new.entry()).with_role(VersionRole::Proposed);
+            self.planned
+                .jobs
+                .push(Job::of(vec![plan_entry(old.entry()), proposed]));
+        } else if !new.has_predecessor() {
+            let mut job = Job::of(vec![
+                plan_entry(new.entry()).with_role(VersionRole::Proposed),
+            ]);
+            job.provenance.why_new = Some(NewSchema::NotInGit);
+            self.planned.jobs.push(job);
+        }
+    }
+
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
         let before = PlannedVersion {
             is_history_directory: new.entry().is_dir,
@@ -275,6 +317,11 @@ impl<'a> HistoryPlanner<'a> {
         let mut job = Job::default();
         if self.named == Some(history.directory.location()) {
             job.provenance.kind = HistoryKind::Explicit;
+        } else if history.pattern().is_none() {
+            job.notes.hint = Some(format!(
+                "`{}` was taken for a history; if that is wrong, declare the right ones with `histories` in protoward.toml",
+                history.title()
+            ));
         }
         // A version may only hold what changed. Compared with `v2/user.avsc`, `v3/order.avsc` would rename the record.
         let (earlier, latest) = (history.before(index), &history.entries[index]);
@@ -287,7 +334,7 @@ impl<'a> HistoryPlanner<'a> {
                 .all(|later| later.types.overlaps(&earlier[position].types))
         };
         let end = namesake
-            .filter(has_all_later)
+            .filter(|position| history.pattern().is_none() && has_all_later(position))
             .map_or(earlier.len(), |position| position + 1);
         for (age, entry) in earlier[..end].iter().chain([latest]).rev().enumerate() {
             let role = match age {
@@ -362,6 +409,13 @@ fn as_predecessor(old: &VersionEntry, new: &VersionEntry) -> Rival {
     Rival::of_layout(Evidence::Strong, vec![plan_entry(old), plan_entry(new)])
 }
 
+/// Shows the breaks of a version in a test or vendor directory. A topic can be called `vendor`, too.
+fn only_shown(old: &VersionEntry, new: &VersionEntry) -> Rival {
+    let mut job = Job::of(vec![plan_entry(old), plan_entry(new)]);
+    job.provenance.is_exempt = true;
+    Rival::new(Premise::Exempt, job)
+}
+
 /// Returns the location of the version that `job` checks.
 fn target(job: &Job) -> Option<PathBuf> {
     Some(job.versions.last()?.source.place()?.location())
@@ -409,6 +463,7 @@ fn may_name_history(
         return Ok(false);
     };
     Ok(only.is_history()
+        && only.entries.len() > 1
         && declare_same_name(&only.entries[only.entries.len() - 2..])
         && note_on_other_files(directory, &series)?.is_none())
 }

@@ -14,12 +14,12 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::DirectoryFiles;
-use super::layout::VersionEntry;
 use super::version_changes::HistoryVersion;
 use crate::lang::{Language, SharedTypes, is_schema};
 use crate::model::{OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::git::moves::{TypeFlow, movable_names};
+use crate::source::plan::inventory::layout::VersionEntry;
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::TreePath;
 
@@ -53,10 +53,14 @@ pub(super) fn find(
             let mut names = Arc::unwrap_or_clone(movable_names(context, &place)?);
             names.retain(|name| gone.remove(name));
 
+            // A copy elsewhere says nothing about a declared version.
+            let is_guessed = version.history.pattern().is_none();
             for name in type_names(context, &place) {
                 let has_name = |entry: &VersionEntry| entry.types.has_full_name(&name);
                 if !earlier.iter().rev().any(has_name)
-                    && (may_have_renames || flow.lost.contains(&name) || outside.contains(&name))
+                    && (may_have_renames
+                        || flow.lost.contains(&name)
+                        || (is_guessed && outside.contains(&name)))
                 {
                     names.insert(name);
                 }

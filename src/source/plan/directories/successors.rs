@@ -12,11 +12,13 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entries::{is_exempt, plan_entry};
-use super::layout::{VersionEntry, are_ordered, is_lesson, is_named_like_version, is_within};
 use crate::history::Evidence;
 use crate::model::Result;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
+use crate::source::plan::inventory::layout::{
+    VersionEntry, are_ordered, declaration_of, is_named_like_version, is_within,
+};
 use crate::source::plan::job::{ChangeScope, Rival};
 use crate::vfs::{FileChange, TreePath};
 
@@ -28,7 +30,7 @@ pub(super) fn find(
     continued: &HashSet<PathBuf>,
 ) -> Result<Vec<Rival>> {
     let ChangeScope { diff, checked } = scope;
-    let added = added_paths(scope)?;
+    let added = added_paths(context, scope)?;
     let parents: BTreeSet<_> = added.iter().filter_map(|path| path.parent()).collect();
 
     let mut rivals = Vec::new();
@@ -40,7 +42,7 @@ pub(super) fn find(
         let is_new = |entry: &VersionEntry| is_within(&parent.join(&entry.label), &added);
         let may_succeed = |entry: &VersionEntry| {
             let path = parent.join(&entry.label);
-            is_new(entry) && !is_within(&path, continued) && !is_lesson(&path, &entry.name)
+            is_new(entry) && !is_within(&path, continued)
         };
         let is_wanted = |entry: &VersionEntry| may_succeed(entry) && !entry.is_package_dir(context);
         for family in families(context, &directory, is_wanted)? {
@@ -56,11 +58,18 @@ pub(super) fn find(
     Ok(rivals)
 }
 
-/// Returns the new numbered paths at or around the inputs that the branch adds.
-fn added_paths(ChangeScope { diff, checked }: &ChangeScope) -> Result<HashSet<PathBuf>> {
+/// Returns the new numbered paths at or around the undeclared inputs that the branch adds.
+fn added_paths(
+    context: &LoadContext<'_>,
+    ChangeScope { diff, checked }: &ChangeScope,
+) -> Result<HashSet<PathBuf>> {
     let mut added = HashSet::default();
     for (file, change) in diff.files.below(checked) {
-        if change != FileChange::Added || !is_input_name(file) || diff.files.is_mirrored(file) {
+        if change != FileChange::Added
+            || !is_input_name(file)
+            || diff.files.is_mirrored(file)
+            || declaration_of(context, &diff.roots.new.join(file)).is_some()
+        {
             continue;
         }
         for path in file.ancestors().filter(|path| is_named_like_version(path)) {
@@ -88,7 +97,11 @@ fn families(
     let mut families = Vec::new();
     for entries in by_name.into_values() {
         let mut family = VersionEntry::scan_all(context, VersionEntry::expand(entries)?)?;
-        family.retain(|entry| entry.types.is_schema() && !entry.is_excluded(context.exclusions()));
+        family.retain(|entry| {
+            entry.types.is_schema()
+                && !entry.is_excluded(context.exclusions())
+                && declaration_of(context, &entry.place).is_none()
+        });
         families.push(family);
     }
     Ok(families)
@@ -105,10 +118,12 @@ fn predecessors<'e>(new: &'e VersionEntry, existing: &[&'e VersionEntry]) -> Vec
                 && !new.types.adds_package_of(&new.name, &old.types)
         })
     };
-    let overlapping = earlier().filter(|old| old.types.overlaps(&new.types));
-    let found = overlapping
-        .take(if are_ordered { 1 } else { usize::MAX })
+    let mut found = earlier()
+        .filter(|old| old.types.overlaps(&new.types))
         .collect_vec();
+    if are_ordered {
+        found = found.into_iter().max_set_by_key(|old| old.name.order());
+    }
     if !found.is_empty() {
         return found;
     }

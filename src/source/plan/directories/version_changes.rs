@@ -7,11 +7,11 @@ use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use super::entries::{by_version, is_exempt};
-use super::layout::{Intent, Series, TypeName, VersionEntry, is_within};
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
-use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
+use crate::source::plan::inventory::layout::{Series, TypeName, VersionEntry, is_within};
+use crate::source::plan::inventory::{Inventory, Role, role_by_name};
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
@@ -22,8 +22,7 @@ const MAX_OLD_PATHS: usize = 16;
 pub struct VersionChanges<'a> {
     context: &'a LoadContext<'a>,
     scope: &'a ChangeScope,
-    /// Each history with the path of its directory. The old side only has histories that lost a file.
-    histories: OldNew<Vec<(PathBuf, Series)>>,
+    histories: &'a OldNew<Vec<(PathBuf, Series)>>,
 }
 
 /// A version in a history, and what happened to it.
@@ -48,6 +47,13 @@ impl<'h> HistoryVersion<'h> {
         &self.history.entries[self.index]
     }
 
+    /// Returns the directory of the history, relative to the roots of the diff.
+    pub fn directory(&self) -> Option<&Path> {
+        self.path
+            .ancestors()
+            .nth(self.entry().label.split('/').count())
+    }
+
     pub fn has_predecessor(&self) -> bool {
         !self.history.before(self.index).is_empty()
     }
@@ -68,47 +74,12 @@ impl<'h> HistoryVersion<'h> {
 }
 
 impl<'a> VersionChanges<'a> {
-    /// Finds the histories that contain a changed file. `intent` applies to the checked directory itself,
-    /// and all other directories count as [`Intent::Discovered`].
-    pub fn find(
-        context: &'a LoadContext<'a>,
-        scope: &'a ChangeScope,
-        intent: Intent,
-    ) -> Result<Self> {
-        let ChangeScope { diff, checked } = scope;
-        let intent_for = |directory: &Path| {
-            Some(if directory == checked {
-                intent
-            } else {
-                Intent::Discovered
-            })
-        };
-        let is_input = |file: &&Path| is_input_name(file) || context.inputs.input_type.is_some();
-        let histories_around = |root, files: Vec<&Path>| -> Result<Vec<_>> {
-            let inputs = files.into_iter().filter(is_input);
-            let found = Series::around(context, root, inputs, intent_for).into_iter();
-            found
-                .filter_ok(|(_, series)| series.is_sequence())
-                .collect()
-        };
-
-        let changed = diff.files.below(checked).map(|(file, _)| file);
-        let new = histories_around(&diff.roots.new, changed.collect())?;
-
-        // A version can have moved here from anywhere.
-        let is_searched = |file: &Path| !new.is_empty() || file.starts_with(checked);
-        let deleted = diff
-            .files
-            .all()
-            .filter(|&(file, change)| change == FileChange::Deleted && is_searched(file));
-        let old = histories_around(&diff.roots.old, deleted.map(|(file, _)| file).collect())?;
-
-        let histories = OldNew { old, new };
-        Ok(Self {
+    pub fn new(context: &'a LoadContext<'a>, inventory: &'a Inventory) -> Self {
+        Self {
             context,
-            scope,
-            histories,
-        })
+            scope: &inventory.scope,
+            histories: &inventory.histories,
+        }
     }
 
     /// Lists the changes. A version that only moved, or was renamed from `v2` to `002`, is unchanged.
@@ -156,6 +127,25 @@ impl<'a> VersionChanges<'a> {
         });
         changes.extend(gone);
         Ok(outermost(changes))
+    }
+
+    /// Lists the versions that the branch adds to the existing histories in test and vendor directories.
+    pub fn added_to_exempt_histories(&self) -> Result<Vec<HistoryVersion<'_>>> {
+        let ChangeScope { diff, checked } = self.scope;
+        let mut added = Vec::new();
+        for new in self.changed_versions(&self.histories.new, &VersionChange::Added) {
+            let mut files = diff.files.below(&new.path);
+            let role = files.find_map(|(file, _)| role_by_name(self.context, self.scope, file));
+            if matches!(role, Some(Role::Test | Role::Library))
+                && new.path.starts_with(checked)
+                && !self.is_checked(&new, &diff.roots.new)
+                && diff.roots.old.join(new.path.with_file_name("")).exists()?
+                && !diff.roots.old.join(&new.path).exists()?
+            {
+                added.push(new);
+            }
+        }
+        Ok(added)
     }
 
     /// Returns the paths of the versions that have a predecessor, in the changed histories. Of two entries with one version,

@@ -10,7 +10,7 @@ use super::moves::{PathMove, classify_move};
 use super::renames::{former_home, old_paths, replaced_directory};
 use crate::history::{LoadedVersion, NewSchema};
 use crate::lang::{Schemas, SetContents, is_schema};
-use crate::model::{Diagnostic, ErrorKind, OldNew, Result, with_slashes};
+use crate::model::{Diagnostic, ErrorKind, OldNew, Result, extensions, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
@@ -319,7 +319,7 @@ impl CommitPlanner<'_> {
 /// when the version is loaded for the comparison.
 pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result<Vec<String>> {
     // Only Avro IDL imports files that are not named like a schema.
-    let is_idl = |file: &str| is_file_of_type(file.as_ref(), ".avdl");
+    let is_idl = |file: &str| is_file_of_type(file.as_ref(), extensions::AVRO_IDL);
     if checked.path.as_os_str().is_empty() && !checked.all_files()?.paths().any(is_idl) {
         return Ok(Vec::new());
     }

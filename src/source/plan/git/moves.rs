@@ -286,3 +286,12 @@ pub fn read_for_scan(context: &LoadContext<'_>, file: &TreePath) -> Result<Vec<u
         read => read,
     }
 }
+
+/// Ignores an error in a partial clone, which is expected to lack the files outside its sparse checkout.
+/// Such a file stands in for nothing, and loading adds a note about it.
+pub fn unless_unfetched<T: Default>(top: &TreePath, result: Result<T>) -> Result<T> {
+    if result.is_err() && top.tree.explain_unfetched(&top.path, 1)?.is_some() {
+        return Ok(T::default());
+    }
+    result
+}

@@ -11,9 +11,9 @@ use super::topics::Paths;
 use super::types::VersionedType;
 use crate::lang::avro::compiler::FieldKey;
 use crate::lang::copies::{
-    Definition, FileRole, Likeness, RenameEvidence, gains_version, is_archived, stands_out,
+    Definition, FileRole, Likeness, RenameEvidence, gains_version, stands_out,
 };
-use crate::model::OldNew;
+use crate::model::{OldNew, is_archived};
 
 /// The maximum number of field comparisons.
 const MAX_STEPS: usize = 20_000_000;

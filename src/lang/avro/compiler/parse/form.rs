@@ -9,6 +9,7 @@ use super::object::{LocatedString, SchemaObject};
 use crate::lang::avro::compiler::error::ParseError;
 use crate::lang::avro::compiler::schema::namespace_of;
 use crate::lang::json::{JsonMember, JsonNode, JsonValue};
+use crate::model::extensions;
 
 /// The format of an Avro source file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -24,10 +25,10 @@ pub enum AvroForm {
 impl AvroForm {
     /// Returns the form implied by a file's extension.
     pub fn of_name(path: &Path) -> Option<Self> {
-        match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
-            "avsc" => Some(Self::Schema),
-            "avpr" => Some(Self::Protocol),
-            "avdl" => Some(Self::Idl),
+        match &*format!(".{}", path.extension()?.to_str()?.to_ascii_lowercase()) {
+            extensions::AVRO_SCHEMA => Some(Self::Schema),
+            extensions::AVRO_PROTOCOL => Some(Self::Protocol),
+            extensions::AVRO_IDL => Some(Self::Idl),
             _ => None,
         }
     }

@@ -14,7 +14,7 @@ use super::past::{TypeDigests, type_digests};
 use super::texts::{TrackedType, link_texts, may_declare};
 use crate::compiler::FileHeader;
 use crate::lang::found::TypeAddress;
-use crate::model::{Result, with_slashes};
+use crate::model::{Result, extensions, with_slashes};
 use crate::vfs::{Archive, ArchivedText, CommitRange, LoggedCommit, ReadPurpose};
 
 /// The maximum number of directories per `git log`.
@@ -75,7 +75,7 @@ pub(super) fn former_places(
         .argument();
         let log = search
             .archive
-            .log_of_directories(&range, &directories, ".proto")?;
+            .log_of_directories(&range, &directories, extensions::PROTO)?;
         for commit in log.unwrap_or_default() {
             if !search.archive.is_incomplete() {
                 search.undo(&commit)?;

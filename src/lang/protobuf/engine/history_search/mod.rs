@@ -37,13 +37,12 @@ use texts::TrackedType;
 pub use texts::link_texts;
 
 use crate::compiler::schema::{ElementId, Pool, Target};
-use crate::lang::copies::is_archived;
 use crate::lang::engine::{EngineOptions, Mode};
 use crate::lang::found::TypeAddress;
 use crate::lang::protobuf::compare::diff::TypeDiff;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, Occasion};
-use crate::model::{Incomplete, OldNew, Origin, Result, is_test_or_third_party};
+use crate::model::{Incomplete, OldNew, Origin, Result, is_archived, is_test_or_third_party};
 use crate::vfs::{Archive, BranchTip, CommitRange, Presence};
 
 /// The maximum number of files of a saved baseline that are passed to `git log`. Any of them dates a save.
@@ -446,7 +445,7 @@ fn is_taken(members: &Members<'_>, number: i32) -> bool {
 /// Returns the one of `paths` that the file `name` of a descriptor set was probably built from. `proto/a.proto` is more
 /// likely than a copy in `archive/a.proto` or `history/v1/a.proto`.
 fn source_of<'p>(name: &str, paths: impl Iterator<Item = &'p str>) -> Option<String> {
-    let is_copy = |path: &str| is_archived(path.as_ref()) || is_test_or_third_party(path, "");
+    let is_copy = |path: &str| is_archived(path) || is_test_or_third_party(path, "");
     let sources = paths.filter(|path| Path::new(path).ends_with(name));
     sources
         .min_by_key(|path| (is_copy(path), path.len()))

@@ -11,7 +11,7 @@ use crate::compiler::descriptor::decode::{TOO_MANY_ENCODED, decode_set};
 use crate::compiler::descriptor::numbers::{file, set};
 use crate::compiler::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
 use crate::compiler::{self, Declarations, OPTION_FILES, link};
-use crate::model::{ErrorKind, InputError, Origin, Result, Share};
+use crate::model::{ErrorKind, InputError, Origin, Result, Share, extensions};
 
 /// The field number of buf's `FileDescriptorProto` extension.
 const BUF_IMAGE_FILE: u32 = 8042;
@@ -236,5 +236,7 @@ pub fn starts_like_descriptor_set(bytes: &[u8]) -> bool {
     };
 
     let name_fits_in_file = (name.len() as u64) < file_length;
-    name_fits_in_file && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
+    name_fits_in_file
+        && name.ends_with(extensions::PROTO.as_bytes())
+        && !name.iter().any(u8::is_ascii_control)
 }

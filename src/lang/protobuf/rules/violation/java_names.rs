@@ -13,7 +13,7 @@ use crate::compiler::descriptor::features::EDITION_2024;
 use crate::compiler::schema::{ElementId, Field, File, FileId, Message, Pool, Target};
 use crate::lang::protobuf::compare::diff::{Diff, NodePair};
 use crate::model::rules::generated_code_changed::{RULE, description};
-use crate::model::{Change, Description, OldNew, Property, Violation, file_name};
+use crate::model::{Change, Description, OldNew, Property, Violation, extensions, file_name};
 use crate::wording::simple_name;
 
 pub fn check(diff: &Diff<'_>, violations: &mut Collector<'_>) {
@@ -88,7 +88,7 @@ fn default_outer_class(file: &File) -> Option<String> {
     }
     let name = file_name(&file.name);
     Some(upper_camel_case(
-        name.strip_suffix(".proto").unwrap_or(name),
+        name.strip_suffix(extensions::PROTO).unwrap_or(name),
     ))
 }
 

@@ -36,10 +36,10 @@ use super::pairs::TypePairs;
 use super::places::Places;
 use super::uses::UseSearch;
 use crate::compiler::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target};
-use crate::lang::copies::{Ambiguity, Definition, Pairing, is_archived};
+use crate::lang::copies::{Ambiguity, Definition, Pairing};
 use crate::lang::found::FollowedType;
 use crate::lang::protobuf::{FileSet, PackageHistory};
-use crate::model::OldNew;
+use crate::model::{OldNew, is_archived};
 
 impl<'p> Matching<'p> {
     /// Matches all declarations in two file sets, along with the imported types they use.
@@ -683,9 +683,8 @@ fn imported_messages<'p>(
 /// Returns the top-level message if the input is a single file with a single message.
 fn only_message(files: &FileSet) -> Option<MessageId> {
     let pool = files.pool();
-    let is_live = |id: &&FileId| {
-        !pool[**id].is_test_or_third_party() && !is_archived((*pool[**id].name).as_ref())
-    };
+    let is_live =
+        |id: &&FileId| !pool[**id].is_test_or_third_party() && !is_archived(&*pool[**id].name);
     let file = match files.own_files() {
         [only] => only,
         several => several.iter().filter(is_live).exactly_one().ok()?,

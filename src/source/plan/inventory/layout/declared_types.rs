@@ -20,13 +20,17 @@ use crate::wording::simple_name;
 const UNDOWNLOADED: &str = "(in Git LFS)";
 
 /// The full name of a type.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TypeName {
     language: Language,
     name: String,
 }
 
 impl TypeName {
+    pub fn full(&self) -> &str {
+        &self.name
+    }
+
     pub fn simple(&self) -> &str {
         simple_name(&self.name)
     }
@@ -38,7 +42,7 @@ impl TypeName {
 }
 
 /// The types that identify the schema in a file or directory.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct DeclaredTypes {
     pub names: Arc<BTreeSet<TypeName>>,
 

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
+use super::declared;
 use super::declared_types::DeclaredTypes;
 use super::entry::{MANY_ENTRIES, VersionEntry, are_ordered};
 use super::searches::{FruitlessSearches, Intent, SeriesSearch};
@@ -20,7 +21,7 @@ use super::version_name::VersionName;
 use crate::lang::is_schema;
 use crate::model::{InputError, Result, with_slashes};
 use crate::shell::CommandLine;
-use crate::source::arguments::{Inputs, Source, is_input_name};
+use crate::source::arguments::{HistoryPattern, Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::invalid;
 use crate::source::plan::named_versions::exclusions_within;
@@ -31,6 +32,7 @@ use crate::{parallel, wording};
 pub const NAMING_HELP: &str = "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`";
 
 /// Entries of one directory that are named like versions of the same thing.
+#[derive(Debug)]
 pub struct Series {
     pub directory: TreePath,
     /// Oldest first, and never empty.
@@ -38,7 +40,7 @@ pub struct Series {
     kind: SeriesKind,
 }
 
-#[derive(PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 enum SeriesKind {
     History,
     /// A history whose names do not determine its order.
@@ -48,7 +50,7 @@ enum SeriesKind {
 }
 
 impl Series {
-    /// Lists the series directly in a directory. Skips a prefix if none of its entries `is_wanted`, and
+    /// Lists the series directly in a directory. Skips one if none of its entries `is_wanted`, and
     /// one that cannot be a history under `intent` (see [`is_worth_scanning`]).
     pub fn in_directory(
         context: &LoadContext<'_>,
@@ -56,8 +58,62 @@ impl Series {
         intent: Intent,
         is_wanted: impl Fn(&VersionEntry) -> bool,
     ) -> Result<Vec<Self>> {
+        let mut declared = declared::histories_in(context, directory)?;
+        // With `{version}/*.avsc`, each file has its own history, but `--against DIR` still means whole versions.
+        let is_whole = |entry: &VersionEntry| {
+            entry
+                .pattern
+                .as_ref()
+                .is_some_and(HistoryPattern::ends_with_version)
+        };
+        declared.retain(|entries| intent != Intent::Versions || entries.iter().all(is_whole));
+        let versions = declared.iter().flatten();
+        let taken: HashSet<_> = versions
+            .filter_map(|entry| entry.label.split('/').next())
+            .collect();
+
+        let mut found = Vec::new();
+        if intent != Intent::Discovered || !context.inputs.only_declared_histories {
+            let mut entries = VersionEntry::list(context, directory)?;
+            entries.retain(|entry| !taken.contains(&*entry.label));
+            found = Self::guess(context, directory, entries, intent, &is_wanted)?;
+        }
+        for entries in declared {
+            if entries.iter().any(&is_wanted) {
+                found.extend(Self::declared(context, directory, entries, intent)?);
+            }
+        }
+        Ok(found)
+    }
+
+    /// Returns the history of `entries` that one pattern declares, unless none of them has a schema.
+    fn declared(
+        context: &LoadContext<'_>,
+        directory: &TreePath,
+        entries: Vec<VersionEntry>,
+        intent: Intent,
+    ) -> Result<Option<Self>> {
+        let included = without_excluded(context, entries, intent);
+        let mut entries = merge_forms(VersionEntry::scan_all(context, included)?);
+        // A file that cannot be read stays, so that loading reports it. Deleting a version can leave its directory.
+        entries.retain(|entry| !entry.is_dir || entry.types.is_schema());
+        Ok((!entries.is_empty()).then(|| Self {
+            kind: order_of(&entries, directory),
+            directory: directory.clone(),
+            entries,
+        }))
+    }
+
+    /// Groups the undeclared `entries` of a directory by their names and types.
+    fn guess(
+        context: &LoadContext<'_>,
+        directory: &TreePath,
+        entries: Vec<VersionEntry>,
+        intent: Intent,
+        is_wanted: impl Fn(&VersionEntry) -> bool,
+    ) -> Result<Vec<Self>> {
         let mut by_prefix: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for entry in VersionEntry::list(context, directory)? {
+        for entry in entries {
             let prefix = entry.name.prefix.clone();
             by_prefix.entry(prefix).or_default().push(entry);
         }
@@ -99,7 +155,7 @@ impl Series {
 
         // Whatever is inside a version belongs to it.
         let TreePath { tree, path } = directory;
-        let files = if context.inputs.input_type.is_some() {
+        let files = if context.inputs.input_type.is_some() || !context.inputs.histories.is_empty() {
             walk_files(tree, path, |_| true)?
         } else if intent == Intent::Versions {
             possible_versions(directory)?
@@ -114,7 +170,7 @@ impl Series {
         let in_subdirectories = |parent: &Path| parent.file_name().map(|_| Intent::Discovered);
         for history in Self::around(context, directory, others, in_subdirectories) {
             let (parent, series) = history?;
-            if !is_within(&parent, &versions) {
+            if !is_within(&parent, &versions) || series.pattern().is_some() {
                 versions.extend(series.paths_from(&parent));
                 found.push(series);
             }
@@ -133,8 +189,18 @@ impl Series {
         files: impl Iterator<Item = &'f Path>,
         intent: impl Fn(&Path) -> Option<Intent> + Sync,
     ) -> Vec<Result<(PathBuf, Self)>> {
-        let numbered = numbered_ancestors(files);
         let mut parents: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let (mut declared, mut others) = (HashSet::default(), Vec::new());
+        for file in files {
+            match declared::history_directory(context, root, file) {
+                Some(directory) => {
+                    declared.extend(file.ancestors());
+                    parents.entry(directory).or_default();
+                }
+                None => others.push(file),
+            }
+        }
+        let numbered = numbered_ancestors(others.into_iter());
         for (path, name) in &numbered {
             if let Some(parent) = path.parent() {
                 parents.entry(parent).or_default().push(&*name.prefix);
@@ -143,9 +209,17 @@ impl Series {
         let search = |(parent, prefixes): (&&Path, &Vec<&str>)| {
             let directory = root.join(parent);
             let fruitless = directory.fact(FruitlessSearches::default);
-            let is_open = |intent| !fruitless.covers(prefixes, &SeriesSearch::new(context, intent));
-            let is_wanted =
-                |entry: &VersionEntry| numbered.contains_key(&*parent.join(&entry.label));
+            let is_open = |intent| {
+                declared.contains(parent)
+                    || !fruitless.covers(prefixes, &SeriesSearch::new(context, intent))
+            };
+            let is_wanted = |entry: &VersionEntry| {
+                let path = parent.join(&entry.label);
+                match entry.pattern {
+                    Some(_) => declared.contains(&*path),
+                    None => numbered.contains_key(&*path),
+                }
+            };
             match intent(parent) {
                 Some(intent) if is_open(intent) && directory.is_dir()? => {
                     Self::in_directory(context, &directory, intent, is_wanted)
@@ -159,7 +233,7 @@ impl Series {
         let mut claimed = HashSet::default();
         let mut histories = Vec::new();
         for (parent, found) in parents.into_keys().zip(results) {
-            if claimed.contains(parent) {
+            if claimed.contains(parent) && !declared.contains(parent) {
                 continue;
             }
             histories.extend(found.as_ref().err().cloned().map(Err));
@@ -187,6 +261,11 @@ impl Series {
     /// Whether the entries are versions of one schema, even if their order is unclear.
     pub fn is_related(&self) -> bool {
         self.kind != SeriesKind::Unrelated
+    }
+
+    /// Returns the pattern in `histories` that declares the entries, if one does.
+    pub fn pattern(&self) -> Option<&HistoryPattern> {
+        self.latest().pattern.as_ref()
     }
 
     /// Like [`Self::is_history`], but several entries can share a version, as when two branches each added a `002`.
@@ -241,7 +320,19 @@ impl Series {
                 common.pop();
             }
         }
-        self.directory.join(common + "*").origin().path().to_owned()
+        // The histories of `{version}/*.avsc` only differ after the version.
+        let inner = self
+            .latest()
+            .label
+            .split_once('/')
+            .filter(|_| self.pattern().is_some());
+        let title = match inner {
+            Some((_, inner)) => {
+                format!("{}*/{inner}", common.split('/').next().unwrap_or_default())
+            }
+            None => common + "*",
+        };
+        self.directory.join(title).origin().path().to_owned()
     }
 
     /// Lists the entries for a suggested command.
@@ -313,7 +404,20 @@ fn scan(
     listed: Vec<VersionEntry>,
     intent: Intent,
 ) -> Result<Vec<VersionEntry>> {
-    let mut entries = VersionEntry::expand(listed)?;
+    let entries = without_excluded(context, VersionEntry::expand(listed)?, intent);
+    if !is_worth_scanning(context, &entries, intent) {
+        return Ok(Vec::new());
+    }
+
+    let scanned = VersionEntry::scan_all(context, entries)?;
+    Ok(only_schemas(scanned, intent))
+}
+
+fn without_excluded(
+    context: &LoadContext<'_>,
+    mut entries: Vec<VersionEntry>,
+    intent: Intent,
+) -> Vec<VersionEntry> {
     let is_included = |entry: &VersionEntry| {
         // `history/v2/**` does not match the entry itself, but leaves no version to compare with.
         let is_emptied =
@@ -324,12 +428,7 @@ fn scan(
     if entries.iter().any(is_included) {
         entries.retain(is_included);
     }
-    if !is_worth_scanning(context, &entries, intent) {
-        return Ok(Vec::new());
-    }
-
-    let scanned = VersionEntry::scan_all(context, entries)?;
-    Ok(only_schemas(scanned, intent))
+    entries
 }
 
 fn is_worth_scanning(context: &LoadContext<'_>, entries: &[VersionEntry], intent: Intent) -> bool {
@@ -540,7 +639,11 @@ fn classify(entries: &[VersionEntry], directory: &TreePath, intent: Intent) -> S
     if !are_related(entries, intent) {
         return SeriesKind::Unrelated;
     }
+    order_of(entries, directory)
+}
 
+/// Classifies `entries` that are versions of one schema.
+fn order_of(entries: &[VersionEntry], directory: &TreePath) -> SeriesKind {
     let message = match with_same_version(entries).next() {
         Some((one, other)) => format!(
             "several files for the same version: `{}` and `{}`",

@@ -8,16 +8,17 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::model::extensions;
 use crate::registry::pulsar::envelope::to_utf8;
 use crate::source::formats::is_request;
 use crate::vfs::{FileChange, MaxSize, TreeDiff, TreePath, is_file_of_type};
 
-pub(super) fn may_be_upload(file: &Path) -> bool {
-    is_file_of_type(file, ".json") || is_file_of_type(file, ".avsc")
+pub fn may_be_upload(file: &Path) -> bool {
+    is_file_of_type(file, ".json") || is_file_of_type(file, extensions::AVRO_SCHEMA)
 }
 
 /// An unreadable file does not count, because a partial clone lacks many unrelated `.json` files.
-pub(super) fn is_upload_at(file: &TreePath) -> bool {
+pub fn is_upload_at(file: &TreePath) -> bool {
     may_be_upload(&file.path)
         && file
             .read(MaxSize::default())
@@ -26,7 +27,7 @@ pub(super) fn is_upload_at(file: &TreePath) -> bool {
 
 /// Whether a request to Confluent's API takes types from other subjects. Only the registry has those, so such a file
 /// cannot be compared.
-pub(super) fn has_references(file: &TreePath) -> bool {
+pub fn has_references(file: &TreePath) -> bool {
     let lists_any = |text: &[u8]| {
         serde_json::from_slice::<Value>(&to_utf8(text))
             .is_ok_and(|json| json["references"][0].is_object())
@@ -37,7 +38,7 @@ pub(super) fn has_references(file: &TreePath) -> bool {
 
 /// Returns the path that the upload at `old` has after the change. It can have moved with an edit, which git does not
 /// recognize as a rename, because the whole schema is on one line.
-pub(super) fn successor<'d>(diff: &'d TreeDiff, old: &'d Path) -> Option<&'d Path> {
+pub fn successor<'d>(diff: &'d TreeDiff, old: &'d Path) -> Option<&'d Path> {
     if !diff.files.is_deleted(old) {
         return Some(old);
     }

@@ -11,7 +11,7 @@ use crate::lang::is_schema;
 use crate::lang::protobuf::image::holds_image;
 use crate::model::{Exclusions, Result};
 use crate::parallel;
-use crate::source::arguments::is_input_name;
+use crate::source::arguments::{HistoryPattern, is_input_name};
 use crate::source::context::LoadContext;
 use crate::source::plan::git::moves::namespace_of;
 use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_stage};
@@ -20,6 +20,7 @@ use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_sta
 pub(super) const MANY_ENTRIES: usize = 16;
 
 /// A numbered or dated entry of a directory.
+#[derive(Debug)]
 pub struct VersionEntry {
     pub place: TreePath,
     /// The path within the directory: `v2.proto`, or `7/1`.
@@ -30,16 +31,19 @@ pub struct VersionEntry {
     pub types: DeclaredTypes,
     /// The same version in other formats, such as `v2.desc` for `v2.proto`.
     pub other_forms: Vec<Self>,
+    /// What declares it as a version. Without that, only its name suggests one.
+    pub pattern: Option<HistoryPattern>,
 }
 
 impl VersionEntry {
-    fn new(directory: &TreePath, child: Child, name: VersionName) -> Self {
+    pub(super) fn new(directory: &TreePath, child: Child, name: VersionName) -> Self {
         Self {
             place: directory.tree.at(child.path),
             label: child.name,
             name,
             is_dir: child.is_dir,
             other_forms: Vec::new(),
+            pattern: None,
             types: DeclaredTypes::default(),
         }
     }
@@ -241,6 +245,9 @@ impl VersionEntry {
 
 /// Whether the names of the `entries` determine their order.
 pub fn are_ordered<'e>(entries: impl Iterator<Item = &'e VersionEntry> + Clone) -> bool {
+    if entries.clone().all(|entry| entry.pattern.is_some()) {
+        return true;
+    }
     let labels = entries
         .clone()
         .filter_map(|entry| entry.label.split('/').next());

@@ -1,39 +1,18 @@
-//! Repository layout heuristics: test and vendor directories, and path similarity.
+//! What the path of a file says about it: its language, the kind of its directory, and which other paths it resembles.
+
+mod directories;
+pub mod extensions;
 
 use std::ffi::OsStr;
 use std::path::Path;
 
-/// Conventional names for test directories.
-const TEST_DIRECTORIES: [&str; 4] = ["__tests__", "test", "tests", "testdata"];
-
-/// Conventional names for directories of third-party code.
-const THIRD_PARTY_DIRECTORIES: [&str; 2] = ["vendor", "third_party"];
+pub use directories::{
+    INSTALLED_PACKAGES, further_copy_directories, is_archived, is_downloaded, is_for_tests,
+    is_in_copy_directory, is_in_release, is_named_like_copy, is_test_or_third_party,
+};
 
 /// The maximum number of trailing path components to compare. Bounds the cost of very deep paths.
 const MAX_COMPARED_PARTS: usize = 16;
-
-/// Whether a file is in a test or third-party directory.
-///
-/// Directories named after a package component are ignored. For example, `shop/test/v1` is just the
-/// conventional location of the package `shop.test.v1`.
-pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
-    // In Maven and Gradle projects, package directories start below `src/test/`.
-    if path.starts_with("src/test/") || path.contains("/src/test/") {
-        return true;
-    }
-
-    let directories = path.rsplit('/').skip(1);
-    directories
-        .filter(|name| TEST_DIRECTORIES.contains(name) || THIRD_PARTY_DIRECTORIES.contains(name))
-        .any(|directory| !package.split('.').any(|part| part == directory))
-}
-
-/// Whether a path is inside a test directory. Test files are often copies of real files, and must
-/// not shadow the originals for code outside the tests.
-pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
-    let mut names = path.as_ref().iter().filter_map(OsStr::to_str);
-    names.any(|name| TEST_DIRECTORIES.contains(&name))
-}
 
 /// Returns the last part of a path that has `/` as its separator.
 pub fn file_name(path: &str) -> &str {

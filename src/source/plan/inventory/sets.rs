@@ -6,8 +6,6 @@
 
 use std::path::{Path, PathBuf};
 
-use super::git::moves::namespace_of;
-use super::job::PlannedVersion;
 use crate::compiler::schema::File;
 use crate::lang::Language;
 use crate::lang::protobuf::FileSet;
@@ -16,14 +14,21 @@ use crate::model::{OldNew, is_for_tests};
 use crate::source::arguments::is_set_name;
 use crate::source::context::LoadContext;
 use crate::source::formats::name_shows_set;
+use crate::source::plan::git::moves::namespace_of;
+use crate::source::plan::job::PlannedVersion;
 use crate::vfs::{FileChange, TreeDiff, TreePath, is_file_of_type, is_lfs_pointer};
 
 /// The other extensions that teams give to sets. Only the contents of such a file show that it is one.
 const RARE_EXTENSIONS: [&str; 5] = [".dsc", ".fds", ".descriptor", ".json", ".yaml"];
 
-/// What happened to a set without sources.
-pub(super) enum SetChange {
-    /// It was edited or deleted, and a check of its path shows the result.
+/// What happened to a set.
+#[derive(Debug)]
+pub enum SetChange {
+    /// It has no earlier version of its own.
+    Added,
+    /// The repository has its sources, or an older set beside it has its files. Those are what counts.
+    Redundant,
+    /// It has no sources, was edited or deleted, and a check of its path shows the result.
     InPlace,
     /// Its schema is now in this set or directory of sources, relative to the repository.
     MovedTo(PathBuf),
@@ -33,15 +38,14 @@ pub(super) enum SetChange {
     Unreadable,
 }
 
-pub(super) fn may_be_set(path: &Path) -> bool {
+fn may_be_set(path: &Path) -> bool {
     is_set_name(path)
         || RARE_EXTENSIONS
             .iter()
             .any(|extension| is_file_of_type(path, extension))
 }
 
-/// Returns `None` unless the changed file at `path` is a set without sources that has an earlier version, or a set that
-/// cannot be decoded.
+/// Returns `None` unless the changed file at `path` is a set.
 pub(super) fn classify(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
@@ -55,10 +59,15 @@ pub(super) fn classify(
     let files = roots.map(|root| root.join(path));
     let is_set = |file| shows_set(context, file);
     if change == FileChange::Added {
-        if is_set(&files.new) == Some(true) && read(context, &files.new).is_none() {
-            return Some(SetChange::Unreadable);
+        // Nearly all `.json` files end here.
+        let starts_like_set = is_set(&files.new);
+        if starts_like_set == Some(false) {
+            return None;
         }
-        return replaced_sources(context, diff, path);
+        return match read(context, &files.new) {
+            Some(set) => replaced_sources(context, diff, &set).or(Some(SetChange::Added)),
+            None => starts_like_set.map(|_| SetChange::Unreadable),
+        };
     }
     let sets = files.as_ref().map(|file| read(context, file));
     // Nothing shows whether the repository has the sources of a set that cannot be decoded.
@@ -81,26 +90,29 @@ pub(super) fn classify(
         .filter(|file| find_source_root(context, root, file).is_none())
         .collect();
     if only_here.is_empty() {
-        return None;
+        return Some(SetChange::Redundant);
     }
 
     let is_valid = |set: &Option<FileSet>| set.as_ref().is_some_and(|set| set.broken().is_empty());
     match change {
         _ if !is_valid(&sets.old) => Some(SetChange::Unreadable),
-        FileChange::Deleted => after_deletion(context, diff, path, &only_here),
+        FileChange::Deleted => Some(after_deletion(context, diff, path, &only_here)),
         _ if !is_valid(&sets.new) => Some(SetChange::Unreadable),
         _ => Some(SetChange::InPlace),
     }
 }
 
-/// Finds the sources of the new set at `path` that the change deletes. Their messages would only count as removed,
+/// Finds the sources of the new `set` that the change deletes. Their messages would only count as removed,
 /// although they live on in the set, perhaps with a break.
-fn replaced_sources(context: &LoadContext<'_>, diff: &TreeDiff, path: &Path) -> Option<SetChange> {
+fn replaced_sources(
+    context: &LoadContext<'_>,
+    diff: &TreeDiff,
+    set: &FileSet,
+) -> Option<SetChange> {
     let mut changes = diff.files.all();
     changes
         .find(|&(file, change)| change == FileChange::Deleted && Language::Protobuf.owns(file))?;
 
-    let set = read(context, &diff.roots.new.join(path))?;
     let mut sources = Vec::new();
     for id in set.top_files() {
         let file = &set.pool()[id];
@@ -113,14 +125,14 @@ fn replaced_sources(context: &LoadContext<'_>, diff: &TreeDiff, path: &Path) -> 
     (!sources.is_empty() && set.broken().is_empty()).then_some(SetChange::Replaces(sources))
 }
 
-/// Finds where the `files` of the deleted set at `path` went. Returns `None` if an older set beside it has them, as in a
+/// Finds where the `files` of the deleted set at `path` went. An older set beside it can have them, as in a
 /// history that drops its oldest version.
 fn after_deletion(
     context: &LoadContext<'_>,
     diff: &TreeDiff,
     path: &Path,
     files: &[&File],
-) -> Option<SetChange> {
+) -> SetChange {
     let top = &diff.roots.new;
     let has_them = |place: &TreePath| {
         let is_in = |set: &FileSet, file: &File| set.pool().file_named(&file.name).is_some();
@@ -133,18 +145,18 @@ fn after_deletion(
     for child in siblings.unwrap_or_default() {
         if !diff.files.contains(&directory.join(&child.name)) && has_them(&top.tree.at(child.path))
         {
-            return None;
+            return SetChange::Redundant;
         }
     }
     for (file, change) in diff.files.all() {
         if change == FileChange::Added && has_them(&top.join(file)) {
-            return Some(SetChange::MovedTo(file.to_owned()));
+            return SetChange::MovedTo(file.to_owned());
         }
     }
     let sources = files
         .iter()
         .find_map(|file| find_source_root(context, top, file));
-    Some(sources.map_or(SetChange::InPlace, SetChange::MovedTo))
+    sources.map_or(SetChange::InPlace, SetChange::MovedTo)
 }
 
 /// `None` if the file is missing or no set. Many other formats use `.bin` and `.pb`, too.

@@ -6,18 +6,13 @@
 use std::path::Path;
 
 use chrono::Month;
+use itertools::Itertools;
 
 use crate::source::arguments::{input_stem, is_input_name};
 use crate::vfs::{VersionOrder, is_release_stage};
 
 /// The words that take the place of a version, as in `order-latest.avsc`.
 const LATEST: [&str; 2] = ["latest", "current"];
-
-/// The words for a tutorial, which changes its schema freely from one part to the next.
-const TUTORIALS: [&str; 6] = ["chapter", "demo", "example", "exercise", "lesson", "sample"];
-
-/// The words that only suggest such a part if the number counts them: `lab7/` is one, but `lab-results-7/` is not.
-const LESSONS: [&str; 8] = ["ch", "chap", "day", "ex", "lab", "part", "section", "step"];
 
 /// A file stem or directory name with a version.
 #[derive(Clone, Debug)]
@@ -106,30 +101,24 @@ impl VersionName {
     }
 }
 
-/// Returns the words in the name of a file or directory, without its version: `order` and `value` for
-/// `Order-v2-value.avsc`.
-pub fn words_of(path: &Path) -> Vec<String> {
-    if let Some(name) = VersionName::of_path(path) {
-        return [name.family(), words(&name.suffix)].concat();
-    }
-    let mut words = words(stem(path).unwrap_or_default());
-    words.pop_if(|last| LATEST.contains(&last.as_str()));
-    words
-}
-
-/// Whether a `path` that ends in this `name` is a directory like `ch08/` or `examples/hello2/`.
-pub fn is_lesson(path: &Path, name: &VersionName) -> bool {
-    if !name.is_ordinal || is_input_name(path) {
-        return false;
-    }
-    let is_tutorial = |word: &String| TUTORIALS.contains(&word.trim_end_matches('s'));
-    let family = name.family();
-    // `sample-service/` is no directory of samples.
-    let parent = words_of(&path.with_file_name("")).concat();
-    let is_counted = family
-        .last()
-        .is_some_and(|word| LESSONS.contains(&word.as_str()));
-    is_counted || is_tutorial(&parent) || family.iter().any(is_tutorial)
+/// Returns the words of a path without its versions and their descriptions, which all versions of a schema have in common:
+/// `order` for `Order.avsc`, `order_v2_add_note.avsc`, `v2/order.avsc` and `order/latest.avsc`.
+pub fn unversioned(path: &Path) -> String {
+    let names = path
+        .iter()
+        .map(Path::new)
+        .map(|name| match VersionName::of_path(name) {
+            Some(version) if version.prefix.is_empty() && !is_release_stage(&version.suffix) => {
+                words(&version.suffix).concat()
+            }
+            Some(version) => version.family().concat(),
+            None => {
+                let mut words = words(stem(name).unwrap_or_default());
+                words.pop_if(|last| LATEST.contains(&last.as_str()));
+                words.concat()
+            }
+        });
+    names.filter(|name| !name.is_empty()).dedup().join("/")
 }
 
 fn words(text: &str) -> Vec<String> {
