@@ -31,6 +31,7 @@ pub fn of(history: &History, leveled: LeveledViolation<'_>) -> Option<Change> {
     // The element is the path of the file in the existing version.
     let inside =
         existing.and_then(|existing| Path::new(&violation.element).strip_prefix(existing).ok());
+    // After an error, the hash covers more, so the acceptance only ends sooner.
     let file = inside
         .map(|path| whole.join(path))
         .filter(|file| file.exists() == Ok(true));
@@ -40,6 +41,7 @@ pub fn of(history: &History, leveled: LeveledViolation<'_>) -> Option<Change> {
 
 /// Hashes the declarations of a file, or of the schemas in a directory. Comments and formatting do not count.
 fn hash_of(place: &TreePath) -> String {
+    // Anything that cannot be listed is hashed as one file.
     let files = match place.tree.files_below(&place.path) {
         Ok(files) if place.is_dir() == Ok(true) => {
             files.iter().map(|file| place.join(&file.name)).collect()

@@ -86,6 +86,7 @@ pub fn parse_confined(
         .collect();
     for selected in outside {
         // Trust in `.` does not extend to a checkout that a job puts below it.
+        // An error grants no trust.
         let allows = |known: &SelectedPath<'_>| {
             known.covers(&selected)
                 && (known.path == selected.path || is_outside(&known.path) == Ok(true))
@@ -115,6 +116,7 @@ fn selected_paths(top_level: &Settings) -> Vec<SelectedPath<'_>> {
 impl SelectedPath<'_> {
     /// Whether `other` can only reveal what this path does.
     fn covers(&self, other: &Self) -> bool {
+        // An error grants no trust.
         let contains = |top: PathBuf| may_leave(&top, &other.path) == Ok(false);
         self.access == other.access
             && (self.path == other.path || absolute_path(&self.path).is_some_and(contains))

@@ -28,6 +28,7 @@ pub fn earlier_releases(baseline: &TreePath, accept_files: &[&Path]) -> Vec<Sour
 fn symlink_target(baseline: &TreePath) -> Option<TreePath> {
     let TreePath { tree, path } = baseline;
     let mut ancestors = own_ancestors(baseline);
+    // The baseline was loaded, so these lookups have succeeded before.
     if !ancestors.any(|ancestor| tree.is_symlink(ancestor) == Ok(true)) {
         return None;
     }
@@ -55,6 +56,7 @@ fn releases_beside(baseline: &TreePath) -> Vec<Source> {
     let mut releases = Vec::new();
     for sibling in siblings.unwrap_or_default() {
         let path: PathBuf = sibling.path.iter().chain(inside).collect();
+        // These releases only name where a break began, so one that cannot be looked up is left out.
         if let Some(other) = VersionName::of_path(&sibling.path)
             && other.prefix == name.prefix
             && other.order() <= name.order()

@@ -29,7 +29,7 @@ pub fn is_released(inputs: &Inputs, path: &Path) -> Result<bool> {
         commits.push(file.repository.snapshot("HEAD")?);
     }
     for commit in &commits {
-        if commit.contains(&version) != Ok(false) {
+        if !commit.lacks(&version) {
             return Ok(true);
         }
         // The branch may have moved the whole history.

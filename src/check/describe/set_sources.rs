@@ -57,6 +57,7 @@ pub fn note_on_partial_set(
             return None;
         }
         let file = in_working_tree(&old.tree.as_ref()?.at(node.old_file()?.path()));
+        // An error only costs the note.
         (file.exists() == Ok(true)).then(|| file.origin())
     })?;
     Some(format!(

@@ -283,6 +283,7 @@ impl<'a> AcceptedBreaks<'a> {
             return false;
         };
         let source = Path::new(source);
+        // The version was loaded, so this lookup has succeeded before.
         let root = if place.is_dir() == Ok(true) {
             let saved = paths
                 .iter()

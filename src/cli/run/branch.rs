@@ -155,6 +155,7 @@ fn changed_baselines(
             let keeps_versions = LazyCell::new(|| {
                 !selection.command_line.denies_changed_settings()
                     && subject.strategy.is_some_and(Strategy::is_transitive)
+                    // After an error, an added file counts as an edit, which is the stricter reading.
                     && (series.is_some()
                         || holds_histories(inputs, &branch.in_base_commit(baseline)) == Ok(true))
             });

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::job::JobLoader;
-use super::rivals::Rivals;
+use super::rivals::RivalFiles;
 use super::save_commits::SaveCommits;
 use super::{dependencies, rivals, saved_imports};
 use crate::history::{History, LoadedVersion, NewSchema, Premise, Reading};
@@ -82,7 +82,7 @@ impl<'a> ReadingLoader<'a> {
         };
 
         let mut readings = Vec::new();
-        for Rivals {
+        for RivalFiles {
             files,
             help,
             is_taken_changed,

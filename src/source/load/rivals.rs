@@ -32,7 +32,7 @@ const MAX_READINGS: usize = 8;
 const MAX_SUGGESTIONS: usize = 3;
 
 /// The changed rivals in one directory, with which the check is repeated.
-pub(super) struct Rivals {
+pub(super) struct RivalFiles {
     /// The locations of the files, in either version.
     pub(super) files: Vec<PathBuf>,
     /// Says which import is in doubt, and how to settle it.
@@ -43,7 +43,7 @@ pub(super) struct Rivals {
 
 #[derive(Default)]
 pub(super) struct Doubts {
-    pub(super) rivals: Vec<Rivals>,
+    pub(super) rivals: Vec<RivalFiles>,
     pub(super) violations: Vec<FileViolation>,
 }
 
@@ -279,7 +279,7 @@ impl RivalSearch<'_> {
         &self,
         guess: &Guess<'_>,
         deleted: Option<&Path>,
-        by_directory: &mut BTreeMap<PathBuf, Rivals>,
+        by_directory: &mut BTreeMap<PathBuf, RivalFiles>,
     ) -> Result<()> {
         for rival in guess.matches.iter().flat_map(|matches| &matches.touched) {
             if !self.has_changed(guess, rival, deleted)?
@@ -294,7 +294,7 @@ impl RivalSearch<'_> {
             let directory = guess.import.directory_for(rival).unwrap_or(rival);
             let rivals = by_directory
                 .entry(directory.to_owned())
-                .or_insert_with(|| Rivals {
+                .or_insert_with(|| RivalFiles {
                     files: Vec::new(),
                     help: self.help_to_select(guess, other),
                     is_taken_changed: false,
@@ -382,6 +382,7 @@ impl RivalSearch<'_> {
     /// Whether the change has put what the import asks for into `file`.
     fn has_gained(&self, file: &Path, guess: &Guess<'_>) -> bool {
         let OldNew { old, new } = &self.diff.roots;
+        // After an error, the file counts as gained, which adds a comparison.
         let had_it = || match guess.import {
             Import::Path(_) => old.join(file).exists() == Ok(true),
             Import::Type(name) => self.type_names(old, file).contains(&**name),
@@ -397,7 +398,7 @@ impl RivalSearch<'_> {
             taken.is_none_or(|taken| root.join(taken).differs_from(&root.join(rival)))
         };
         let is_edited = |diff: &TreeDiff| {
-            let existed = deleted.is_some() || diff.roots.old.join(rival).exists() == Ok(true);
+            let existed = deleted.is_some() || !diff.files.is_added(rival);
             diff.files.contains(rival) && existed && diff.differs(rival)
         };
         let OldNew { old, new } = &self.diff.roots;
@@ -534,7 +535,7 @@ impl RivalSearch<'_> {
     }
 }
 
-fn too_many(Rivals { files, help, .. }: Rivals) -> FileViolation {
+fn too_many(RivalFiles { files, help, .. }: RivalFiles) -> FileViolation {
     let file = origin_of(&files[0]);
     let message =
         format!("`{file}` may be imported, but too many files that match an import have changed");

@@ -64,6 +64,7 @@ fn has_read(version: &LoadedVersion, name: &Path) -> bool {
 }
 
 /// Whether either version of `file` is a symlink, which [`links`](super::links) accounts for.
+/// After an error, the file stays unread, and so undecided.
 fn is_symlink(diff: &TreeDiff, file: &Path) -> bool {
     let sides = [&diff.roots.old, &diff.roots.new].map(|root| root.join(file));
     sides

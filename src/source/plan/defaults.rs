@@ -192,6 +192,7 @@ fn is_never_staged(path: &Path, workspace: &Workspace) -> Result<bool> {
 
 /// Returns the help for a check that has a `baseline`, but no proposed schema. For `git:REF:PATH`,
 /// suggests checking `PATH` if it exists.
+/// An error only makes the help less specific.
 fn help_for_proposed(context: &LoadContext<'_>, baseline: &Source) -> String {
     if let Source::Git {
         path: Some(path), ..

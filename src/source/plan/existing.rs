@@ -177,7 +177,7 @@ impl<'a> BaselinePlanner<'a> {
         }
         self.add_commits(source, &tracked, &snapshots)?;
         if let (Some(_), Some(path), Some(latest)) = (self.proposed, path, snapshots.last())
-            && latest.contains(&tracked.path) == Ok(false)
+            && latest.lacks(&tracked.path)
         {
             let violation = outdated_path(source, path, latest);
             self.job.notes.violations.push(violation);

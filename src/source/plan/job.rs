@@ -322,6 +322,7 @@ impl Job {
             }
             _ => self.avro_in_json.below(place).next(),
         };
+        // `version` already has any error of this lookup.
         let has_json = json.is_some() && place.is_dir() == Ok(true);
         if (self.move_candidates.is_empty() && !has_json) || is_proto_file {
             return version;
@@ -382,6 +383,7 @@ impl PlannedVersion {
     }
 
     /// Like [`Self::at`], but requires a directory if `source` starts with `tree:`.
+    /// Any other error of a lookup comes back from [`Self::at`].
     pub fn named_by(source: &Source, place: &TreePath) -> Self {
         if source.is_tree()
             && place.tree.contains(&place.path).is_ok()
@@ -444,6 +446,7 @@ impl PlannedVersion {
 
 /// Builds the error for a `place` that does not exist. In `shop/`, a user who writes `git:main:order.proto`
 /// may mean `git:main:shop/order.proto`, so the help offers that if the commit has it.
+/// Another error only costs that help.
 pub fn missing_path_error(source: &Source, place: &TreePath) -> InputError {
     let error = place.tree.missing(&place.path);
     if let Source::Git {
@@ -511,6 +514,7 @@ pub fn invalid(directory: &TreePath, message: impl Into<String>) -> InputError {
     InputError::new(ErrorKind::InvalidInput, &directory.origin(), message)
 }
 
+/// Planning the version reports an error of these lookups.
 fn has_only_json(directory: &TreePath) -> bool {
     let is_json = |file: &str| is_file_of_type(file.as_ref(), ".json");
     let files = || directory.tree.files_below(&directory.path);

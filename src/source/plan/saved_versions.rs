@@ -62,6 +62,7 @@ impl Job {
             let proposed_directory = proposed
                 .and_then(|place| Some(place.location().ancestors().nth(depth)?.to_owned()));
             // A lone file outside the repository keeps the files beside it, which no commit has.
+            // Loading the version reports an error of this lookup.
             let is_lone =
                 files.tree.root_around(&files.path).is_none() && files.is_dir() == Ok(false);
             let files = match files.path.parent() {

@@ -110,13 +110,14 @@ impl Branch {
                 continue;
             };
             let is_new_version =
-                is_named_like_version(&saved.path) && self.start.contains(&saved.path) == Ok(false);
+                is_named_like_version(&saved.path) && self.start.lacks(&saved.path);
             let path = if baselines.len() > 1 || is_new_version {
                 with_deleted_siblings(&self.diff, &saved.path)
             } else {
                 &saved.path
             };
             paths.push(path.to_owned());
+            // What leads out of the repository has no state in git that the branch could have edited.
             if self.start.contains(path) == Ok(true) {
                 sources.push(Source::Git {
                     revision: Revision::Commit(self.commit.clone()),
@@ -194,6 +195,7 @@ fn locate_in_checked_commit(
         proposed: Some(source),
         tracked: &tracked,
     };
+    // The job for this baseline asks the same, and reports an error.
     (is_head && path.is_proposed_in(&head) == Ok(false)).then_some(tracked)
 }
 

@@ -224,6 +224,7 @@ impl Branch {
     /// Returns a replacement for `baseline` that reads `path` from before the branch, such as
     /// `git:origin/main...:history`. Returns `None` if the branch added `path`.
     fn argument_in_git(&self, baseline: &Source, path: PathBuf) -> Result<Option<CommandLine>> {
+        // A path that leads out of the repository cannot be read from git either.
         if self.base.contains(&path) != Ok(true) {
             return Ok(None);
         }

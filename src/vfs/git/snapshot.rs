@@ -114,6 +114,11 @@ impl Snapshot {
         Ok(self.resolve(path)?.is_some())
     }
 
+    /// Whether `path` is known to be missing. One that leads out of the repository is not: planning it as a version reports why.
+    pub fn lacks(&self, path: &Path) -> bool {
+        self.contains(path).is_ok_and(|contains| !contains)
+    }
+
     /// Like [`Self::exists`], but for user-supplied paths. Fails if `path` is in a submodule.
     pub fn contains(&self, path: &Path) -> Result<bool> {
         let Some(submodule) = self.enclosing_submodule(path)? else {

@@ -59,6 +59,7 @@ impl AvroInJson {
     }
 
     /// Like [`Self::below`], but only returns the files that this version has.
+    /// One that cannot be looked up was not read in this version either.
     pub fn existing_below(&self, place: &TreePath) -> impl Iterator<Item = &Path> {
         self.below(place)
             .filter(|file| place.join(file).exists() == Ok(true))

@@ -183,6 +183,7 @@ impl BaselineDirectory<'_> {
 
         // If the sources have the packages `v1/` and `v2/`, the release `v1` has them one level deeper.
         let is_release = |child: &&Child| {
+            // A path that cannot be looked up is no evidence, and loading either directory reports it.
             let has_only_here = |name: &&String| {
                 let inner = Path::new(&child.name).join(name);
                 self.directory.join(&inner).is_dir() == Ok(true)

@@ -377,7 +377,7 @@ impl NewFile<'_> {
                 let mut shared = ours
                     .iter()
                     .filter_map(|(name, ours)| Some(theirs.get(name)? == ours));
-                is_explained |= shared.all_equal_value() == Ok(true);
+                is_explained |= shared.next().unwrap_or(false) && shared.all(|is_equal| is_equal);
             }
             if is_explained {
                 open.retain(|name| !old.types.names.contains(name));

@@ -42,6 +42,7 @@ impl CommitPlanner<'_> {
             self.job.provenance.why_new = Some(NewSchema::NoCommit);
             return Ok(());
         };
+        // A path that leads out of the repository has no former paths, and planning its version reports it.
         let paths = if self.follows_renames() {
             self.paths_across_renames(snapshots)?
         } else if self.may_have_outdated_path() && latest.contains(&self.tracked.path) == Ok(true) {
@@ -54,7 +55,7 @@ impl CommitPlanner<'_> {
         let mut without_path = Vec::new();
         for (snapshot, path) in snapshots.iter().zip(&paths) {
             // Even if the path is missing, its types may have been declared elsewhere.
-            if snapshot.contains(path) == Ok(false) && self.job.move_candidates.is_empty() {
+            if snapshot.lacks(path) && self.job.move_candidates.is_empty() {
                 let argument = snapshot.origin(path).argument();
                 self.job.notes.skipped(argument, "does not exist there");
                 without_path.push(snapshot);
@@ -77,7 +78,7 @@ impl CommitPlanner<'_> {
 
         if let Some(old_path) = paths.last()
             && self.follows_renames()
-            && latest.contains(&self.tracked.path) == Ok(false)
+            && latest.lacks(&self.tracked.path)
             && self.tracked.place().is_dir()?
         {
             self.note_deleted_elsewhere(latest, old_path)?;
@@ -118,7 +119,7 @@ impl CommitPlanner<'_> {
             paths = old_paths(&former, snapshots)?;
         }
         for (snapshot, old) in snapshots.iter().zip(&mut paths) {
-            if snapshot.contains(old) == Ok(false)
+            if snapshot.lacks(old)
                 && self.tracked.place().is_dir()?
                 && let diff = self.tracked.diff_since(snapshot)?
                 && let Some(replaced) = replaced_directory(self.context, &diff, new)?

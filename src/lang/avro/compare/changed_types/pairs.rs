@@ -319,7 +319,7 @@ impl<'a> AvroPairing<'a> {
             return self.add(only);
         }
         let names = |pair: &VersionedTypePair<'a>| pair.map(|side| side.name.ok_or(side.id));
-        let rivals = renames::Rivals::new(&possible);
+        let rivals = renames::RenameCandidates::new(&possible);
         let choice = RenameChoice::among(possible, names, |pair| rivals.evidence(*pair));
         for pair in choice.settled {
             self.add(pair);

@@ -300,12 +300,12 @@ fn evidence(pair: OldNew<TypeRef<'_>>) -> RenameEvidence {
 /// The competing candidates for renames: the possible successors of each old type, and the possible
 /// predecessors of each new type. Both are keyed by [`VersionedType::id`].
 #[derive(Default)]
-pub(super) struct Rivals<'a> {
+pub(super) struct RenameCandidates<'a> {
     successors: HashMap<usize, Vec<TypeRef<'a>>>,
     predecessors: HashMap<usize, Vec<TypeRef<'a>>>,
 }
 
-impl<'a> Rivals<'a> {
+impl<'a> RenameCandidates<'a> {
     pub(super) fn new(possible: &[OldNew<TypeRef<'a>>]) -> Self {
         let mut rivals = Self::default();
         for &OldNew { old, new } in possible {

@@ -12,7 +12,7 @@ use crate::source::arguments::{HistoryPattern, Inputs};
 use crate::source::context::LoadContext;
 
 /// The versions of one history, oldest first.
-type Versions = Vec<PathBuf>;
+type VersionPaths = Vec<PathBuf>;
 
 /// Returns patterns for the histories below the directory of the settings, except those in test and vendor directories.
 ///
@@ -91,7 +91,7 @@ fn candidates(version: &Path, ending: &str) -> Vec<HistoryPattern> {
         .collect()
 }
 
-fn histories_of(pattern: &HistoryPattern, files: &[String]) -> BTreeSet<Versions> {
+fn histories_of(pattern: &HistoryPattern, files: &[String]) -> BTreeSet<VersionPaths> {
     let matches = files
         .iter()
         .filter_map(|file| pattern.matches(file.as_ref()));
