@@ -193,7 +193,7 @@ fn ambiguous_layout(
         .iter()
         .map(|finding| format!("{} {}", finding.rule.id, finding.element))
         .join("\n");
-    let mut violation = not_compared::unclear_layout(Cause::AmbiguousLayout, new.path(), message);
+    let mut violation = not_compared::unclear_layout(new.path(), message);
     violation
         .node
         .description
@@ -221,7 +221,7 @@ fn unusable_layout(OldNew { old, new }: OldNew<&Origin>, error: &InputError) -> 
         error.file(),
         error.message
     );
-    not_compared::unclear_layout(Cause::AmbiguousLayout, new.path(), message)
+    not_compared::unclear_layout(new.path(), message)
         .with_content([file_name(old.path()).to_owned(), error.message.clone()].into())
         .located(error.location.clone())
 }

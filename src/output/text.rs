@@ -2,6 +2,8 @@
 //!
 //! Input errors are printed separately, to standard error.
 
+use itertools::{Itertools, chain};
+
 use super::parts::entry::EditGroup;
 use super::parts::words::Detail;
 use crate::model::{
@@ -188,8 +190,19 @@ pub(super) fn hints(report: &CheckReport) -> Vec<String> {
         ));
     }
     // `accept` only takes an undecided finding by its name.
-    if let Some(Finding { element, .. }) = report.findings().find(|finding| needs_review(finding)) {
-        let command = command(&["accept", &operand(element)]).with(REASON);
+    if let Some(first) = report.findings().find(|finding| needs_review(finding)) {
+        // One review settles a copy, however many services or files it has.
+        let is_alike = |finding: &&Finding| {
+            first.cause == Some(Cause::AmbiguousLayout)
+                && finding.cause == first.cause
+                && needs_review(finding)
+        };
+        let elements = chain([first], report.findings().filter(is_alike))
+            .map(|finding| operand(&finding.element));
+        let command = CommandLine::protoward(["accept"])
+            .with(elements.unique())
+            .with(arguments)
+            .with(REASON);
         hints.push(format!("once you have reviewed it, run `{command}`"));
     }
     hints

@@ -18,10 +18,10 @@ use crate::check::spent_breaks::{AcceptedIn, SpentBreaks};
 use crate::check::subject::Subject;
 use crate::history::{AcceptFiles, History};
 use crate::lang::{AnyViolation, ComparisonResult};
-use crate::model::rules::{not_compared, settings_changed};
+use crate::model::rules::{copy_conflict, not_compared, settings_changed};
 use crate::model::{
-    AcceptFile, AcceptedBreak, AcceptedChange, Change, Level, Rule, SuppressionKey, file_name,
-    is_in_release,
+    AcceptFile, AcceptedBreak, AcceptedChange, Cause, Change, Level, Rule, SuppressionKey,
+    file_name, is_in_release,
 };
 use crate::source::is_named_like_version;
 use crate::vfs::{absolute_path, path_from_directory};
@@ -147,7 +147,10 @@ impl<'a> AcceptedBreaks<'a> {
             }
             let mut rules = group.violations().map(|other| other.violation.rule);
             let mut changes = leveled.violation.changes.iter();
-            rules.contains(&accepted.rule)
+            // Stored accept files have a service that only remains in a copy under the rule for copies.
+            let is_stored_as_conflict = *accepted.rule == copy_conflict::RULE
+                && leveled.violation.cause == Some(Cause::AmbiguousLayout);
+            (rules.contains(&accepted.rule) || is_stored_as_conflict)
                 && changes.all(|change| {
                     node.can_accept_separately(change) || group.is_covered(change, accepted)
                 })

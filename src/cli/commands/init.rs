@@ -41,7 +41,7 @@ pub fn preview(form: Form) -> anyhow::Result<String> {
 }
 
 fn find_histories() -> anyhow::Result<Vec<HistoryPattern>> {
-    Ok(patterns_for(&Inputs::default())?)
+    Ok(patterns_for(Inputs::default())?)
 }
 
 /// Writes a new settings file, and returns the text to print.

@@ -54,6 +54,7 @@ pub fn only_in_copy(OldNew { old, new }: OldNew<CopySite>) -> FileViolation {
     .or("if they are built from the remaining copy, or the removal is intended, accept this");
     FileViolation::file_level(&not_compared::RULE, old.name, description)
         .caused_by(Cause::AmbiguousLayout)
+        .with_content([old.file.path.clone(), "deleted".to_owned()].into())
         .located(new.location)
         .formerly_at(old.location)
         .affecting([new.file, old.file])

@@ -22,14 +22,14 @@ pub fn change(
 }
 
 /// Reports a new file that may be a later version of another one, with the three ways to settle that.
-pub fn unclear_layout(cause: Cause, element: impl Into<String>, message: String) -> FileViolation {
+pub fn unclear_layout(element: impl Into<String>, message: String) -> FileViolation {
     let description = Description::new(
         message,
         "if it is no later version, or the break is intended, accept this",
     )
     .or("if you keep versions in files, declare them in protoward.toml, as in `histories = [\"topics/*/{version}.avsc\"]`")
     .or("if no other file is ever a later version, set `guess-histories = false` there");
-    FileViolation::file_level(&RULE, element, description).caused_by(cause)
+    FileViolation::file_level(&RULE, element, description).caused_by(Cause::AmbiguousLayout)
 }
 
 /// Describes a type whose new members may reuse the numbers or names of a past that is `missing`. `rule` would

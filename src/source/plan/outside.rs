@@ -8,7 +8,7 @@ use foldhash::HashSet;
 use super::claims::Claims;
 use super::git::moves::movable_names;
 use super::inventory::layout::{declaration_of, is_within, schemas_below};
-use super::inventory::{Entry, Kind, Role, SetChange, role_by_name};
+use super::inventory::{Entry, Kind, Role, SavedCopies, SetChange, role_by_name};
 use super::job::ChangeScope;
 use super::planner::{Plan, SubjectPlan};
 use crate::lang::Language;
@@ -131,10 +131,8 @@ impl OutsideSearch<'_> {
         let mut has_changed_library = false;
         for entry in self.plan.entries_outside(self.context, &self.scope) {
             let location = self.location(&entry.path);
-            if matches!(
-                entry.kind,
-                Kind::Saved | Kind::Set(SetChange::Added | SetChange::Redundant)
-            ) || is_within(&location, &declared)
+            if !self.is_worth_checking(&entry)?
+                || is_within(&location, &declared)
                 || !self.has_no_subject(&entry.path, entry.change)
                 || !self.scope.diff.differs(&entry.path)
             {
@@ -204,6 +202,20 @@ impl OutsideSearch<'_> {
             }
         }
         versions
+    }
+
+    /// A new file that is no source only has something to be compared with if it is in a history.
+    fn is_worth_checking(&self, entry: &Entry) -> Result<bool> {
+        match entry.kind {
+            Kind::Saved | Kind::Set(SetChange::Added) if entry.change == FileChange::Added => {
+                let roots = &self.scope.diff.roots;
+                let mut places = SavedCopies::new(self.context, roots);
+                places.find_histories(self.context, &roots.new, [&*entry.path].into_iter())?;
+                Ok(places.is_in_history(&entry.path))
+            }
+            Kind::Saved | Kind::Set(SetChange::Redundant) => Ok(false),
+            _ => Ok(true),
+        }
     }
 
     fn has_no_subject(&self, file: &Path, change: FileChange) -> bool {

@@ -156,7 +156,8 @@ impl SubjectPlan {
             plan.exclusions = Arc::clone(context.exclusions());
             ensure_one_stdin(context.inputs)?;
             fill(&context, &mut plan)?;
-            ensure_patterns_match(&context, &states_of_project(&context, &plan)?)?;
+            let projects = states_of_project(&context, &plan)?;
+            ensure_patterns_match(&context, &projects, &mut plan.diagnostics)?;
             inner_versions::omit(&context, &mut plan.jobs)
         });
         if let Err(error) = result {

@@ -11,6 +11,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::formats::{is_json_schema, is_pointer_to_set, is_request, is_upload};
+use crate::source::plan::is_named_like_version;
 use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{ChangedPath, Repository, Workspace};
 
@@ -131,11 +132,18 @@ impl<'a> NextCommit<'a> {
             .kinds
             .zip(change.ids.as_ref())
             .map(|(kind, id)| kind.and(Some(id)));
+        let path = Path::new(&change.path);
+        // A version can have any extension, and be a saved response. The settings that would tell are not read yet.
+        let is_numbered = is_named_like_version(&path.with_extension(""));
+        let is_response =
+            |bytes: &[u8]| InputType::detect(bytes, &Origin::Stdin) == Ok(InputType::Registry);
         // Treat an unreadable file as a schema. The check reports the error if it needs the file.
-        (is_input_name(change.path.as_ref()) || may_hold_avro(change.path.as_ref()))
+        (is_input_name(path) || may_hold_avro(path) || is_numbered)
             && old.into_iter().chain(new).any(|id| {
                 self.repository.content(id).ok().is_none_or(|bytes| {
-                    is_schema_data(&bytes) || is_pointer_to_set(change.path.as_ref(), &bytes)
+                    is_schema_data(&bytes)
+                        || is_pointer_to_set(path, &bytes)
+                        || (is_numbered && is_response(&bytes))
                 })
             })
     }

@@ -11,6 +11,7 @@ pub mod entries;
 pub mod baseline_directory;
 pub mod version_changes;
 mod shared_types;
+mod declarer;
 mod second_declarations;
 mod successors;
 pub mod histories;

@@ -3,7 +3,8 @@
 use std::fmt;
 use std::path::Path;
 
-use super::layout::{DeclaredTypes, declaration_of, is_named_like_version};
+use super::layout::{DeclaredTypes, is_named_like_version};
+use super::role::{Role, role_by_name};
 use super::sets::{self, SetChange};
 use super::uploads::is_upload_at;
 use crate::lang::Language;
@@ -33,18 +34,20 @@ impl Kind {
     /// Returns `None` if neither version of the file at `path` holds a schema.
     pub(super) fn of(
         context: &LoadContext<'_>,
-        ChangeScope { diff, checked }: &ChangeScope,
+        scope: &ChangeScope,
         json: &AvroInJson,
         path: &Path,
         change: FileChange,
     ) -> Option<Self> {
+        let diff = &scope.diff;
         let file = match change {
             FileChange::Deleted => diff.roots.old.join(path),
             FileChange::Added | FileChange::Edited => diff.roots.new.join(path),
         };
-        let is_declared = declaration_of(context, &file).is_some();
+        let role = role_by_name(context, scope, path);
+        let is_declared = matches!(role, Some(Role::Version(_)));
         // Fixtures can be many and large, and no contents would make them matter.
-        let is_opened = is_declared || !context.is_exempt(path, checked);
+        let is_opened = is_declared || role.is_none();
         if is_opened && is_upload_at(&file) {
             return Some(Self::Upload);
         }

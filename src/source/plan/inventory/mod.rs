@@ -14,9 +14,9 @@
 pub mod layout;
 pub mod uploads;
 mod sets;
-mod kind;
 mod declarations;
 mod role;
+mod kind;
 
 use std::path::{Path, PathBuf};
 

@@ -11,6 +11,8 @@ use itertools::Itertools;
 
 use super::declarations::Declarations;
 use super::layout::{DeclaredTypes, Intent, Series, declaration_of};
+use crate::lang::avro::may_hold_avro;
+use crate::lang::is_schema;
 use crate::model::{
     OldNew, Result, further_copy_directories, is_for_tests, is_in_copy_directory,
     is_test_or_third_party, with_slashes,
@@ -61,7 +63,13 @@ pub fn role_by_name(
     } else {
         &sides.old
     };
-    let namespace = || namespace_of(file, context.inputs.max_size);
+    let namespace = || {
+        if is_schema(path) || may_hold_avro(path) {
+            namespace_of(file, context.inputs.max_size)
+        } else {
+            String::new()
+        }
+    };
     let exclusions = context.exclusions();
     if exclusions.excludes_file(path, checked)
         || (exclusions.has_namespaces() && exclusions.excludes_namespace(&namespace()))

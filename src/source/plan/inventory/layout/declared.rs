@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use super::entry::{VersionEntry, is_hidden_or_document};
 use super::version_name::VersionName;
-use crate::model::{ErrorKind, InputError, Result, with_slashes};
+use crate::model::{Diagnostics, ErrorKind, InputError, Result, with_slashes};
 use crate::source::arguments::{HistoryPattern, PatternMatch};
 use crate::source::context::LoadContext;
 use crate::vfs::{Child, TreePath};
@@ -83,11 +83,19 @@ pub(super) fn histories_in(
 }
 
 /// Fails for a pattern that matches nothing in any of the `projects`, which are the states of the directory with the
-/// settings. Such a pattern is a typo, which would leave the versions to the guesses.
-pub fn ensure_patterns_match(context: &LoadContext<'_>, projects: &[TreePath]) -> Result<()> {
+/// settings. Such a pattern is a typo, which would leave the versions to the guesses. The working tree comes first. A
+/// pattern that only matches in git gets a note, because it fails once the deletion is merged.
+pub fn ensure_patterns_match(
+    context: &LoadContext<'_>,
+    projects: &[TreePath],
+    diagnostics: &mut Diagnostics,
+) -> Result<()> {
     'patterns: for pattern in &context.inputs.histories {
-        for project in projects {
+        for (index, project) in projects.iter().enumerate() {
             if project.is_dir()? && walk(pattern, project, Path::new(""), &mut |_, _| true)? {
+                if index > 0 && project.tree.snapshot().is_some() {
+                    diagnostics.note(format!("the pattern `{pattern}` in `histories` matches nothing in the working tree: if its history is gone, delete it"));
+                }
                 continue 'patterns;
             }
         }

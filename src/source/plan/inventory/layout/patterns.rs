@@ -18,8 +18,9 @@ type VersionPaths = Vec<PathBuf>;
 ///
 /// A declaration ends the guessing, so a pattern must give the same versions in the same order. A history for which none does,
 /// such as `7/0/` and `7/1/`, is left out.
-pub fn patterns_for(inputs: &Inputs) -> Result<Vec<HistoryPattern>> {
-    let context = LoadContext::new(inputs)?;
+pub fn patterns_for(mut inputs: Inputs) -> Result<Vec<HistoryPattern>> {
+    inputs.invocation.covers_branch = true;
+    let context = LoadContext::new(&inputs)?;
     let top = context.project();
     let mut found = BTreeMap::new();
     for series in Series::below(&context, &top, Intent::Discovered)? {

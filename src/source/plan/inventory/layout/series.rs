@@ -157,7 +157,7 @@ impl Series {
         let TreePath { tree, path } = directory;
         let files = if context.inputs.input_type.is_some() || !context.inputs.histories.is_empty() {
             walk_files(tree, path, |_| true)?
-        } else if intent == Intent::Versions {
+        } else if intent == Intent::Versions || context.inputs.invocation.covers_branch {
             possible_versions(directory)?
         } else {
             let inputs = tree.files_below(path)?.into_iter();
@@ -661,7 +661,7 @@ fn order_of(entries: &[VersionEntry], directory: &TreePath) -> SeriesKind {
 /// Returns an error about a directory whose entries are not named like versions.
 pub fn naming_error(directory: &TreePath, message: impl Into<String>) -> InputError {
     let help = format!(
-        "{NAMING_HELP}; if the directory is a single version, use `{}`",
+        "{NAMING_HELP}, or declare them with `histories`; if the directory is a single version, use `{}`",
         CommandLine::argument(format!("tree:{}", directory.origin().argument()))
     );
     invalid(directory, message).help(help)
