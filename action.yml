@@ -1,6 +1,7 @@
 # The action downloads no dependencies. To check updates of `buf.lock`, install buf and run this in a step before it:
 #
-#   buf build && buf build ".git#ref=$(git merge-base "origin/$GITHUB_BASE_REF" HEAD)"
+#   buf build
+#   for commit in $(git log -10 --format=%H -- '*buf.lock'); do buf build ".git#ref=$commit" || true; done
 #
 # To check updates of submodules, set `submodules: recursive` and `fetch-depth: 0` in the checkout step.
 name: protoward

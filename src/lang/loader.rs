@@ -45,8 +45,8 @@ pub struct DependencyHints {
     /// The modules whose pin changed, and whose commits are both in the cache. They outrank `-I`, because a directory
     /// that serves both versions would hide the update.
     pub updated: BTreeSet<String>,
-    /// The imports that are exempt from that, because each version has its own text.
-    pub updated_copies: BTreeSet<String>,
+    /// Whether any other file that matches an import outranks the cache, as in a build without buf.
+    pub prefers_copies: bool,
     /// The deleted files. If a dependency has one of them, it was vendored, and is loaded even if nothing imports it.
     pub adopted: Vec<AdoptedFile>,
 }

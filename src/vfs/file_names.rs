@@ -20,6 +20,13 @@ impl Child {
     }
 }
 
+pub const LOCK_FILE: &str = "buf.lock";
+
+/// Whether `path` is a lock of buf. A change to it changes the types that schemas import.
+pub fn is_lock(path: &Path) -> bool {
+    path.ends_with(LOCK_FILE)
+}
+
 /// Selects files by their paths.
 pub type FileFilter = fn(&Path) -> bool;
 

@@ -42,7 +42,9 @@ pub(crate) use ci_variables::CiFact;
 pub use confinement::{conceal, may_leave};
 pub use environment::Environment;
 pub use file_index::{FileIndex, directories, trailing_paths};
-pub use file_names::{Child, FileFilter, FileTypes, is_file_of_type, is_macos_metadata};
+pub use file_names::{
+    Child, FileFilter, FileTypes, LOCK_FILE, is_file_of_type, is_lock, is_macos_metadata,
+};
 pub use git::{
     BranchTip, ChangedFile, ChangedPath, CheckedRevision, FetchDepth, LocatedPath, LoggedCommit,
     OtherBranches, RemoteRefs, RenamedFile, Repository, Snapshot, fetch_branch_command,

@@ -11,10 +11,9 @@ use crate::model::{
     with_slashes,
 };
 use crate::shell::CommandLine;
-use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{
     ChangedFile, FetchDepth, LoggedCommit, RemoteRefs, Repository, Revision, Snapshot,
-    fetch_branch_command, short_id,
+    fetch_branch_command, is_lock, short_id,
 };
 
 /// The maximum number of commits that one revision can resolve to.
@@ -70,7 +69,7 @@ impl<'a> CheckedPath<'a> {
                 file.is_link() || types.is_schema(path) || (!has_sources && (types.is_input)(path));
             path == self.path
                 || self.imports.contains(&file.path)
-                || path.ends_with(LOCK_FILE)
+                || is_lock(path)
                 || (is_input
                     && path.starts_with(self.path)
                     && self.exclusions.may_affect_check(path, self.path))

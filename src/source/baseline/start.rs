@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use super::choice::BaseCommit;
 use crate::lang::BranchLookup;
 use crate::model::{ErrorKind, Result};
-use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{
     Cache, CheckedRevision, FileChange, OtherBranches, Snapshot, TrackedPath, cached,
 };
@@ -54,9 +53,7 @@ impl TrackedPath {
                 .filter(|(_, change)| *change == FileChange::Edited);
             Ok(self.repository.environment.is_commit_hook()
                 || diff.changes_schemas()
-                || edited.any(|(file, _)| {
-                    (is_input(file) || file.ends_with(LOCK_FILE)) && diff.differs(file)
-                }))
+                || edited.any(|(file, _)| is_input(file) && diff.differs(file)))
         };
 
         let known = self.tree.at("").fact(KnownBases::default);

@@ -13,7 +13,7 @@ use super::rivals::RivalFiles;
 use super::save_commits::SaveCommits;
 use super::{dependencies, rivals, saved_imports};
 use crate::history::{History, LoadedVersion, NewSchema, Premise, Reading};
-use crate::lang::Mode;
+use crate::lang::{DependencyHints, Mode};
 use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
 use crate::source::plan::{Job, Plan, Rival};
@@ -50,10 +50,37 @@ impl<'a> ReadingLoader<'a> {
         let job = reopened.as_ref().unwrap_or(job);
         let history = self.load_with_saved_imports(job, &[]);
         let hints = dependencies::hints(&history);
-        if hints.updated.is_empty() && hints.adopted.is_empty() {
-            return self.with_readings(job, history);
-        }
+        let adopted = hints.adopted.clone();
+        let mut history = if hints == DependencyHints::default() {
+            self.with_readings(job, history)
+        } else {
+            self.load_with_hints(job, hints)
+        };
 
+        if let Some(copy) = dependencies::changed_copy(self.context, job, &history) {
+            let hints = DependencyHints {
+                prefers_copies: true,
+                adopted,
+                ..DependencyHints::default()
+            };
+            let mut other = self.load_with_hints(job, hints);
+            let is_rival =
+                |reading: &mut Reading| matches!(reading.premise, Premise::RivalImport { .. });
+            history
+                .readings
+                .extend(other.readings.extract_if(.., is_rival));
+            let help = format!(
+                "if all programs take `{copy}` from buf's dependencies instead, delete that copy"
+            );
+            history.readings.push(Reading {
+                premise: Premise::RivalImport { help },
+                history: other,
+            });
+        }
+        history
+    }
+
+    fn load_with_hints(&self, job: &Job, hints: DependencyHints) -> History {
         let mut context = self.context.clone();
         context.loader.options.hints.dependencies = hints;
         let informed = ReadingLoader {

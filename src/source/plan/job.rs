@@ -20,9 +20,8 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
-use crate::vfs::buf::LOCK_FILE;
 use crate::vfs::{
-    DirectoryFile, GitPath, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type,
+    DirectoryFile, GitPath, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type, is_lock,
 };
 use crate::wording;
 
@@ -247,8 +246,7 @@ impl ChangeScope {
             Err(_) => is_schema(file),
         };
         let mut changed = self.diff.files.all();
-        !self.diff.files.links.is_empty()
-            || changed.any(|(file, _)| counts(file) || file.ends_with(LOCK_FILE))
+        !self.diff.files.links.is_empty() || changed.any(|(file, _)| counts(file) || is_lock(file))
     }
 }
 

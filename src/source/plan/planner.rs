@@ -309,6 +309,11 @@ impl Planner<'_> {
     /// Plans the comparison with one baseline. Usually, that is one job for the whole of `source`.
     fn add_jobs(&mut self, source: &Source, against: &Against<'_>) -> Result<()> {
         let followed = self.follow(source, against)?;
+        if let Some(followed) = &followed {
+            self.plan
+                .diagnostics
+                .extend(submodule::stale_checkouts(followed)?);
+        }
         if let Some(followed) = &followed
             && let Some(job) = submodule::job(self.context, self.options, followed, against)?
         {
@@ -388,14 +393,25 @@ impl Planner<'_> {
         }
 
         for part in paths.unique().map(|path| source.with_path(path)) {
-            let followed = self.follow(&part, against)?;
-            let job = self.job(&part, against, followed.as_ref())?;
-            self.push(&part, job, followed.as_ref())?;
+            self.add_part(&part, against)?;
         }
         if let Some(job) = self.plan.jobs.last_mut() {
             job.rivals.extend(parts.rivals);
         }
         Ok(())
+    }
+
+    /// Plans a `part` of a checked path that is compared with its own past.
+    fn add_part(&mut self, part: &Source, against: &Against<'_>) -> Result<()> {
+        let followed = self.follow(part, against)?;
+        if let Some(followed) = &followed
+            && let Some(job) = submodule::job(self.context, self.options, followed, against)?
+        {
+            self.plan.jobs.push(job);
+            return Ok(());
+        }
+        let job = self.job(part, against, followed.as_ref())?;
+        self.push(part, job, followed.as_ref())
     }
 
     /// Classifies the changed files of the `whole` job, and plans the versions among them. A new version in a history is

@@ -12,8 +12,7 @@ use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::formats::{is_json_schema, is_pointer_to_set, is_request, is_upload};
 use crate::source::plan::is_named_like_version;
-use crate::vfs::buf::LOCK_FILE;
-use crate::vfs::{ChangedPath, Repository, Workspace};
+use crate::vfs::{ChangedPath, Repository, Workspace, is_lock};
 
 /// The staged commit in the current repository.
 pub struct NextCommit<'a> {
@@ -117,7 +116,7 @@ impl<'a> NextCommit<'a> {
 
     fn is_input(&self, path: &Path) -> bool {
         is_schema(path)
-            || path.ends_with(LOCK_FILE)
+            || is_lock(path)
             || path.ends_with(self.settings_name)
             || path
                 .parent()

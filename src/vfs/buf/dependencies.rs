@@ -7,10 +7,11 @@ use std::sync::Arc;
 use itertools::{Itertools, chain};
 
 use super::config::{BufConfig, MODULE_FILES};
-use super::lock::{self, LOCK_FILE};
+use super::lock::{self, Pin};
 use super::module_cache::ModuleCache;
-use crate::model::{InputError, OldNew, Origin, file_name, operand, with_lf, with_slashes};
+use crate::model::{InputError, OldNew, operand, with_lf, with_slashes};
 use crate::shell::CommandLine;
+use crate::vfs::file_names::LOCK_FILE;
 use crate::vfs::max_size::MaxSize;
 use crate::vfs::tree::TreePath;
 use crate::wording;
@@ -22,8 +23,6 @@ pub struct Dependencies {
     pub workspace: Arc<PathBuf>,
     /// By name. A module of the workspace overrides a pin of its name, which is then left out.
     pub modules: BTreeMap<String, PinnedModule>,
-    /// Before version 2, each module has a lock, and the workspace shares their pins.
-    pub locks: Vec<Lock>,
     /// Why the pins of a lock are unknown.
     pub damage: Option<InputError>,
     /// Equal for two versions that pin the same commits, and have the same damaged locks.
@@ -32,18 +31,12 @@ pub struct Dependencies {
     pub download: CommandLine,
 }
 
-#[derive(Debug)]
-pub struct Lock {
-    /// From the top of its tree.
-    pub path: PathBuf,
-    pub origin: Origin,
-    pub text_digest: String,
-}
-
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct PinnedModule {
     /// Several, if the locks of a workspace disagree.
     pub commits: BTreeSet<String>,
+    /// Before version 2, each module has a lock, and the workspace shares their pins. Empty for an image.
+    pub pins: Vec<Pin>,
     /// Its directory in the [cache](ModuleCache::top), if that has it.
     pub files: Option<String>,
 }
@@ -75,18 +68,13 @@ impl Dependencies {
                 file.read(MaxSize::default()),
             );
             let text_digest = wording::short_hash(with_lf(bytes.as_deref().unwrap_or_default()));
-            match bytes.and_then(|bytes| lock::parse(&origin, &bytes)) {
+            match bytes.and_then(|bytes| lock::parse(&path, &origin, &bytes)) {
                 Ok(more) => pins.extend(more),
                 Err(error) => {
                     dependencies.damage.get_or_insert(error);
                     contents += &text_digest;
                 }
             }
-            dependencies.locks.push(Lock {
-                path,
-                origin,
-                text_digest,
-            });
         }
         pins.retain(|pin| !config.names.contains(&pin.module));
 
@@ -96,13 +84,27 @@ impl Dependencies {
             let commits: BTreeSet<_> = pins.iter().map(|pin| pin.commit.clone()).collect();
             contents.extend(chain([&name], &commits).map(String::as_str));
             let files = cache.as_ref().and_then(|cache| cache.files_of(&pins));
-            let module = PinnedModule { commits, files };
+            let module = PinnedModule {
+                commits,
+                pins,
+                files,
+            };
             dependencies.modules.insert(name, module);
         }
         if !contents.is_empty() {
             dependencies.digest = wording::short_hash(contents);
         }
         Some(dependencies)
+    }
+
+    /// Returns the dependencies of an image, given the module and the commit that it records for each import.
+    pub fn of_image<'p>(pins: impl Iterator<Item = &'p (String, String)>) -> Self {
+        let mut dependencies = Self::default();
+        for (name, commit) in pins {
+            let module = dependencies.modules.entry(name.clone()).or_default();
+            module.commits.insert(commit.clone());
+        }
+        dependencies
     }
 
     /// Whether the module `name` is pinned, but not in the cache.
@@ -121,34 +123,17 @@ impl Dependencies {
         names.filter(|name| !other.modules.contains_key(*name))
     }
 
-    /// Returns the names of the modules that have another commit, or replace each other. A module that moves to another
-    /// owner keeps its import paths. And if no module stays, the new ones must provide what the old ones did.
+    /// Returns the names of the old modules that have another commit or are gone. Any added module can provide the
+    /// imports of one that is gone, and then counts too.
     pub fn updated(OldNew { old, new }: OldNew<&Self>) -> Vec<&String> {
-        let mut updated = Vec::new();
-        for (name, module) in &new.modules {
-            let former = old.modules.get(name);
-            if former.map_or(old.damage.is_some(), |old| old.commits != module.commits) {
-                updated.push(name);
-            }
-        }
-
-        let removed = old
-            .modules_besides(new)
-            .into_group_map_by(|name| file_name(name));
-        let keeps_none = !old.modules.is_empty()
-            && old
-                .modules
-                .keys()
-                .all(|name| !new.modules.contains_key(name));
-        for added in new.modules_besides(old) {
-            match removed.get(file_name(added)) {
-                Some(former) => updated.extend([former[0], added]),
-                None if keeps_none => updated.push(added),
-                None => {}
-            }
-        }
-        if keeps_none && !new.modules.is_empty() {
-            updated.extend(old.modules.keys());
+        let commits = |name| Some(&new.modules.get(name)?.commits);
+        let changed = old
+            .modules
+            .iter()
+            .filter(|(name, module)| commits(*name) != Some(&module.commits));
+        let mut updated = changed.map(|(name, _)| name).collect_vec();
+        if old.damage.is_some() || old.modules_besides(new).next().is_some() {
+            updated.extend(new.modules_besides(old));
         }
         updated
     }
@@ -156,16 +141,19 @@ impl Dependencies {
 
 /// buf cannot find a commit by a short hash, unless it is recent.
 fn download_command(top: &TreePath, workspace: &Path) -> CommandLine {
-    let in_repository = top.tree.root_around(&top.path).is_some();
-    let directory = if in_repository {
-        with_slashes(workspace)
-    } else {
-        with_slashes(&top.join(workspace).path)
+    // A commit only records the commit of a submodule, so buf must read that one.
+    let (git, place) = match top.tree.submodule_around(&top.join(workspace).path) {
+        Some((submodule, place)) => (submodule.join(".git"), place),
+        None if top.tree.root_around(&top.path).is_some() => {
+            (".git".into(), top.tree.at(workspace))
+        }
+        None => (".git".into(), top.join(workspace)),
     };
-    let commit = top.tree.snapshot().and_then(|tree| tree.commit.as_ref());
+    let (git, directory) = (operand(&with_slashes(&git)), with_slashes(&place.path));
+    let commit = place.tree.snapshot().and_then(|tree| tree.commit.as_ref());
     let input = match (commit, &*directory) {
-        (Some(commit), "") => Some(format!(".git#ref={commit}")),
-        (Some(commit), _) => Some(format!(".git#ref={commit},subdir={directory}")),
+        (Some(commit), "") => Some(format!("{git}#ref={commit}")),
+        (Some(commit), _) => Some(format!("{git}#ref={commit},subdir={directory}")),
         (None, "" | ".") => None,
         (None, _) => Some(operand(&directory)),
     };

@@ -14,8 +14,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 pub use config::{BUF_FILES, BreakingSection, BufConfig, BufModule, BufVersion, MODULE_FILES};
-pub use dependencies::{Dependencies, Lock};
-pub use lock::LOCK_FILE;
+pub use dependencies::Dependencies;
 pub use module_cache::ModuleCache;
 pub(super) use superseded::switched_files;
 

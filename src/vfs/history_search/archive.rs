@@ -3,14 +3,17 @@
 //! A shallow or partial clone may be missing data, and a history may be too long to read. Neither
 //! is an error: the search stops, and [`Archive::into_incomplete`] reports the cause.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
 use crate::model::{
-    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, with_slashes,
+    ErrorKind, Incomplete, IncompleteCause, MissingData, OldNew, Origin, Result, operand,
+    with_slashes,
 };
+use crate::shell::CommandLine;
 use crate::vfs::git::CheckedRevision;
 use crate::vfs::git::{ChangedFile, Listing, LoggedCommit, Repository, Snapshot};
 
@@ -57,6 +60,8 @@ pub struct Archive {
     checked: Option<Arc<str>>,
     /// Whether the baseline is a saved copy in `base`, from which no branch starts.
     is_saved: bool,
+    /// The path of the repository in the checked one, if it is a submodule of that.
+    pub submodule: Option<PathBuf>,
     /// Tells whether a buf module of the baseline has the file at a path.
     pub is_built_by_buf: Option<IsBuilt>,
     missing_from_clone: Option<Incomplete>,
@@ -79,6 +84,7 @@ impl Archive {
             base,
             checked,
             is_saved: false,
+            submodule: None,
             is_built_by_buf: None,
             missing_from_clone: None,
             has_reached_limit: false,
@@ -96,6 +102,11 @@ impl Archive {
         }
     }
 
+    pub(in crate::vfs) fn of_submodule(mut self, path: PathBuf) -> Self {
+        self.submodule = Some(path);
+        self
+    }
+
     /// Returns the path of a file of the baseline relative to the repository root, if it is in the repository.
     pub fn path_of(&self, file: &Origin) -> Option<String> {
         if !file.is_in_git() && !self.is_saved {
@@ -107,7 +118,10 @@ impl Archive {
     /// Like [`Self::path_of`], for a checked file. That can also be on disk beside a baseline from git.
     pub fn path_of_checked(&self, file: &Origin) -> Option<String> {
         match file {
-            _ if file.is_in_git() => Some(file.path().to_owned()),
+            _ if file.is_in_git() => match &self.submodule {
+                Some(top) => Some(with_slashes(Path::new(file.path()).strip_prefix(top).ok()?)),
+                None => Some(file.path().to_owned()),
+            },
             Origin::Path(path) => {
                 Some(with_slashes(&self.repository.path_from_top(path.as_ref())?))
             }
@@ -121,6 +135,7 @@ impl Archive {
         let (repository, base) = (Arc::clone(&self.repository), Arc::clone(&self.base));
         Self {
             is_saved: self.is_saved,
+            submodule: self.submodule.clone(),
             ..Self::new(repository, base, self.checked.clone())
         }
     }
@@ -391,6 +406,13 @@ impl Archive {
             what: MissingData::EarlierVersions,
             why: IncompleteCause::SearchLimit,
         });
-        self.missing_from_clone.or(at_limit)
+        let mut incomplete = self.missing_from_clone.or(at_limit)?;
+        if let (IncompleteCause::ShallowClone(command), Some(path)) =
+            (&mut incomplete.why, &self.submodule)
+        {
+            let path = operand(&with_slashes(path));
+            *command = CommandLine::git(["-C", &path, "fetch", "--unshallow"]).to_string();
+        }
+        Some(incomplete)
     }
 }

@@ -13,7 +13,7 @@ use super::checkout::TrackedPath;
 use super::walk::walk_files;
 use crate::model::{OldNew, Result, with_lf};
 use crate::vfs::changed_files::{ChangedFiles, FileChange};
-use crate::vfs::file_names::FileFilter;
+use crate::vfs::file_names::{FileFilter, is_lock};
 use crate::vfs::git::Snapshot;
 use crate::vfs::max_size::MaxSize;
 
@@ -131,12 +131,12 @@ impl TreeDiff {
         moves.flat_map(<[_; 2]>::from).collect()
     }
 
-    /// Whether the contents of any schema source differ.
+    /// Whether the contents of any schema source or lock differ.
     pub fn changes_schemas(&self) -> bool {
         let file_types = self.roots.new.tree.repositories().file_types;
         self.files
             .all()
-            .any(|(file, _)| file_types.is_schema(file) && self.differs(file))
+            .any(|(file, _)| (file_types.is_schema(file) || is_lock(file)) && self.differs(file))
     }
 }
 

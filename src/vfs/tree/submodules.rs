@@ -4,20 +4,21 @@
 //! version of the repository can be given its files, so that imports, exclusions and vendor directories need no
 //! rules of their own.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::checkout::TrackedPath;
 use super::{FileTree, Tree, TreeDiff, TreePath};
 use crate::model::{OldNew, Result, with_slashes};
 use crate::vfs::git::ChangedPath;
+use crate::vfs::history_search::Archive;
 
 impl TreeDiff {
     /// Returns this diff of a repository with the changes inside its submodules, and with roots that have their files.
     /// Returns `None` if there are none to add.
     ///
     /// A submodule stays among the links if `is_wanted` rejects its path, none of its schemas changed, its checkout
-    /// lacks a commit, or its symlinks changed.
+    /// lacks a commit, or it has symlinks to schemas, which the roots could not follow.
     pub fn through_submodules(&self, is_wanted: impl Fn(&Path) -> bool) -> Result<Option<Self>> {
         let mut pending = self.files.links.clone();
         pending.retain(|link| link.was_submodule() && link.is_submodule());
@@ -65,9 +66,47 @@ impl TrackedPath {
         let diff = new.diff_since(&new.repository.snapshot(&link.ids.old)?)?;
         let links = &diff.files.links;
         let is_submodule = |link: &ChangedPath| link.was_submodule() || link.is_submodule();
-        let is_comparable =
+        let mut is_comparable =
             links.iter().all(is_submodule) && (diff.changes_schemas() || !links.is_empty());
+        for TreePath { tree, path } in [&diff.roots.old, &diff.roots.new] {
+            is_comparable =
+                is_comparable && tree.index(path)?.files.all_symlinks().next().is_none();
+        }
         Ok(is_comparable.then_some(diff))
+    }
+}
+
+impl FileTree {
+    /// Opens the history of each submodule that is compared like a directory.
+    pub fn archives_of_submodules(trees: OldNew<Option<&Self>>) -> Vec<Archive> {
+        let Some(OldNew { old, new }) = trees.both() else {
+            return Vec::new();
+        };
+        let archive = |(path, files): &(PathBuf, TreePath)| {
+            let new = new.submodule_around(path).map(|(_, files)| files.tree);
+            let archive = Self::archive(OldNew {
+                old: Some(&files.tree),
+                new: new.as_ref(),
+            })?;
+            Some(archive.of_submodule(path.clone()))
+        };
+        old.submodules().iter().filter_map(archive).collect()
+    }
+
+    /// Returns the innermost submodule of this snapshot that has `path`, and the place of `path` in its commit.
+    pub(in crate::vfs) fn submodule_around(&self, path: &Path) -> Option<(&Path, TreePath)> {
+        let (submodule, _) = self
+            .submodules()
+            .iter()
+            .rfind(|(top, _)| path.starts_with(top))?;
+        Some((submodule, self.overlaid(path)?))
+    }
+
+    fn submodules(&self) -> &[(PathBuf, TreePath)] {
+        match self.0.superproject {
+            Some(_) => &self.0.overlays,
+            None => &[],
+        }
     }
 }
 

@@ -14,7 +14,8 @@ use crate::compiler::schema::{Aspect, ElementId, FileId, Import, ImportKind, Tar
 use crate::lang::protobuf::FileSet;
 use crate::model::rules::not_compared;
 use crate::model::{Cause, Diagnostic, FileViolation, OldNew, with_slashes};
-use crate::vfs::buf::{Dependencies, LOCK_FILE, Lock};
+use crate::vfs::LOCK_FILE;
+use crate::vfs::buf::Dependencies;
 use crate::wording;
 
 /// Returns an error for each damaged lock of the proposed version, or a note if the `latest` one has the same lock.
@@ -48,7 +49,8 @@ pub(super) fn uncompared_updates(
     ) else {
         return Vec::new();
     };
-    let changed = FileSet::changed_locks(files);
+    let mut changed = FileSet::changed_locks(files);
+    changed.extend(FileSet::uncached_since_image(files));
     let updates = changed.iter().map(|locks| Update {
         engine,
         indices,
@@ -65,7 +67,7 @@ struct Update<'a> {
     locks: OldNew<&'a Dependencies>,
 }
 
-impl Update<'_> {
+impl<'a> Update<'a> {
     fn report(&self) -> Option<FileViolation> {
         let OldNew { old, new } = self.locks;
         let behind = FileSet::files_behind_uncached_pins(self.files);
@@ -78,14 +80,14 @@ impl Update<'_> {
             modules.extend(new.modules_besides(old));
         }
         modules.retain(|name| self.may_be_unread(name));
-        if modules.is_empty() || new.damage.is_some() {
+        if modules.is_empty() || new.damage.is_some() || self.is_workspace_gone() {
             return None;
         }
 
         let sides = self.indices.zip(self.files).zip(self.locks);
         let sides = [sides.new, sides.old].into_iter();
         let mut unread = sides.filter_map(|((index, files), locks)| {
-            let user = self.first_unread_use(index, files, locks)?;
+            let user = self.first_unread_use(index, files, locks, &vendored)?;
             Some((
                 files.pool().full_name(user),
                 self.engine.affected_files(index, user),
@@ -95,12 +97,16 @@ impl Update<'_> {
             .next()
             .or_else(|| Some((self.first_lost(&vendored)?, None)))?;
 
-        let is_edited = |lock: &&Lock| {
-            old.locks
+        let pins = |locks: &'a Dependencies| {
+            modules
                 .iter()
-                .all(|old| old.text_digest != lock.text_digest)
+                .filter_map(|&name| locks.modules.get(name))
+                .flat_map(|module| &module.pins)
         };
-        let lock = new.locks.iter().find(is_edited).or(new.locks.first())?;
+        let added = pins(new)
+            .find(|pin| pins(old).all(|old| old.commit != pin.commit))
+            .or_else(|| pins(new).next());
+        let former = pins(old).next();
         let message = match &old.damage {
             Some(error) => {
                 format!("`{user}` needs a dependency whose old commit is unknown: {error}")
@@ -111,20 +117,31 @@ impl Update<'_> {
         };
         let violation = not_compared::change(
             Cause::Dependency,
-            with_slashes(&lock.path),
+            with_slashes(&added.or(former)?.lock),
             message,
             self.help(&modules),
         )
         .with_content(self.locks.map(|locks| locks.digest.clone()))
         .affecting(affected.unwrap_or_default());
-        Some(violation.in_file(&lock.origin))
+        let [new, old] = [added, former].map(|pin| Some(pin?.location.clone()));
+        Some(violation.located(new).formerly_at(old))
+    }
+
+    /// Whether no lock is left, and no file that the old one served.
+    fn is_workspace_gone(&self) -> bool {
+        let mut users = self.files.old.locks.users.iter();
+        self.locks.new.modules.is_empty()
+            && !users.any(|(name, owner)| {
+                owner.workspace == self.locks.old.workspace
+                    && self.files.new.texts.contains_key(name)
+            })
     }
 
     /// Whether the cache lacks a commit of the updated `module`, or another module through which it may be used.
     fn may_be_unread(&self, module: &str) -> bool {
         let OldNew { old, new } = self.locks;
-        let mut cached = self.files.new.locks.cached.values();
-        let is_indirect = !cached.any(|file| file.module == module);
+        let cached = self.files.map(|files| files.locks.cached.values());
+        let is_indirect = !chain(cached.old, cached.new).any(|file| file.module == module);
         old.damage.is_some()
             || old.lacks(module)
             || new.lacks(module)
@@ -138,6 +155,7 @@ impl Update<'_> {
         index: usize,
         files: &FileSet,
         locks: &Dependencies,
+        vendored: &HashSet<&str>,
     ) -> Option<ElementId> {
         let pool = files.pool();
         let is_checked = |file: FileId| {
@@ -182,13 +200,27 @@ impl Update<'_> {
             };
             let file = &pool[pool.file(declaration)];
             if pool.is_unknown_type(used) {
-                return !is_from_google(files, pool.file(user), &pool.full_name(declaration));
+                let name = pool.full_name(declaration);
+                return !is_from_google(files, pool.file(user), &name)
+                    || self.was_vendored(&name, vendored);
             }
             files.is_stand_in(file, locks)
                 && !file.package.starts_with("google.")
                 && !FileSet::is_updated_copy(self.files, &file.name)
         };
         uses.into_iter().find(is_unread).map(|(user, _)| user)
+    }
+
+    /// Whether the unknown type `name` may be one of the `vendored` files. Even a copy of Google's can have been patched.
+    fn was_vendored(&self, name: &str, vendored: &HashSet<&str>) -> bool {
+        let pool = self.files.old.pool();
+        let messages = pool.messages.iter().map(|each| (&each.name, each.file));
+        let mut types = messages.chain(pool.enums.iter().map(|each| (&each.name, each.file)));
+        !vendored.is_empty()
+            && types.any(|(declared, file)| {
+                declared.ends_with(name.trim_start_matches('.'))
+                    && vendored.contains(&*pool[file].name)
+            })
     }
 
     /// Returns a checked declaration in the `vendored` files that only the dependency can show to live on, even if no
@@ -227,7 +259,7 @@ impl Update<'_> {
         }
         let commands = [new, old]
             .into_iter()
-            .filter(|locks| !locks.locks.is_empty());
+            .filter(|locks| !locks.digest.is_empty());
         format!(
             "run {} at the top of the repository, to download {}",
             commands
@@ -247,11 +279,10 @@ fn is_from_google(files: &FileSet, file: FileId, name: &str) -> bool {
     let missing = chain(&files.pool()[file].imports, public).filter(|import| import.is_missing);
     let (googles, mut others): (Vec<&Import>, Vec<_>) =
         missing.partition(|import| import.written.starts_with("google/"));
+    let name = name.trim_start_matches('.');
     others.retain(|import| {
-        !OPTION_FILES
-            .iter()
-            .any(|known| *known.path == *import.written)
+        let mut known = OPTION_FILES.iter();
+        !known.any(|known| *known.path == *import.written && !name.starts_with(known.prefix))
     });
-    !googles.is_empty()
-        && (others.is_empty() || name.trim_start_matches('.').starts_with("google."))
+    !googles.is_empty() && (others.is_empty() || name.starts_with("google."))
 }

@@ -69,6 +69,14 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<(ElementId, File
                 let help = "correct the import, or add its directory with `-I DIR`".to_owned();
                 report(pool, user, type_name, &cause, help).caused_by(Cause::LostDefinition)
             }
+            _ if files.old.locks.cached.contains_key(*old_file) => {
+                let module = &files.old.locks.cached[*old_file].module;
+                let cause = format!(", which {} took from `{module}`", existing.name());
+                let help =
+                    "in `buf.lock`, pin a commit that has the type, or correct the name or import"
+                        .to_owned();
+                report(pool, user, type_name, &cause, help).caused_by(Cause::LostDefinition)
+            }
             _ => report_formerly_declared(pool, user, type_name, existing, old_file),
         };
         violations.push((user, violation.located(files.new.locate(user))));

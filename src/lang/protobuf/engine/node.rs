@@ -13,6 +13,7 @@ use crate::lang::Language;
 use crate::lang::node::{AnyViolation, Element, FieldReplacement, Fixable, Node, Usage};
 use crate::lang::protobuf::annotations::http::methods_with_taken_routes;
 use crate::lang::protobuf::compare::matching::Member;
+use crate::lang::protobuf::load::files::CachedFile;
 use crate::lang::protobuf::rules::enum_value_not_readable;
 use crate::lang::protobuf::rules::violation::{ProtobufNode, Suggester};
 use crate::model::{
@@ -137,6 +138,12 @@ impl EngineNode {
         }
     }
 
+    /// Returns the file from buf's cache that has the new declaration, if one does.
+    fn dependency(&self) -> Option<&CachedFile> {
+        let files = self.engine.sources(self.indices.new)?;
+        files.dependency_of(self.declarations_or_containers().new?)
+    }
+
     fn old_name(&self) -> Option<String> {
         Some(
             self.engine
@@ -193,19 +200,11 @@ impl Node for EngineNode {
             &mut suggester,
         );
         // The usual advice is an edit, which only the owners of a dependency can make.
-        let (files, declaration) = (
-            engine.sources(self.indices.new),
-            self.declarations_or_containers().new,
-        );
-        match files
-            .zip(declaration)
-            .and_then(|(files, id)| files.dependency_of(id))
-        {
-            Some(module) if !description.help.first().is_empty() => {
-                description.with_only_help(format!(
+        match self.dependency() {
+            Some(CachedFile { module, .. }) if !description.help.first().is_empty() => description
+                .with_only_help(format!(
                     "this is part of `{module}`: in `buf.lock`, pin a commit without this change"
-                ))
-            }
+                )),
             _ => description,
         }
     }
@@ -271,6 +270,10 @@ impl Node for EngineNode {
     }
 
     fn new_location(&self) -> Option<Location> {
+        // No code review can show a line in the cache.
+        if let Some(file) = self.dependency() {
+            return Some(file.pin.clone());
+        }
         self.engine
             .locate(self.indices.new, self.declarations_or_containers().new?)
     }

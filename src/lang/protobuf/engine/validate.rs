@@ -150,8 +150,20 @@ fn note_on_one_sided_imports(
     }
 
     let imports = missing_types::one_sided_imports(files, other.pool());
+    let help = match files
+        .locks
+        .workspaces()
+        .iter()
+        .find(|each| each.lacks_any())
+    {
+        Some(dependencies) => format!(
+            "to fill buf's cache, run `{}` at the top of the repository",
+            dependencies.download
+        ),
+        None => "add their directory with `-I DIR`".to_owned(),
+    };
     let note = format!(
-        "imports that `{}` cannot resolve were not compared: {}; add their directory with `-I DIR`",
+        "imports that `{}` cannot resolve were not compared: {}; {help}",
         versions[lacking].origin,
         wording::list(&imports)
     );

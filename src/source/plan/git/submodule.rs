@@ -10,13 +10,13 @@ use std::sync::Arc;
 use super::followed::FollowedPath;
 use super::moves::crossing_files;
 use crate::history::Notes;
-use crate::model::Result;
+use crate::model::{Diagnostic, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
 use crate::source::plan::job::{
     Against, ChangeScope, Job, PlannedVersion, VersionRole, VersionSource,
 };
-use crate::vfs::{TrackedPath, TreePath};
+use crate::vfs::{Snapshot, TrackedPath, TreePath};
 
 /// Plans the job for a path in a submodule. Returns `None` if the path is outside submodules in both
 /// versions, or if a transitive strategy has several commits to compare with.
@@ -41,9 +41,7 @@ pub fn job(
     let disk = context.workspace().disk();
     let on_disk = |path| disk.at(new.repository.display_path(path).unwrap_or_default());
     let place = on_disk(&new.path);
-    if on_disk(&submodule).join(".git").exists()? && !place.exists()? {
-        return Err(disk.missing(&place.path));
-    }
+    let is_missing = on_disk(&submodule).join(".git").exists()? && !place.exists()?;
 
     // With a root, the schemas must still be loaded to find that type, although nothing is compared.
     let source = match options.extent {
@@ -65,6 +63,14 @@ pub fn job(
         job.provenance.compared_with = Some(base.description.clone());
     }
     include_updated(context, options, &mut job, followed)?;
+    if is_missing
+        && matches!(
+            job.versions[0].source,
+            VersionSource::Emptied(_) | VersionSource::Unavailable(_)
+        )
+    {
+        return Err(disk.missing(&place.path));
+    }
     Ok(Some(job))
 }
 
@@ -93,7 +99,7 @@ pub fn include_updated(
         let location = followed.new.repository.directory().join(submodule);
         let overlaps =
             |target: &PathBuf| target.starts_with(&location) || location.starts_with(target);
-        !context.exclusions().excludes_file(submodule, checked) && !targets.iter().any(overlaps)
+        !targets.iter().any(overlaps)
     };
     let (Some(diff), Some(proposed)) = (diff.through_submodules(is_wanted)?, job.proposed()) else {
         return Ok(());
@@ -131,6 +137,32 @@ pub fn include_updated(
         job.move_candidates.extend(crossing);
     }
     Ok(())
+}
+
+/// Returns a note for each updated submodule whose checkout has another commit than the index, as after switching
+/// branches. The checkout is what gets compared, so a local check can pass an update that fails in CI.
+pub fn stale_checkouts(
+    FollowedPath { new, snapshots, .. }: &FollowedPath,
+) -> Result<Vec<Diagnostic>> {
+    let (Some(base), None) = (snapshots.last(), new.tree.snapshot()) else {
+        return Ok(Vec::new());
+    };
+    if new.all_files()?.submodules().next().is_none() {
+        return Ok(Vec::new());
+    }
+    let mut notes = Vec::new();
+    let index = new.in_snapshot(&Snapshot::of_index(&new.repository)?);
+    for link in &index.diff_since(base)?.files.links {
+        if let Some(checkout) = new.submodule(link)?
+            && checkout.commit_id()?.as_ref() != Some(&link.ids.new)
+        {
+            notes.push(Diagnostic::note(format!(
+                "submodule `{}` was checked as it is on disk; to check the commit that the branch records, run `git submodule update`",
+                link.path
+            )));
+        }
+    }
+    Ok(notes)
 }
 
 /// Returns the locations that the symlinks of a repository lead to, except for loops.

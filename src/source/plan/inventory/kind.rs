@@ -12,8 +12,7 @@ use crate::lang::avro::AvroInJson;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
 use crate::source::plan::job::ChangeScope;
-use crate::vfs::FileChange;
-use crate::vfs::buf::LOCK_FILE;
+use crate::vfs::{FileChange, is_lock};
 
 /// What a file holds.
 #[derive(Debug)]
@@ -54,7 +53,7 @@ impl Kind {
         if let Some(language) = Language::of(path) {
             return Some(Self::Source(language));
         }
-        if path.ends_with(LOCK_FILE) {
+        if is_lock(path) {
             return Some(Self::Lock);
         }
         if json.contains(&file) {

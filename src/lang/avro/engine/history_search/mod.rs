@@ -15,13 +15,15 @@ use records::{EarlierSchema, ReusedNames, TrackedRecord};
 use super::node::SchemaPair;
 use super::plan::AvroPlan;
 use super::{AvroEngine, Versions};
+use crate::lang::SavedPast;
 use crate::lang::avro::compiler::AvroSchema;
 use crate::lang::avro::load::AvroSet;
 use crate::lang::engine::Mode;
 use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
-use crate::model::Diagnostics;
 use crate::model::rules::name_reused;
+use crate::model::{Diagnostics, Incomplete, OldNew, Result};
+use crate::vfs::FileTree;
 
 #[derive(Default)]
 pub(super) struct SearchResult {
@@ -55,17 +57,7 @@ pub(super) fn find_reused_names(
     let mut diagnostics = Diagnostics::default();
     let mut missing = None;
     if options.is_proposed(request.indices.new) && !records.is_empty() {
-        let search = options
-            .archive(request.indices)
-            .and_then(|archive| match archive {
-                Some(archive) => {
-                    let releases = (options.branches.releases)(archive.repository())?;
-                    let saved = |paths: &[&str]| options.saved_past(request.indices.old, paths);
-                    git::search(archive, &releases, saved, records.clone(), &mut reused)
-                }
-                None => Ok(None),
-            });
-        match search {
+        match search_git(engine, request.indices, &records, &mut reused) {
             Ok(incomplete) => missing = incomplete,
             Err(error) => diagnostics.push(error),
         }
@@ -92,6 +84,27 @@ pub(super) fn find_reused_names(
         violations: reused.violations,
         diagnostics,
     }
+}
+
+/// Searches the repository and its updated submodules. If that was incomplete, returns the reason.
+fn search_git(
+    engine: &AvroEngine,
+    indices: OldNew<usize>,
+    records: &[TrackedRecord<'_>],
+    reused: &mut ReusedNames,
+) -> Result<Option<Incomplete>> {
+    let options = &engine.options;
+    let mut missing = None;
+    if let Some(archive) = options.archive(indices)? {
+        let releases = (options.branches.releases)(archive.repository())?;
+        let saved = |paths: &[&str]| options.saved_past(indices.old, paths);
+        missing = git::search(archive, &releases, saved, records.to_vec(), reused)?;
+    }
+    for archive in FileTree::archives_of_submodules(options.trees_of(indices)) {
+        let saved = |_: &[&str]| Ok(SavedPast::default());
+        missing = missing.or(git::search(archive, &[], saved, records.to_vec(), reused)?);
+    }
+    Ok(missing)
 }
 
 /// Searches the loaded versions before `latest`, newest first. Returns the records with new field

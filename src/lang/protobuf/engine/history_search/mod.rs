@@ -43,7 +43,7 @@ use crate::lang::protobuf::compare::diff::TypeDiff;
 use crate::lang::protobuf::compare::matching::{Member, Members};
 use crate::lang::protobuf::{Diff, Earlier, FileSet, Occasion};
 use crate::model::{Incomplete, OldNew, Origin, Result, is_archived, is_test_or_third_party};
-use crate::vfs::{Archive, BranchTip, CommitRange, Presence};
+use crate::vfs::{Archive, BranchTip, CommitRange, FileTree, Presence};
 
 /// The maximum number of files of a saved baseline that are passed to `git log`. Any of them dates a save.
 const MAX_SAVED_PATHS: usize = 200;
@@ -81,6 +81,9 @@ pub fn search_history(
     if options.mode == Mode::Check {
         result = search.changed_types()?;
         result.earlier.extend(search.added_types()?);
+        for archive in FileTree::archives_of_submodules(options.trees_of(indices)) {
+            search.add_submodule(archive, &mut result)?;
+        }
     }
     if needs_landed_commits(diff) {
         search.add_landed_commits(&mut result)?;
@@ -221,6 +224,43 @@ impl Search<'_, '_> {
             )?);
         }
         Ok(earlier)
+    }
+
+    /// Finds the changed and added types of an updated submodule in its own commits. All commits of the update have landed there.
+    fn add_submodule(&self, mut archive: Archive, result: &mut SearchResult) -> Result<()> {
+        let (base, checked) = (Arc::clone(&archive.base), archive.checked_commit()?);
+        let types = addresses(
+            self.diff.pools.old,
+            &self.diff.old_types_with_added_members(),
+        );
+        let tracked = track(&types, |file| {
+            archive.path_of(origin_of(self.files.old, file)?)
+        });
+        if !tracked.is_empty() {
+            let mut archive = archive.restarted();
+            result
+                .earlier
+                .extend(past::before_baseline(&mut archive, &tracked)?);
+            if needs_landed_commits(self.diff) {
+                let commits = CommitRange::between(&base, &checked);
+                result.earlier.extend(self.new_types_in(
+                    &mut archive,
+                    commits,
+                    &Occasion::Landed,
+                )?);
+            }
+            result.missing_past = result.missing_past.take().or(archive.into_incomplete());
+        }
+
+        let (added, commits) = (self.diff.added_stored_types(), CommitRange::up_to(&base));
+        if !added.is_empty() {
+            let found =
+                deleted::former_places(&archive, commits, self.packages_of(&added, &archive))?;
+            result
+                .earlier
+                .extend(past::before_deletion(&mut archive, commits, &found, None)?);
+        }
+        Ok(())
     }
 
     /// Groups the `added` types by package, and finds the files and names that each package has in the baseline.

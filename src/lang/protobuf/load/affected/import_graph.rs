@@ -19,8 +19,8 @@ use crate::lang::protobuf::load::tree::TreePlace;
 use crate::lang::resolution::Resolution;
 use crate::model::{Exclusions, OldNew, Origin, Result, is_test_or_third_party, with_lf};
 use crate::parallel;
-use crate::vfs::buf::{BUF_FILES, LOCK_FILE};
-use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath};
+use crate::vfs::buf::BUF_FILES;
+use crate::vfs::{DirectoryFile, MaxSize, TreeDiff, TreePath, is_lock};
 
 /// The number of files to scan before resolving their imports and dropping their contents.
 const BATCH_SIZE: usize = 512;
@@ -148,9 +148,8 @@ impl ImportGraph {
 }
 
 fn changes_buf_files(diff: &TreeDiff) -> bool {
-    let is_buf_file = |file: &Path| {
-        file.ends_with(LOCK_FILE) || BUF_FILES.iter().any(|name| file.ends_with(name))
-    };
+    let is_buf_file =
+        |file: &Path| is_lock(file) || BUF_FILES.iter().any(|name| file.ends_with(name));
     diff.files.all().any(|(file, _)| is_buf_file(file))
 }
 

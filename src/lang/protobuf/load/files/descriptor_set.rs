@@ -19,6 +19,9 @@ const BUF_IMAGE_FILE: u32 = 8042;
 /// The field in [`BUF_IMAGE_FILE`] that marks a file as an import.
 const BUF_IS_IMPORT: u32 = 1;
 
+/// The field in [`BUF_IMAGE_FILE`] that has the module of a file. Its own fields are in `image/schema.rs`.
+const BUF_MODULE: u32 = 2;
+
 /// The first byte of a descriptor set, which is the tag of the `file` field.
 const FILE_TAG: u8 = 0x0a;
 
@@ -51,6 +54,9 @@ pub fn read_share(bytes: Vec<u8>, input: &Origin, share: &Share) -> Result<FileS
     add_bundled_imports(&mut declarations, &descriptors);
     let mut own_names = unmarked_names(&descriptors, &bytes);
     let standard_names = split_off_standard_files(&mut own_names);
+    let files = descriptors.iter().zip(bytes_fields(&bytes, set::FILE));
+    let pins = files.filter_map(|(file, encoded)| Some((Arc::from(&*file.name), pin_of(encoded)?)));
+    let pins = pins.collect();
     // The linker only needs the declarations, so free the descriptors before linking.
     drop(descriptors);
 
@@ -60,6 +66,7 @@ pub fn read_share(bytes: Vec<u8>, input: &Origin, share: &Share) -> Result<FileS
 
     let mut files = FileSet::new(pool, &own_names);
     files.standard_files = standard_names;
+    files.locks.in_image = pins;
     files.may_include_libraries = !is_buf_image(&bytes);
     files.source_info = Some(SourceInfo::new(bytes));
     files.is_tree = true;
@@ -193,6 +200,16 @@ fn is_marked_as_import(encoded_file: &[u8]) -> bool {
         }
     }
     is_import
+}
+
+/// Returns the module and the commit that buf took an import from.
+fn pin_of(encoded_file: &[u8]) -> Option<(String, String)> {
+    let field = |message, number| bytes_fields(message, number).last();
+    let text = |message, number| field(message, number).map(String::from_utf8_lossy);
+    let module = field(field(encoded_file, BUF_IMAGE_FILE)?, BUF_MODULE)?;
+    let (name, commit) = (field(module, 1)?, text(module, 2)?);
+    let name = [text(name, 1)?, text(name, 2)?, text(name, 3)?].join("/");
+    is_marked_as_import(encoded_file).then(|| (name, commit.into_owned()))
 }
 
 /// Whether `bytes` is a descriptor set in which every file has a name. Plain text never matches.

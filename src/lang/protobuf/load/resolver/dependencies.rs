@@ -58,7 +58,6 @@ impl ImportResolver<'_> {
     ) -> Result<Option<TreePlace>> {
         let hints = &self.loader.options.hints.dependencies;
         if !hints.updated.is_empty()
-            && !hints.updated_copies.contains(import)
             && let Some(workspace) = self.workspace_of(importer)
             && self.find_in_modules(import, &workspace, None)?.is_none()
         {
@@ -89,9 +88,12 @@ impl ImportResolver<'_> {
         file.workspace.as_ref()?;
         let dependencies = self.dependencies_of(file)?;
         dependencies.modules.iter().find_map(|(name, module)| {
-            let import = file.path.strip_prefix(module.files.as_ref()?)?;
+            let files = module.files.as_ref()?;
+            let import = file.path.strip_prefix(files)?;
+            let pin = module.pins.iter().find(|pin| files.contains(&pin.commit))?;
             Some(CachedFile {
                 module: name.clone(),
+                pin: pin.location.clone(),
                 import: import.trim_start_matches('/').to_owned(),
             })
         })

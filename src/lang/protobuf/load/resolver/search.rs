@@ -53,8 +53,13 @@ impl ImportResolver<'_> {
         if enclosing.as_ref().is_some_and(is_settled) {
             return Ok(Found::certain(enclosing));
         }
-        if let Some(file) = self.find_in_workspace(import, importer)? {
-            return Ok(Found::certain(Some(file)));
+        let in_workspace = self.find_in_workspace(import, importer)?;
+        let prefers_copies = self.loader.options.hints.dependencies.prefers_copies;
+        if in_workspace
+            .as_ref()
+            .is_some_and(|file| file.is_in_input_tree() || !prefers_copies)
+        {
+            return Ok(Found::certain(in_workspace));
         }
         if enclosing.is_some() {
             return Ok(Found {
@@ -63,6 +68,9 @@ impl ImportResolver<'_> {
             });
         }
         let guess = self.guess(import, importer)?;
+        if guess.file.is_none() && in_workspace.is_some() {
+            return Ok(Found::certain(in_workspace));
+        }
         // If nothing else has that name, protoc finds the importer itself, and reports a cycle.
         let own_root = import_root.or(directories(&importer.path).next());
         if guess.file.is_none() && own_root.is_some_and(|root| in_directory(root) == *importer) {

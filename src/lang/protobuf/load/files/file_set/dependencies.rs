@@ -12,16 +12,18 @@ use super::FileSet;
 use crate::compiler::import_root;
 use crate::compiler::schema::{ElementId, File};
 use crate::lang::loader::{AdoptedFile, DependencyHints};
-use crate::model::OldNew;
+use crate::model::{Location, OldNew};
 use crate::vfs::buf::Dependencies;
 
-/// What the locks mean for the files of a set. Both maps have the names of files as their keys.
+/// What the locks mean for the files of a set. The maps have the names of files as their keys.
 #[derive(Debug, Default)]
 pub struct Locks {
     /// The files in the modules of a workspace with a lock. If the input has no files left, the empty name stands for
     /// those that it had.
     pub users: HashMap<Arc<str>, Arc<Dependencies>>,
     pub cached: HashMap<Arc<str>, CachedFile>,
+    /// The module and the commit that a buf image records for its imports.
+    pub in_image: HashMap<Arc<str>, (String, String)>,
 }
 
 /// A file that was read from buf's cache.
@@ -29,6 +31,8 @@ pub struct Locks {
 pub struct CachedFile {
     pub module: String,
     pub import: String,
+    /// The line of the lock that selects it.
+    pub pin: Location,
 }
 
 impl Locks {
@@ -70,6 +74,23 @@ impl FileSet {
         pairs.extend(left.map(|(old, new)| OldNew { old, new }));
         pairs.retain(|pair| pair.old.digest != pair.new.digest);
         pairs
+    }
+
+    /// Like [`Self::changed_locks`], for the imports of an old image that the new sources do not find in the cache.
+    pub fn uncached_since_image(
+        OldNew { old, new }: OldNew<&Self>,
+    ) -> Vec<OldNew<Arc<Dependencies>>> {
+        let missing = old
+            .locks
+            .in_image
+            .iter()
+            .filter(|(name, _)| !new.texts.contains_key(*name));
+        let old = Arc::new(Dependencies::of_image(missing.map(|(_, pin)| pin)));
+        let workspaces = new.locks.workspaces().into_iter();
+        let lacking = workspaces.filter(|new| !old.modules.is_empty() && new.lacks_any());
+        lacking
+            .map(|new| OldNew::from([&old, new]).map(Arc::clone))
+            .collect()
     }
 
     /// Returns the files of the old version that the new one probably takes from a module which the cache lacks.
@@ -120,13 +141,13 @@ impl FileSet {
             .map(|file| &*file.name)
     }
 
-    /// Returns the name of the module from buf's cache that declares `element`, if one does.
-    pub fn dependency_of(&self, element: ElementId) -> Option<&str> {
+    /// Returns the file from buf's cache that declares `element`, if one does.
+    pub fn dependency_of(&self, element: ElementId) -> Option<&CachedFile> {
         if self.locks.cached.is_empty() {
             return None;
         }
         let file = &self.pool[self.pool.file(element)];
-        Some(&self.locks.cached.get(&file.name)?.module)
+        self.locks.cached.get(&file.name)
     }
 
     /// Whether `file` was found in an `-I` directory or by a guess, although buf would take it from a dependency
@@ -142,22 +163,15 @@ impl FileSet {
     pub fn add_dependency_hints(files: OldNew<&Self>, hints: &mut DependencyHints) {
         let OldNew { old, new } = files;
         for locks in Self::changed_locks(files) {
-            let mut stand_ins = new.imports().collect_vec();
-            stand_ins.retain(|import| {
-                let file = new.pool.file_named(&import.path);
-                file.is_some_and(|file| new.is_stand_in(&new.pool[file], &locks.new))
-            });
-            if stand_ins.is_empty() {
+            let mut imported = new
+                .imports()
+                .filter_map(|import| new.pool.file_named(&import.path));
+            if !imported.any(|file| new.is_stand_in(&new.pool[file], &locks.new)) {
                 continue;
             }
             let updated = Dependencies::updated(locks.as_ref().map(Arc::as_ref)).into_iter();
             let cached = updated.filter(|name| !locks.old.lacks(name) && !locks.new.lacks(name));
             hints.updated.extend(cached.cloned());
-            for import in stand_ins.into_iter().unique_by(|import| &import.path) {
-                if Self::is_updated_copy(files, &import.path) {
-                    hints.updated_copies.insert(import.written.to_string());
-                }
-            }
         }
 
         let mut workspaces = new.locks.workspaces();
