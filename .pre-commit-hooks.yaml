@@ -1,6 +1,6 @@
 - id: protoward
   name: protoward
-  description: Checks Protobuf and Avro schemas for breaking changes.
+  description: Checks Protobuf, Avro and JSON schemas for breaking changes.
   entry: protoward check
   language: python
   pass_filenames: false

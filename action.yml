@@ -5,7 +5,7 @@
 #
 # To check updates of submodules, set `submodules: recursive` and `fetch-depth: 0` in the checkout step.
 name: protoward
-description: Checks whether a change to Protobuf or Avro schemas breaks readers or writers on other versions
+description: Checks whether a change to Protobuf, Avro or JSON schemas breaks readers or writers on other versions
 inputs:
   args:
     description: The arguments, separated by spaces and without quotes

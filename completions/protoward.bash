@@ -97,7 +97,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__accept)
-            opts="-I -o -q -v -h --reason --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --no-config --help"
+            opts="-I -o -q -v -h --reason --against --staged --fix --profile --strategy --deny --root --exclude --json-schemas --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --no-config --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -139,6 +139,10 @@ _protoward() {
                     return 0
                     ;;
                 --exclude)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --json-schemas)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -260,7 +264,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__audit)
-            opts="-I -o -q -v -h --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --help"
+            opts="-I -o -q -v -h --profile --strategy --deny --root --exclude --json-schemas --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -283,6 +287,10 @@ _protoward() {
                     return 0
                     ;;
                 --exclude)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --json-schemas)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -396,7 +404,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__check)
-            opts="-I -o -q -v -h --against --staged --fix --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --help"
+            opts="-I -o -q -v -h --against --staged --fix --profile --strategy --deny --root --exclude --json-schemas --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -434,6 +442,10 @@ _protoward() {
                     return 0
                     ;;
                 --exclude)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --json-schemas)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
@@ -569,7 +581,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__diff)
-            opts="-I -o -q -v -h --format --profile --strategy --root --exclude --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --output --color --deny --quiet --verbose --help"
+            opts="-I -o -q -v -h --format --profile --strategy --root --exclude --json-schemas --proto-path --input-type --max-input-size --registry --client-cert --timeout --config --no-config --output --color --deny --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -592,6 +604,10 @@ _protoward() {
                     return 0
                     ;;
                 --exclude)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --json-schemas)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;

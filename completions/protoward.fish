@@ -111,6 +111,7 @@ FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any su
 SETTINGS_CHANGED\t'the branch edits the settings'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
@@ -225,6 +226,7 @@ FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any su
 SETTINGS_CHANGED\t'the branch edits the settings'"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
@@ -282,6 +284,7 @@ ALWAYS_COMPATIBLE\t'Every change is accepted'
 ALWAYS_INCOMPATIBLE\t'Every change is rejected'"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
@@ -434,6 +437,7 @@ FILE_SKIPPED\t'a changed file was skipped because of errors, or is not in any su
 SETTINGS_CHANGED\t'the branch edits the settings'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'Check only this message or service, and its types' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'

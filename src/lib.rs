@@ -1,4 +1,4 @@
-//! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
+//! Finds changes to Protobuf, Avro and JSON schemas that break other programs or stored data.
 //!
 //! The core is the directional contract of Apache Pulsar's PIP-246: can a reader's schema read the
 //! data of a writer's? [`can_read`] answers that for two Protobuf messages, and a [`Strategy`]
@@ -121,5 +121,5 @@ pub use output::Format;
 pub use pip246::can_read;
 pub use prost_reflect;
 pub use registry::{Locator, Topic};
-pub use source::{HistoryPattern, InputType, Inputs, Source};
+pub use source::{HistoryPattern, InputType, Inputs, JsonSchemaPattern, Source};
 pub use vfs::{Environment, GitPath, MaxSize, MemoryFiles, Revision};

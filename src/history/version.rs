@@ -218,7 +218,7 @@ impl LoadedVersion {
 
     /// Returns the JSON Schema, if this is a single one.
     pub fn json_schema(&self) -> Option<&Document> {
-        self.schemas()?.json_schema()?.document()
+        Some(self.schemas()?.json_schema()?.document()?)
     }
 
     /// Whether this is an IDL file or protocol with no root type selected.

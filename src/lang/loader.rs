@@ -17,7 +17,7 @@ pub struct Loader {
 }
 
 /// Options that apply to all languages.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct FileOptions {
     /// The `-I` directories, in order.
     pub import_paths: Vec<PathBuf>,
@@ -26,6 +26,8 @@ pub struct FileOptions {
     pub exclusions: Arc<Exclusions>,
     pub max_size: MaxSize,
     pub hints: ImportHints,
+    /// Whether the settings say which JSON Schemas count.
+    pub declares_json_schemas: bool,
 }
 
 /// What the other versions of a comparison mean for the search for imports.

@@ -330,6 +330,8 @@ pub struct LoadSelection {
     pub listing: Option<DirectoryListing>,
     /// The Protobuf files that the change can affect. `None` loads all files.
     pub affected: Option<protobuf::ChosenFiles>,
+    /// Whether the version is an earlier commit that is only loaded for the types that the branch affects.
+    pub is_found: bool,
     /// Set if a partial clone is missing potentially affected files.
     pub incomplete: Option<Incomplete>,
 }

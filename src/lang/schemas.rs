@@ -108,7 +108,10 @@ impl Schemas {
         let are_directories = schemas.old.directory.is_some() && schemas.new.directory.is_some();
 
         if let (Some(&from), Some(&to)) = (old.first(), new.first()) {
-            if old.is_disjoint(&new) {
+            // The JSON Schemas in a directory may only count while it has no other schemas.
+            let gains_or_loses_others =
+                are_directories && [from, to].contains(&Language::JsonSchema);
+            if old.is_disjoint(&new) && !gains_or_loses_others {
                 return Err(OldNew { old: from, new: to });
             }
             if !are_directories {

@@ -13,7 +13,7 @@ use super::layer::{NonBlank, SUBJECT_KEYS, Settings};
 use crate::model::{
     BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin, PathPatterns,
 };
-use crate::source::{HistoryPattern, Inputs, NameResolver, Source};
+use crate::source::{HistoryPattern, Inputs, JsonSchemaPattern, NameResolver, Source};
 use crate::vfs::Snapshot;
 
 pub const FILE_NAME: &str = "protoward.toml";
@@ -66,11 +66,34 @@ pub fn parse_in(
 
     let patterns = top.histories.iter().map(|text| file.history_pattern(text));
     top.history_patterns = patterns.collect::<Result<_, _>>()?;
+    if let Some(texts) = &top.json_schemas {
+        let patterns = texts.iter().map(|text| file.json_schema_pattern(text));
+        top.json_schema_patterns = Some(patterns.collect::<Result<_, _>>()?);
+    }
     file.resolve_paths(&mut top);
     for subject in &mut top.subject {
         file.resolve_paths(subject.get_mut());
     }
     Ok(top)
+}
+
+/// Returns the `text` of a new settings file, with a comment that lists the project's JSON Schema `files`.
+pub fn with_json_schemas(text: &str, files: &[String]) -> String {
+    const LISTED: usize = 20;
+
+    if files.is_empty() {
+        return text.to_owned();
+    }
+    let mut setting = "# These files are JSON Schemas. Declare those that describe events or messages.\n# json-schemas = [\n".to_owned();
+    for file in files.iter().take(LISTED) {
+        // Unlike TOML, JSON never breaks a string into lines, which would end the comment.
+        let quoted = serde_json::Value::from(globset::escape(file)).to_string();
+        setting.extend(["#   ", &quoted, ",\n"]);
+    }
+    if files.len() > LISTED {
+        setting.extend(["#   # and ", &(files.len() - LISTED).to_string(), " more\n"]);
+    }
+    with_setting(text, &format!("{setting}# ]"))
 }
 
 /// Returns the `text` of a new settings file, with `patterns` in its `histories`.
@@ -83,14 +106,17 @@ pub fn with_histories(text: &str, patterns: &[HistoryPattern]) -> String {
         let quoted = toml_edit::Value::from(pattern.to_string()).to_string();
         setting.extend(["  ", &quoted, ",\n"]);
     }
+    with_setting(text, &format!("{setting}]"))
+}
 
+fn with_setting(text: &str, setting: &str) -> String {
     // A first paragraph of comments is about the whole file.
     let is_heading = |heading: &str| heading.lines().all(|line| line.starts_with('#'));
     match text.split_once("\n\n") {
         Some((heading, rest)) if is_heading(heading) => {
-            format!("{heading}\n\n{setting}]\n\n{rest}")
+            format!("{heading}\n\n{setting}\n\n{rest}")
         }
-        _ => format!("{setting}]\n\n{text}"),
+        _ => format!("{setting}\n\n{text}"),
     }
 }
 
@@ -168,6 +194,7 @@ impl SettingsText<'_> {
                 ("extends", !subject.extends.is_empty()),
                 ("histories", !subject.histories.is_empty()),
                 ("guess-histories", subject.guess_histories.is_some()),
+                ("json-schemas", subject.json_schemas.is_some()),
             ];
             if let Some((key, _)) = top_level_keys.iter().find(|(_, is_set)| *is_set) {
                 let message = format!("`{key}` belongs at the top level, before any table");
@@ -213,6 +240,14 @@ impl SettingsText<'_> {
 
     fn history_pattern(&self, text: &Spanned<String>) -> Result<HistoryPattern, InputError> {
         let parsed = text.get_ref().parse::<HistoryPattern>();
+        let mut pattern =
+            parsed.map_err(|error| self.error(Some(text.span()), error.to_string()))?;
+        pattern.location = Some(self.location(text.span()));
+        Ok(pattern)
+    }
+
+    fn json_schema_pattern(&self, text: &Spanned<String>) -> Result<JsonSchemaPattern, InputError> {
+        let parsed = text.get_ref().parse::<JsonSchemaPattern>();
         let mut pattern =
             parsed.map_err(|error| self.error(Some(text.span()), error.to_string()))?;
         pattern.location = Some(self.location(text.span()));

@@ -15,6 +15,6 @@ mod shares;
 
 pub use buf::{BufRule, Extended, Translation};
 pub use confinement::parse_confined;
-pub use file::{FILE_NAME, NEW_FILE, has_extends, parse, with_histories};
+pub use file::{FILE_NAME, NEW_FILE, has_extends, parse, with_histories, with_json_schemas};
 pub use layer::{NonBlank, Settings};
 pub use selection::{Selection, are_same_sources};

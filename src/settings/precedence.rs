@@ -53,6 +53,7 @@ impl SubjectLayers<'_> {
             ignored_by_buf: self.subject.ignored_by_buf.clone(),
             histories: self.top_level.history_patterns.clone(),
             only_declared_histories: self.top_level.guess_histories == Some(false),
+            json_schemas: self.first_set(|layer| layer.json_schema_patterns.clone()),
             proto_paths: proto_paths.unwrap_or_default(),
             ..self.template.inputs.clone()
         };

@@ -41,6 +41,7 @@ impl<'a> LoadContext<'a> {
             exclusions,
             max_size: inputs.max_size,
             hints: ImportHints::default(),
+            declares_json_schemas: inputs.json_schemas.is_some(),
         };
         Self {
             inputs,

@@ -20,6 +20,7 @@
 mod baseline;
 mod arguments;
 mod context;
+pub mod json_schemas;
 mod formats;
 mod plan;
 mod project;
@@ -32,8 +33,8 @@ mod skipped_versions;
 mod load;
 
 pub use arguments::{
-    Extent, FILE_TYPES, HistoryPattern, InputType, Inputs, LoadOptions, NameResolver, Source,
-    is_input_name, place_of,
+    Extent, FILE_TYPES, HistoryPattern, InputType, Inputs, JsonSchemaPattern, LoadOptions,
+    NameResolver, Source, is_input_name, place_of,
 };
 pub use baseline::{BRANCH_LOOKUP, name_or_head};
 pub use contents::Contents;

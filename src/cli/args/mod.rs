@@ -40,7 +40,7 @@ static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
     )
 });
 
-/// Finds changes to Protobuf and Avro schemas that break programs or stored data.
+/// Finds changes to Protobuf, Avro and JSON schemas that break programs or data.
 ///
 /// Checks whether programs that use different versions of a schema can still read each other's
 /// data. The core rules are those of Apache Pulsar's PIP-246.

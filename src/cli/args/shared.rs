@@ -16,6 +16,7 @@ use crate::model::rules::settings_changed;
 use crate::model::{Level, Profile, Rule, Strategy, operand};
 use crate::output::{Style, Verbosity};
 use crate::settings::Settings;
+use crate::source::JsonSchemaPattern;
 use crate::source::{FILE_TYPES, InputType, Inputs, Source};
 use crate::vfs::{Environment, MaxSize, Workspace};
 
@@ -53,6 +54,10 @@ pub struct ComparisonArgs {
     #[arg(long, value_name = "PATTERN", hide_short_help = true, help_heading = INPUTS)]
     pub exclude: Vec<String>,
 
+    /// Check these JSON Schemas in a directory: 'events/**'.
+    #[arg(long, value_name = "GLOB", hide_short_help = true, help_heading = INPUTS)]
+    pub json_schemas: Vec<JsonSchemaPattern>,
+
     #[command(flatten)]
     pub reading: InputArgs,
 
@@ -82,6 +87,9 @@ impl ComparisonArgs {
         // An empty list would override the list in the settings file.
         if !self.exclude.is_empty() {
             settings.exclude = Some(self.exclude.clone());
+        }
+        if !self.json_schemas.is_empty() {
+            settings.json_schema_patterns = Some(self.json_schemas.clone());
         }
         if !self.reading.proto_path.is_empty() {
             settings.proto_path = Some(self.reading.proto_path.clone());
@@ -117,6 +125,7 @@ impl ComparisonArgs {
             deny,
             root,
             exclude,
+            json_schemas,
             reading,
             config,
             no_config,
@@ -143,6 +152,7 @@ impl ComparisonArgs {
             option("--deny", denials),
             option("--root", root),
             option("--exclude", exclude),
+            option("--json-schemas", json_schemas),
             option("--config", config.iter().map(|path| path.display())),
             no_config.then(|| "--no-config".to_owned()),
             option("-I", proto_path.iter().map(|path| path.display())),

@@ -7,7 +7,8 @@ use anyhow::bail;
 
 use crate::cli::files;
 use crate::output::{escape, escape_controls};
-use crate::settings::{FILE_NAME, NEW_FILE, Translation, with_histories};
+use crate::settings::{FILE_NAME, NEW_FILE, Translation, with_histories, with_json_schemas};
+use crate::source::json_schemas;
 use crate::source::{HistoryPattern, Inputs, SettingsFile, patterns_for};
 use crate::vfs::{absolute_path, repository_top};
 use crate::wording;
@@ -37,7 +38,13 @@ pub fn preview(form: Form) -> anyhow::Result<String> {
     let text = translation
         .as_ref()
         .map_or(NEW_FILE, |translation| form.text(translation));
-    Ok(escape_controls(&with_histories(text, &find_histories()?)))
+    Ok(escape_controls(&complete(text, &find_histories()?)?))
+}
+
+/// Adds what was found in the project to the `text` of a new settings file.
+fn complete(text: &str, histories: &[HistoryPattern]) -> anyhow::Result<String> {
+    let files = json_schemas::suggestions(&Inputs::default())?;
+    Ok(with_histories(&with_json_schemas(text, &files), histories))
 }
 
 fn find_histories() -> anyhow::Result<Vec<HistoryPattern>> {
@@ -78,12 +85,12 @@ fn create_file(form: Form) -> anyhow::Result<Vec<String>> {
     );
     let declared = (!patterns.is_empty()).then_some(declared);
     let Some(translation) = Translation::find()? else {
-        files::create(path, &with_histories(NEW_FILE, &patterns))?;
+        files::create(path, &complete(NEW_FILE, &patterns)?)?;
         let line = format!("wrote {FILE_NAME} with the default settings");
         return Ok([line].into_iter().chain(declared).collect());
     };
 
-    files::create(path, &with_histories(form.text(&translation), &patterns))?;
+    files::create(path, &complete(form.text(&translation), &patterns)?)?;
     let sources = wording::list(translation.files.iter().map(|file| file.to_string_lossy()));
     let mut lines = vec![match form {
         Form::Extending => format!("wrote {FILE_NAME}, which reads {sources}"),

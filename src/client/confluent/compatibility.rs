@@ -24,6 +24,7 @@ use crate::registry::is_name;
 use crate::wording;
 
 const FORBIDDEN: u16 = 403;
+const SERVER_ERROR: u16 = 500;
 
 /// The HTTP status for a schema that the registry cannot parse.
 const UNPARSABLE_SCHEMA: u16 = 422;
@@ -158,6 +159,17 @@ impl ConfluentSubject<'_> {
             }
             Err(failure) if failure.status == Some(FORBIDDEN) => {
                 Err(NoVerdict::NotAsked("permission denied".to_owned()))
+            }
+            // Apicurio 2.3 stores the references of a JSON Schema, but fails on them in this request.
+            Err(failure)
+                if failure.status == Some(SERVER_ERROR)
+                    && proposed.json_schema().is_some()
+                    && !upload.references.is_empty() =>
+            {
+                Err(NoVerdict::NotAsked(format!(
+                    "it fails on a JSON Schema with references: {}",
+                    failure.why
+                )))
             }
             Err(failure) => Err(failure.into_input_error(self.origin).into()),
         }

@@ -88,7 +88,7 @@ struct VersionAnswer {
 /// Selected versions of a subject and their transitive references.
 #[derive(Default)]
 struct FetchedVersions {
-    /// The Protobuf and Avro schemas: first the requested versions, then their references.
+    /// The supported schemas: first the requested versions, then their references.
     responses: Vec<Response>,
     /// One violation per schema in an unsupported language.
     unsupported: Vec<FileViolation>,

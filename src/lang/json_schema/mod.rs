@@ -12,6 +12,7 @@
 //! | `load` | recognizes schemas, and finds the files that they refer to |
 //! | `rules` | one file and one page per rule |
 //! | `report` | turns a comparison into violations |
+//! | `pairs` | pairs the files of two directories |
 //! | `engine` | runs these steps for the pipeline |
 //!
 //! Start at `compare/breaks.rs`. The contract is `docs/reference/json-schema.md`.
@@ -23,11 +24,12 @@ mod compare;
 mod load;
 pub mod rules;
 mod report;
+mod pairs;
 mod engine;
 
 pub use engine::JsonSchemaEngine;
 pub use load::{
-    JsonSchemaSet, Recognition, RegisteredText, load_directory, load_file, load_registered,
-    recognize,
+    JsonSchemaSet, Recognition, RegisteredText, SchemaFiles, is_json_or_yaml, list_files,
+    load_directory, load_file, load_registered, may_be_part, recognize,
 };
 pub use read::{Document, SchemaFile};

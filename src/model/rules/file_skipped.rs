@@ -67,8 +67,12 @@ pub fn is_allowed(file: &Origin) -> FileViolation {
 
 pub fn is_json_schema(file: &Origin) -> FileViolation {
     let message = format!("`{file}` contains a JSON Schema, but was not compared");
-    let help = "JSON Schema is not supported: review the change by hand";
-    FileViolation::file_level(&RULE, file.path(), Description::new(message, help)).in_file(file)
+    let description = Description::new(
+        message,
+        "to check it, add it to `json-schemas` in protoward.toml",
+    )
+    .or("to check no JSON Schema, set `json-schemas = []`");
+    FileViolation::file_level(&RULE, file.path(), description).in_file(file)
 }
 
 /// Reports a changed file that uploads a schema to a registry. `command` checks it, and `pattern` excludes it.

@@ -14,7 +14,7 @@ use crate::model::{
     AllowEntry, ChangeClass, Checker, Choice, ElementKind, Level, Operation, Profile, Rule,
     RuleClass, Strategy,
 };
-use crate::source::{HistoryPattern, Source};
+use crate::source::{HistoryPattern, JsonSchemaPattern, Source};
 
 /// One layer of settings: the command line, a `[[subject]]`, or the top level of the file. Unset
 /// keys fall through to the next layer.
@@ -57,6 +57,12 @@ pub struct Settings {
     pub history_patterns: Vec<HistoryPattern>,
     /// Whether numbered files, and a new file that declares a type a second time, are taken for versions without a pattern in `histories`. Defaults to `true`.
     pub guess_histories: Option<bool>,
+    /// Globs for the JSON Schemas to check, such as `events/**`. By default, all are checked if there is no Protobuf or Avro schema, and otherwise none.
+    #[cfg_attr(test, schemars(with = "Option<Vec<String>>"))]
+    pub json_schemas: Option<Vec<Spanned<String>>>,
+    /// The `json-schemas`, parsed like the `histories`.
+    #[serde(skip)]
+    pub json_schema_patterns: Option<Vec<JsonSchemaPattern>>,
     /// Directories to search first for imports.
     pub proto_path: Option<Vec<PathBuf>>,
     /// The Pulsar broker operation to emulate.

@@ -8,6 +8,7 @@ use itertools::Itertools;
 
 use super::history_pattern::HistoryPattern;
 use super::input_type::{InputType, is_input_name};
+use super::json_schema_pattern::JsonSchemaPattern;
 use super::source::{Source, place_of};
 use crate::client::Connection;
 #[cfg(feature = "registries")]
@@ -66,6 +67,9 @@ pub struct Inputs {
     /// Whether only [`Self::histories`] and a directory in `proposed` or `against` have versions. Otherwise, numbered
     /// files are taken for versions, and so is a new file that declares a type a second time.
     pub only_declared_histories: bool,
+    /// The JSON Schemas to check in a directory. With `None`, these are the files whose `$schema` names a draft, unless the
+    /// directory has Protobuf or Avro schemas.
+    pub json_schemas: Option<Vec<JsonSchemaPattern>>,
     /// Which files of the inputs are this subject's, if they are not simply in its directory.
     pub(crate) share: Arc<Share>,
     /// The `-I` directories, in order.

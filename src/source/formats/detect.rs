@@ -72,7 +72,7 @@ impl InputType {
         if !is_other_source
             && matches!(named, None | Some(Self::Native))
             && !starts_like_idl(bytes)
-            && recognize(input, bytes) > Recognition::No
+            && recognize(input, bytes, Recognition::Keywords) > Recognition::No
         {
             return Ok(Self::JsonSchema);
         }
@@ -201,7 +201,7 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     // A schema can have keys of its own, such as `schemaType` or `data`, but then needs a `$schema` to tell it from a response.
     let may_be_schema =
         evidence < JsonEvidence::Response || (has_dialect && evidence < JsonEvidence::Avro);
-    if may_be_schema && recognize(input, bytes) > Recognition::No {
+    if may_be_schema && recognize(input, bytes, Recognition::Keywords) > Recognition::No {
         return Ok(InputType::JsonSchema);
     }
     match evidence {

@@ -12,4 +12,4 @@ pub use detect::{is_request, is_saved_response};
 pub use lfs::{is_pointer_to_set, name_shows_set};
 pub use reader::Reader;
 
-pub use crate::registry::pulsar::envelope::{is_json_schema, is_upload};
+pub use crate::registry::pulsar::envelope::is_upload;

@@ -15,6 +15,7 @@ use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::registry::pulsar::StoredSchema;
 use crate::source::arguments::{InputType, is_input_name};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::vfs::{
     DirectoryFile, FileFilter, FileTree, conceal, disk, is_file_of_type, lfs_pointer_error,
 };
@@ -175,6 +176,36 @@ impl Reader<'_> {
         files
     }
 
+    /// Lists the files that may be JSON Schemas, except those that are accounted for elsewhere.
+    fn json_schema_candidates(&self, listing: &DirectoryListing) -> Result<Vec<DirectoryFile>> {
+        let directory = self.tree.at(&listing.path);
+        let has_sources = listing
+            .files
+            .iter()
+            .any(|file| is_schema(file.name.as_ref()))
+            || self.selection.is_some_and(|selection| {
+                Language::all().any(|language| selection.includes(language, &directory))
+            });
+        let is_for_other_types = self.selection.is_some_and(|selection| selection.is_found);
+        if is_for_other_types
+            || (has_sources && !self.declares_json_schemas())
+            || !directory.is_dir()?
+        {
+            return Ok(Vec::new());
+        }
+        let mut files = json_schemas::candidates(self.context, &directory)?;
+        if let Some(selection) = self.selection {
+            files.retain(|file| !selection.omitted.contains(Path::new(&file.name)));
+        }
+        Ok(files)
+    }
+
+    /// If so, a pattern may only match in the other version, which must still be able to open the file in this one.
+    fn declares_json_schemas(&self) -> bool {
+        let mut patterns = self.context.inputs.json_schemas.iter().flatten();
+        patterns.next().is_some()
+    }
+
     /// Loads the files of each language. An invalid file is recorded in its set, and only fails the whole
     /// version if every language is known to have no valid file.
     fn load_languages(
@@ -184,13 +215,17 @@ impl Reader<'_> {
     ) -> HistoryOrErrors {
         let path = &listing.path;
         let mut sets = Vec::new();
+        let json_schemas = self.json_schema_candidates(listing)?;
         for language in Language::all() {
             let directory = DirectoryInput {
                 version,
                 tree: &self.tree,
                 path,
                 root: self.root,
-                files: self.files_to_load(listing, language),
+                files: match language {
+                    Language::JsonSchema => json_schemas.iter().collect(),
+                    _ => self.files_to_load(listing, language),
+                },
                 scope: self
                     .selection
                     .map(|selection| selection.scope)
@@ -201,6 +236,7 @@ impl Reader<'_> {
                 .selection
                 .is_some_and(|selection| selection.includes(language, &self.tree.at(path)))
                 || !directory.files.is_empty()
+                || (language == Language::JsonSchema && self.declares_json_schemas())
             {
                 sets.push(language.load_directory(&self.context.loader, &directory)?);
             }

@@ -14,9 +14,7 @@ use super::{found, json_files, last_valid, links, unread_files};
 use crate::history::{Baseline, FormerState, History, LoadedVersion, NewSchema, ProposedSchema};
 use crate::lang::{Language, LoadSelection, SearchScope, VersionRoot};
 use crate::model::rules::file_skipped;
-use crate::model::{
-    Diagnostic, ErrorKind, InputError, OldNew, Origin, Profile, Result, Strategy, Version,
-};
+use crate::model::{Diagnostic, ErrorKind, InputError, OldNew, Origin, Result, Strategy, Version};
 use crate::source::arguments::{Extent, Inputs, LoadOptions, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
@@ -415,13 +413,15 @@ impl<'a> JobLoader<'a> {
         }
         if let Some(directories) = job.directories()
             && self.options.extent == Extent::Files
-            && self.options.profile == Some(Profile::Confluent)
         {
-            history.notes.violations.extend(json_files::skipped(
+            let (profile, changes) = (self.options.profile, planned.changes.as_ref());
+            json_files::report_skipped(
                 self.context,
+                profile,
                 &directories,
-                planned.changes.as_ref(),
-            )?);
+                changes,
+                &mut history.notes,
+            )?;
         }
         Ok(())
     }

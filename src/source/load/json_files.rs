@@ -1,65 +1,82 @@
-//! Reports changed JSON Schema files. Confluent's registry checks them, so its users may expect a verdict.
+//! Reports the changed JSON and YAML files that a check of a directory leaves out, although they may be meant to count.
 
 use std::cell::LazyCell;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
+use crate::history::Notes;
+use crate::lang::json_schema::{Recognition, is_json_or_yaml, recognize};
 use crate::model::rules::file_skipped;
-use crate::model::{FileViolation, OldNew, Result, SourceFile, with_lf, with_slashes};
+use crate::model::{OldNew, Profile, Result, SourceFile, with_lf, with_slashes};
 use crate::source::context::LoadContext;
-use crate::source::formats::is_json_schema;
+use crate::source::json_schemas;
 use crate::source::plan::ChangeScope;
-use crate::vfs::{TreeDiff, TreePath, is_file_of_type};
+use crate::vfs::{TreeDiff, TreePath};
 
-pub(super) fn skipped(
+/// Warns of each changed JSON Schema that does not count, unless the settings say which do. Then it only logs the matching files
+/// that are no schemas.
+pub(super) fn report_skipped(
     context: &LoadContext<'_>,
+    profile: Option<Profile>,
     directories: &OldNew<TreePath>,
     changes: Option<&ChangeScope>,
-) -> Result<Vec<FileViolation>> {
+    notes: &mut Notes,
+) -> Result<()> {
+    let is_declared = context.inputs.json_schemas.is_some();
     let scope = match changes {
         Some(scope) => scope.clone(),
         None => ChangeScope {
-            diff: TreeDiff::of_matching(directories.clone(), is_json)?,
+            diff: TreeDiff::of_matching(directories.clone(), is_json_or_yaml)?,
             checked: PathBuf::new(),
         },
     };
-    let moved = LazyCell::new(|| scope.diff.moved_files(is_json));
+    let ChangeScope { diff, checked } = &scope;
+    let moved = LazyCell::new(|| diff.moved_files(is_json_or_yaml));
+    let is_compared = LazyCell::new(|| {
+        json_schemas::may_count_in(context, &directories.new)
+            && json_schemas::may_count_in(context, &directories.old)
+    });
+    // Confluent's registry checks JSON Schemas, so its users expect a verdict even for one without a `$schema`.
+    let least = if profile == Some(Profile::Confluent) {
+        Recognition::Keywords
+    } else {
+        Recognition::Draft
+    };
 
-    let mut violations = Vec::new();
-    for name in candidates(context, &scope) {
-        // Skip the files that are deleted, unreadable, or unchanged apart from line endings.
+    for name in scope.files_in(checked) {
         let files = directories.as_ref().map(|directory| directory.join(&name));
-        let texts = files
-            .as_ref()
-            .map(|file| file.read(context.inputs.max_size).ok().map(with_lf));
-        let text = match &texts.new {
-            Some(text) if texts.old != texts.new => text,
-            _ => continue,
+        let path = checked.join(&name);
+        if !json_schemas::may_count(context, &files.new)
+            || context.exclusions().excludes_file(&path, checked)
+        {
+            continue;
+        }
+        let read = |file: &TreePath| file.read(context.inputs.max_size).ok().map(with_lf);
+        let Some(text) = read(&files.new) else {
+            continue;
         };
+        let TreePath {
+            tree,
+            path: on_disk,
+        } = &files.new;
+        let origin = tree.editable(on_disk.strip_prefix(".").unwrap_or(on_disk));
+        if is_declared {
+            if !json_schemas::counts(context, &files.new) {
+                notes.skipped(origin, "no JSON Schema");
+            }
+            continue;
+        }
 
-        // A file that moved without an edit has no change to report.
-        if is_json_schema(text) && !moved.contains(&*scope.checked.join(&name)) {
-            let TreePath { tree, path } = &files.new;
-            let file = tree.editable(path.strip_prefix(".").unwrap_or(path));
-            violations
-                .push(file_skipped::is_json_schema(&file).affecting([SourceFile::new(name, "")]));
+        let recognition = recognize(&origin, &text, least);
+        if recognition >= least
+            && !(recognition == Recognition::Draft && *is_compared)
+            && read(&files.old) != Some(text)
+            && !moved.contains(&*path)
+        {
+            let file = SourceFile::new(with_slashes(&name), "");
+            notes
+                .violations
+                .push(file_skipped::is_json_schema(&origin).affecting([file]));
         }
     }
-    Ok(violations)
-}
-
-fn is_json(path: &Path) -> bool {
-    is_file_of_type(path, ".json")
-}
-
-/// Lists the `.json` files in a directory that may have changed and are not excluded.
-fn candidates(
-    context: &LoadContext<'_>,
-    ChangeScope { diff, checked }: &ChangeScope,
-) -> Vec<String> {
-    let files = diff.files.below(checked).map(|(file, _)| file);
-    files
-        .filter(|file| is_json(file) && !context.exclusions().excludes_file(file, checked))
-        .filter_map(|file| file.strip_prefix(checked).ok())
-        .map(with_slashes)
-        .collect()
+    Ok(())
 }

@@ -303,7 +303,9 @@ fn of_tracked_file(context: &LoadContext<'_>, source: &Source) -> Result<Option<
     }
     .add(&commits.snapshots)?;
     if tracked.diff_since(latest)?.differs(&tracked.path) {
-        job.versions.push(PlannedVersion::at(&disk.at(path)));
+        let place = disk.at(path);
+        job.versions
+            .push(PlannedVersion::at(&place).or_json_schemas(context, &place));
     }
     named_versions::include(context, &mut job.versions);
     Ok(Some(job))

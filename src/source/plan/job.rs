@@ -20,6 +20,7 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source, is_input_name};
 use crate::source::baseline::BaseCommit;
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::vfs::{
     DirectoryFile, GitPath, MaxSize, Snapshot, TreeDiff, TreePath, disk, is_file_of_type, is_lock,
 };
@@ -27,6 +28,7 @@ use crate::wording;
 
 /// The versions of one schema. Loading turns a job into a [`History`](crate::history::History).
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct Job {
     /// Oldest first. A check compares the last version with the others.
     pub versions: Vec<PlannedVersion>,
@@ -61,6 +63,8 @@ pub struct Job {
     pub adds_or_deletes_sources: bool,
     /// The Avro schemas that only their contents identify.
     pub avro_in_json: AvroInJson,
+    /// Whether the checked directory has JSON Schemas that count, in the proposed or the latest existing version.
+    pub has_json_schemas: bool,
     /// The paths from which only some schemas moved to the checked path. Each needs a job of its own, or
     /// its remaining changes would go unchecked.
     pub former_paths: BTreeSet<PathBuf>,
@@ -305,9 +309,20 @@ impl Job {
     /// If there are move candidates, the path counts as a directory even if it has no schemas in this
     /// version, because its types may be in one of the candidates. A directory with
     /// [`Self::avro_in_json`] has schemas, although its listing does not show them.
-    pub fn version_at(&self, source: &Source, place: &TreePath) -> PlannedVersion {
-        let mut version = PlannedVersion::named_by(source, place);
-        if self.adds_or_deletes_sources && has_only_json(place) {
+    pub fn version_at(
+        &self,
+        context: &LoadContext<'_>,
+        source: &Source,
+        place: &TreePath,
+    ) -> PlannedVersion {
+        if self.has_json_schemas && place.is_dir() == Ok(true) {
+            return PlannedVersion::directory(place);
+        }
+        let mut version = PlannedVersion::named_by(source, place).or_json_schemas(context, place);
+        if self.adds_or_deletes_sources
+            && has_only_json(place)
+            && !json_schemas::is_directory_with_any(context, place)
+        {
             version.source = VersionSource::Unavailable(Box::new(no_sources(&place.origin())));
         }
         // A `.proto` file stays a file. An Avro file would load as one schema, whose types cannot be
@@ -325,7 +340,7 @@ impl Job {
         if (self.move_candidates.is_empty() && !has_json) || is_proto_file {
             return version;
         }
-        PlannedVersion::new(place.origin(), VersionSource::Directory(place.clone()))
+        PlannedVersion::directory(place)
     }
 
     /// Returns the latest existing and the proposed version, if both are directories.
@@ -360,6 +375,19 @@ impl PlannedVersion {
         Self { role, ..self }
     }
 
+    pub fn directory(place: &TreePath) -> Self {
+        Self::new(place.origin(), VersionSource::Directory(place.clone()))
+    }
+
+    /// Plans `place` as a directory if it has JSON Schemas, which the names of its files do not show.
+    pub fn or_json_schemas(self, context: &LoadContext<'_>, place: &TreePath) -> Self {
+        match self.source {
+            VersionSource::Directory(_) => self,
+            _ if json_schemas::is_directory_with_any(context, place) => Self::directory(place),
+            _ => self,
+        }
+    }
+
     pub fn emptied(place: TreePath) -> Self {
         Self::new(place.origin(), VersionSource::Emptied(place))
     }
@@ -374,7 +402,9 @@ impl PlannedVersion {
             (Some(locator), _) => {
                 Self::new(source.origin(), VersionSource::Registry(locator.clone()))
             }
-            (None, Ok(Some(place))) => Self::named_by(source, &place),
+            (None, Ok(Some(place))) => {
+                Self::named_by(source, &place).or_json_schemas(context, &place)
+            }
             (None, Ok(None)) => Self::new(Origin::Stdin, VersionSource::Stdin),
             (None, Err(error)) => Self::unavailable(source.origin(), error),
         }

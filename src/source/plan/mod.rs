@@ -41,6 +41,7 @@ mod inner_versions;
 mod version_roots;
 mod unedited_baseline;
 mod separate_files;
+mod json_schema_jobs;
 mod planner;
 mod claims;
 mod outside;

@@ -29,6 +29,7 @@ use super::inventory::{Inventory, uploads};
 use super::job::{
     Against, ChangeScope, Job, Parts, PlannedVersion, SkipReason, VersionRole, VersionSource,
 };
+use super::json_schema_jobs;
 use super::{
     hidden_directories, inner_versions, named_versions, saved_copies, separate_files,
     unedited_baseline, version_roots,
@@ -42,6 +43,7 @@ use crate::model::{
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Inputs, LoadOptions, Source, place_of};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::vfs::{Revision, Snapshot, TreeDiff, TreePath, absolute_path, repository_top};
 
 /// Everything that one run compares.
@@ -158,6 +160,12 @@ impl SubjectPlan {
             fill(&context, &mut plan)?;
             let projects = states_of_project(&context, &plan)?;
             ensure_patterns_match(&context, &projects, &mut plan.diagnostics)?;
+            let versions = plan.jobs.iter().flat_map(|job| &job.versions);
+            let compared = versions.filter_map(|version| version.source.directory().cloned());
+            json_schemas::ensure_patterns_match(
+                &context,
+                &projects.into_iter().chain(compared).collect_vec(),
+            )?;
             inner_versions::omit(&context, &mut plan.jobs)
         });
         if let Err(error) = result {
@@ -371,11 +379,14 @@ impl Planner<'_> {
                 &inventory,
                 &mut parts,
             )?;
+            self.follow_json_schemas(&whole, &mut parts)?;
             whole.provenance.has_separate_changes =
                 inventory.has_changes_besides_sources() || !parts.omitted.new.is_empty();
             self.plan.inventories.push(inventory);
         }
-        let needs_whole = !parts.replaces_whole && !parts.cover_all_changes(&whole);
+        let needs_whole = !parts.replaces_whole
+            && (!parts.cover_all_changes(&whole)
+                || json_schema_jobs::need_whole(self.context, &whole, &parts));
         self.plan.jobs.extend(parts.jobs);
         self.plan.diagnostics.extend(parts.notes);
         self.plan.skipped.extend(parts.skipped);
@@ -412,6 +423,17 @@ impl Planner<'_> {
         }
         let job = self.job(part, against, followed.as_ref())?;
         self.push(part, job, followed.as_ref())
+    }
+
+    /// The search for earlier commits follows types, which a JSON Schema does not have.
+    fn follow_json_schemas(&self, whole: &Job, parts: &mut Parts) -> Result<()> {
+        if self.options.is_transitive()
+            && self.options.extent == Extent::Files
+            && self.names_no_history(whole)
+        {
+            json_schema_jobs::follow_separately(self.context, whole, parts)?;
+        }
+        Ok(())
     }
 
     /// Classifies the changed files of the `whole` job, and plans the versions among them. A new version in a history is
@@ -548,7 +570,7 @@ impl Planner<'_> {
             let inputs = self.context.inputs;
             let diff = only.changes.as_ref().map(|changes| &changes.diff);
             match only.missing_error(self.context).map(|error| error.kind) {
-                None => followed.ensure_not_ignored()?,
+                None => followed.ensure_not_ignored(self.context)?,
                 // The schemas may all be in a changed submodule, or behind a symlink that git cannot
                 // follow. Loading reports such links, so the job must not fail before that.
                 Some(ErrorKind::NoSchema) if diff.is_some_and(TreeDiff::changes_unknown_link) => {
@@ -703,7 +725,7 @@ fn is_unknown_to_git(job: &Job, changes: Option<&ChangeScope>) -> bool {
 /// Returns the directory of the settings on disk, and in each tree that the `plan` reads.
 fn states_of_project(context: &LoadContext<'_>, plan: &SubjectPlan) -> Result<Vec<TreePath>> {
     let mut states = vec![context.project()];
-    if context.inputs.histories.is_empty() {
+    if context.inputs.histories.is_empty() && context.inputs.json_schemas.is_none() {
         return Ok(states);
     }
     let tracked = context.workspace().try_track(&states[0].path)?;

@@ -63,7 +63,7 @@ pub(super) fn add(
                 continue;
             }
             Kind::Set(change) => change,
-            Kind::Source(_) | Kind::Saved | Kind::Lock => continue,
+            Kind::Source(_) | Kind::JsonSchema | Kind::Saved | Kind::Lock => continue,
         };
         match change {
             SetChange::Added | SetChange::Redundant => continue,

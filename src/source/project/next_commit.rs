@@ -7,10 +7,11 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use crate::lang::avro::may_hold_avro;
+use crate::lang::json_schema::{is_json_or_yaml, may_be_part};
 use crate::lang::{Language, is_schema};
 use crate::model::{AcceptFile, OldNew, Origin, Result};
 use crate::source::arguments::{InputType, is_input_name};
-use crate::source::formats::{is_json_schema, is_pointer_to_set, is_request, is_upload};
+use crate::source::formats::{is_pointer_to_set, is_request, is_upload};
 use crate::source::plan::is_named_like_version;
 use crate::vfs::{ChangedPath, Repository, Workspace, is_lock};
 
@@ -136,11 +137,18 @@ impl<'a> NextCommit<'a> {
         let is_numbered = is_named_like_version(&path.with_extension(""));
         let is_response =
             |bytes: &[u8]| InputType::detect(bytes, &Origin::Stdin) == Ok(InputType::Registry);
+        // Reading all other files would slow down every commit.
+        let may_be_json = is_json_or_yaml(path)
+            || may_hold_avro(path)
+            || path
+                .extension()
+                .is_none_or(|name| name.to_string_lossy().contains("schema"));
         // Treat an unreadable file as a schema. The check reports the error if it needs the file.
-        (is_input_name(path) || may_hold_avro(path) || is_numbered)
+        (is_input_name(path) || may_be_json || is_numbered)
             && old.into_iter().chain(new).any(|id| {
                 self.repository.content(id).ok().is_none_or(|bytes| {
                     is_schema_data(&bytes)
+                        || may_be_part(&path.into(), &bytes)
                         || is_pointer_to_set(path, &bytes)
                         || (is_numbered && is_response(&bytes))
                 })
@@ -151,8 +159,7 @@ impl<'a> NextCommit<'a> {
 /// Whether `bytes` is clearly a schema. [`InputType::Registry`] is not enough, because detection also returns
 /// it for unrelated JSON, such as a `package.json` with a `type` key.
 fn is_schema_data(bytes: &[u8]) -> bool {
-    is_json_schema(bytes)
-        || is_upload(bytes)
+    is_upload(bytes)
         || is_request(bytes)
         || matches!(
             InputType::detect(bytes, &Origin::Stdin),

@@ -6,7 +6,7 @@
 //! The user did not ask to check these files, so one that cannot be read is left out.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -16,7 +16,7 @@ use crate::lang::avro::compiler::{AvroForm, AvroOutline, namespace_of};
 use crate::lang::avro::load::document::AvroDocument;
 use crate::lang::avro::load::{AvroFiles, is_avro, load_among, load_repository};
 use crate::lang::engine::EngineOptions;
-use crate::lang::loader::{FileOptions, ImportHints};
+use crate::lang::loader::FileOptions;
 use crate::lang::surroundings::Surroundings;
 use crate::model::{OldNew, Result, shared_parts};
 use crate::vfs::{MaxSize, TreeIndex};
@@ -112,10 +112,8 @@ fn load_around(options: &EngineOptions, around: &Surroundings, index: usize) -> 
     let version = &options.versions[index];
     let file_options = FileOptions {
         import_paths: options.import_paths.clone(),
-        project_directory: PathBuf::new(),
-        exclusions: Arc::default(),
         max_size: options.max_size,
-        hints: ImportHints::default(),
+        ..FileOptions::default()
     };
     if let Some(tracked) = options.track(index) {
         return load_repository(&tracked, version, file_options);

@@ -9,6 +9,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::place::Place;
 use super::side::Side;
@@ -64,24 +65,34 @@ pub fn refusals(
         writers: vec![tops.writer],
         nearest_writer: tops.writer,
     };
-    let whole = Refusal {
+    let of_document = |witness| Refusal {
         place: place.clone(),
         keyword: sides.reader.document.site(tops.reader).clone(),
         counterpart: None,
         writer: sides.writer.document.site(tops.writer).clone(),
         problem: Problem::Value,
-        witness: Err(Obstacle::Limit),
+        witness,
     };
 
-    match walk.run(top) {
-        Ok(None) => {}
-        Ok(Some(witness)) => walk.refusals.push(Refusal { witness, ..whole }),
-        Err(Undecidable) => {
-            walk.solver.forget_answers();
-            walk.refusals.push(whole);
-        }
+    let (whole, narrowed) = match walk.search_document() {
+        Ok(None) => return Vec::new(),
+        Ok(Some(whole)) => (whole, walk.narrow_down(top)),
+        Err(Undecidable) => (Err(Obstacle::Limit), Err(Undecidable)),
+    };
+    let mut refusals = walk.refusals;
+    let is_explained = refusals
+        .iter()
+        .any(|refusal| refusal.witness.is_ok() || whole.is_err());
+    if !is_explained {
+        refusals.push(of_document(whole));
+    } else if narrowed.is_err() {
+        // Accepting the breaks that were found must not hide the others.
+        refusals.push(of_document(Err(Obstacle::Limit)));
     }
-    walk.refusals
+    if narrowed.is_err() {
+        solver.forget_answers();
+    }
+    refusals
 }
 
 /// How a constraint on a value becomes one on the value around it.
@@ -127,26 +138,23 @@ struct Walk<'w> {
 }
 
 impl Walk<'_> {
-    /// Collects the refusals. Returns the outcome for the whole document if no keyword accounts for it.
-    fn run(&mut self, top: Visit) -> Limited<Option<Result<Value, Obstacle>>> {
+    /// Returns `None` if it is proved that the reader accepts every document of the writer.
+    fn search_document(&mut self) -> Limited<Option<Result<Value, Obstacle>>> {
         if self.tops.writer == self.tops.reader {
             return Ok(None);
         }
-        let whole = self.ask(&[], self.tops.reader)?;
-        if whole == Outcome::Empty {
-            return Ok(None);
+        match self.ask(&[], self.tops.reader)? {
+            Outcome::Empty => Ok(None),
+            outcome => self.validated(outcome).map(Some),
         }
+    }
+
+    fn narrow_down(&mut self, top: Visit) -> Limited<()> {
         self.pending.push_back(top);
         while let Some(visit) = self.pending.pop_front() {
             self.visit(&visit)?;
         }
-
-        let has_witness = self.refusals.iter().any(|refusal| refusal.witness.is_ok());
-        if has_witness || (!whole.is_found() && !self.refusals.is_empty()) {
-            return Ok(None);
-        }
-        let witness = self.validated(whole)?;
-        Ok((witness.is_ok() || self.refusals.is_empty()).then_some(witness))
+        Ok(())
     }
 
     fn visit(&mut self, visit: &Visit) -> Limited<()> {
@@ -167,10 +175,23 @@ impl Walk<'_> {
             !matches!(reader.document.graph[id].test, Test::All | Test::Annotation)
                 && !self.visited.contains(&(id, Rc::clone(&writers)))
         });
-        let constraints: Vec<_> = keywords.iter().map(|&id| reader.identity(id)).collect();
+        // A keyword that the writer has too can hardly fail, so all of those are asked at once.
+        let shared: HashSet<_> = written
+            .parts
+            .iter()
+            .map(|&id| writer.identity(id))
+            .collect();
+        let (same, changed): (Vec<_>, Vec<_>) = keywords
+            .iter()
+            .partition(|&&id| shared.contains(&reader.identity(id)));
+        let mut failing = Vec::new();
+        for group in [changed, same] {
+            let constraints: Vec<_> = group.iter().map(|&id| reader.identity(id)).collect();
+            let found = self.failing(&visit.steps, &constraints)?;
+            failing.extend(found.into_iter().map(|(index, _)| group[index]));
+        }
 
-        for (index, _) in self.failing(&visit.steps, &constraints)? {
-            let keyword = keywords[index];
+        for keyword in failing {
             self.visited.insert((keyword, Rc::clone(&writers)));
             let suspects = self.suspects(keyword, &written)?;
             let mut constraints = Vec::new();
@@ -201,6 +222,9 @@ impl Walk<'_> {
     /// Returns the indices of the `constraints` that a document may fail. They are asked in halves, because most hold.
     fn failing(&mut self, steps: &[Step], constraints: &[Id]) -> Limited<Vec<(usize, Outcome)>> {
         let mut failing = Vec::new();
+        if constraints.is_empty() {
+            return Ok(failing);
+        }
         let mut pending = Vec::from([Range {
             start: 0,
             end: constraints.len(),
@@ -212,7 +236,6 @@ impl Walk<'_> {
             match self.ask(steps, all)? {
                 Outcome::Empty => {}
                 outcome if range.len() == 1 => failing.push((range.start, outcome)),
-                _ if range.is_empty() => {}
                 _ => {
                     let middle = range.start + range.len() / 2;
                     pending.extend([middle..range.end, range.start..middle]);
@@ -323,14 +346,26 @@ impl Walk<'_> {
             .map(|&member| reader.identity(member))
             .collect();
         let guards = tags::guards(self.solver, &identities)?;
-        let only_one = self.solver.intern(Test::One, guards.clone())?;
+        let counts = guards.iter().counts();
+        let distinct = guards.iter().copied().unique().collect();
+        let mut unique: Vec<_> = members
+            .iter()
+            .copied()
+            .zip(guards.iter().copied())
+            .collect();
+        unique.retain(|(_, guard)| counts[guard] == 1);
+        let one = self.solver.intern(Test::One, distinct)?;
+        let any = self
+            .solver
+            .intern(Test::Any, unique.iter().map(|(_, guard)| *guard).collect())?;
+        let only_one = self.solver.intern(Test::All, vec![one, any])?;
 
         let rest = self
             .solver
             .intern(Test::Any, vec![reader.identity(union), only_one])?;
         let mut suspects = vec![Suspect::Here(rest)];
-        for (&member, guard) in members.iter().zip(guards) {
-            let condition = self.solver.intern(Test::All, vec![guard, only_one])?;
+        for (member, guard) in unique {
+            let condition = self.solver.intern(Test::All, vec![guard, one])?;
             suspects.push(Suspect::Inside(Step::Given(condition), member));
         }
         Ok(suspects)

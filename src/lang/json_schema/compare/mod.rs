@@ -23,7 +23,7 @@ use crate::lang::text::{Budget, Undecidable};
 use crate::model::{Direction, OldNew, WriterReader};
 
 /// The work limit for each direction of a pair of files, and for its list of edits.
-const STEPS: usize = 12_000_000;
+const STEPS: usize = 20_000_000;
 
 /// Lets the limit grow with the size of the schemas, so that size alone is never the reason to give up.
 const STEPS_PER_CONSTRAINT: usize = 200;

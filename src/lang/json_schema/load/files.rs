@@ -26,8 +26,8 @@ pub fn is_json_or_yaml(path: &Path) -> bool {
 }
 
 /// The files of one version. All of its schemas share them.
-pub(super) struct VersionFiles<'a> {
-    loader: &'a Loader,
+pub(super) struct VersionFiles {
+    loader: Loader,
     /// The directories that references cannot leave, with absolute paths: the `-I` directories, then the version's own.
     bounds: Vec<TreePath>,
     by_place: HashMap<TreePath, Arc<SchemaFile>>,
@@ -36,12 +36,8 @@ pub(super) struct VersionFiles<'a> {
     addresses: HashMap<usize, Addresses>,
 }
 
-impl<'a> VersionFiles<'a> {
-    pub fn new(
-        loader: &'a Loader,
-        directory: &TreePath,
-        root: Option<&VersionRoot>,
-    ) -> Result<Self> {
+impl VersionFiles {
+    pub fn new(loader: &Loader, directory: &TreePath, root: Option<&VersionRoot>) -> Result<Self> {
         let tree = &directory.tree;
         let mut bounds = Vec::new();
         for path in &loader.options.import_paths {
@@ -55,7 +51,7 @@ impl<'a> VersionFiles<'a> {
             highest_importable_directory(tree, &tree.absolute(&directory.path), &loader.options);
         bounds.push(tree.at(top));
         Ok(Self {
-            loader,
+            loader: loader.clone(),
             bounds,
             by_place: HashMap::default(),
             places: HashMap::default(),
@@ -84,16 +80,25 @@ impl<'a> VersionFiles<'a> {
         let parsed = SchemaFile::parse(origin.clone(), bytes);
         let may_be_quoted = match &parsed {
             Ok(file) => is_no_secret(file),
-            Err(_) => recognize(&origin, bytes) > Recognition::No,
+            Err(_) => recognize(&origin, bytes, Recognition::Keywords) > Recognition::No,
         };
         if !may_be_quoted && tree.is_confidential(path, |_| false)? {
             return Err(conceal(&origin));
         }
 
         let file = parsed?;
-        self.by_place.insert(place.clone(), Arc::clone(&file));
-        self.places.insert(origin, place.clone());
+        self.insert(place, &file);
         Ok(file)
+    }
+
+    /// Records a file that has been parsed, and recognized as a schema.
+    pub fn insert(&mut self, place: &TreePath, file: &Arc<SchemaFile>) {
+        self.by_place.insert(place.clone(), Arc::clone(file));
+        self.places.insert(file.origin.clone(), place.clone());
+    }
+
+    pub fn place_of(&self, file: &SchemaFile) -> Option<&TreePath> {
+        self.places.get(&file.origin)
     }
 
     fn is_within_bounds(&self, TreePath { tree, path }: &TreePath) -> bool {
@@ -108,7 +113,7 @@ impl<'a> VersionFiles<'a> {
         for (index, bound) in self.bounds.iter().enumerate() {
             if !self.addresses.contains_key(&index) {
                 self.addresses
-                    .insert(index, list_addresses(self.loader, bound)?);
+                    .insert(index, list_addresses(&self.loader, bound)?);
             }
             let matches = self.addresses[&index].get(address).into_iter().flatten();
             let nearest = matches.min_by_key(|file| {
@@ -127,14 +132,14 @@ impl<'a> VersionFiles<'a> {
     }
 }
 
-impl Files for VersionFiles<'_> {
+impl Files for VersionFiles {
     fn find(
         &mut self,
         from: &SchemaFile,
         path: Option<&str>,
         address: &str,
     ) -> Result<Option<Arc<SchemaFile>>> {
-        let place = self.places.get(&from.origin).cloned();
+        let place = self.place_of(from).cloned();
         let mut leaves_bounds = false;
         if let (Some(TreePath { tree, path: file }), Some(path)) = (&place, path) {
             // The references of a symlink's target are relative to that target.

@@ -2,15 +2,17 @@
 
 mod recognize;
 mod files;
+mod directory;
 mod set;
 mod registered;
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
+pub use directory::SchemaFiles;
 use files::{VersionFiles, absolute};
-pub use recognize::{Recognition, recognize};
+pub use files::{is_json_or_yaml, list_files};
+pub use recognize::{Recognition, may_be_part, recognize};
 pub use registered::{RegisteredText, load_registered};
 pub use set::JsonSchemaSet;
 
@@ -41,15 +43,6 @@ pub fn load_file(loader: &Loader, input: FileInput<'_>) -> Result<JsonSchemaSet>
 
 /// Loads the files of a directory that count. Invalid files are included in the result.
 pub fn load_directory(loader: &Loader, directory: &DirectoryInput<'_>) -> Result<JsonSchemaSet> {
-    let DirectoryInput {
-        tree, path, root, ..
-    } = *directory;
-    let mut files = VersionFiles::new(loader, &tree.at(path), root)?;
-    let mut documents = BTreeMap::new();
-    for file in &directory.files {
-        let opened = files.open(&absolute(tree, &path.join(&file.name)));
-        let document = opened.and_then(|opened| read(&opened, &mut files));
-        documents.insert(file.name.clone(), document.map(Arc::new));
-    }
-    Ok(JsonSchemaSet::Directory(documents))
+    let files = SchemaFiles::load(loader, directory)?;
+    Ok(JsonSchemaSet::Directory(Box::new(files)))
 }

@@ -1,9 +1,12 @@
 //! Tells a JSON Schema from other JSON and YAML, which a file's name does not.
 
+use std::sync::Arc;
+
 use memchr::memmem;
 
 use crate::lang::json_schema::model::{Kind, Kinds, Member, Value};
 use crate::lang::json_schema::read::SchemaFile;
+use crate::lang::loader::FileOptions;
 use crate::model::Origin;
 
 /// Keywords that other files rarely have at their top level with this kind of value.
@@ -60,7 +63,18 @@ pub enum Recognition {
 }
 
 /// Recognizes a schema by its contents. A text that cannot be parsed counts by the words in it, so that its error is shown.
-pub fn recognize(origin: &Origin, bytes: &[u8]) -> Recognition {
+///
+/// Most files are ruled out without parsing them, so a result below the `least` that matters can be too low.
+pub fn recognize(origin: &Origin, bytes: &[u8], least: Recognition) -> Recognition {
+    recognize_parsed(origin, bytes, least).0
+}
+
+/// Like [`recognize`], but also returns the file if it was parsed.
+pub(super) fn recognize_parsed(
+    origin: &Origin,
+    bytes: &[u8],
+    least: Recognition,
+) -> (Recognition, Option<Arc<SchemaFile>>) {
     // Without its zero bytes, UTF-16 has the same keywords.
     let is_wide = bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff");
     let narrowed = is_wide.then(|| {
@@ -72,22 +86,41 @@ pub fn recognize(origin: &Origin, bytes: &[u8]) -> Recognition {
     });
     let has =
         |word: &str| memmem::find(narrowed.as_deref().unwrap_or(bytes), word.as_bytes()).is_some();
-    if !has("$schema") && !has("type") && !TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword))
-    {
-        return Recognition::No;
+    let names_draft = has("$schema") && has("json-schema.org");
+    let has_keyword = || has("type") || TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword));
+    if !names_draft && (least == Recognition::Draft || !has_keyword()) {
+        return (Recognition::No, None);
     }
+    let has_properties = || has("\nproperties:") || (has("\"properties\"") && has("\"object\""));
     match SchemaFile::parse(origin.clone(), bytes) {
-        Ok(file) => Recognition::of(&file),
-        Err(_) if has("$schema") && has(SPECIFICATION) => Recognition::Draft,
-        Err(_) if has("\nproperties:") || (has("\"properties\"") && has("\"object\"")) => {
-            Recognition::Keywords
+        Ok(file) => (Recognition::of(&file), Some(file)),
+        Err(_) if names_draft => (Recognition::Draft, None),
+        Err(_) if has_properties() => (Recognition::Keywords, None),
+        Err(_) => (Recognition::No, None),
+    }
+}
+
+/// Whether a file is a schema, or a part of one that another could refer to, such as `{"type": "string"}`.
+pub fn may_be_part(origin: &Origin, bytes: &[u8]) -> bool {
+    match recognize_parsed(origin, bytes, Recognition::Keywords) {
+        (Recognition::No, file) => {
+            file.is_some_and(|file| file.top.kind() == Kind::Object && is_no_secret(&file))
         }
-        Err(_) => Recognition::No,
+        _ => true,
     }
 }
 
 impl Recognition {
-    pub(super) fn of(file: &SchemaFile) -> Self {
+    /// Returns what a file in a directory needs in order to count.
+    pub fn needed(options: &FileOptions) -> Self {
+        if options.declares_json_schemas {
+            Self::Keywords
+        } else {
+            Self::Draft
+        }
+    }
+
+    pub(in crate::lang::json_schema) fn of(file: &SchemaFile) -> Self {
         let top = &file.top;
         let specification = top.get("$schema").and_then(Value::as_str);
         if specification.is_some_and(|address| address.contains(SPECIFICATION)) {

@@ -1,12 +1,12 @@
 //! The JSON Schemas of one version.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::lang::json_schema::read::Document;
+use super::directory::SchemaFiles;
+use crate::lang::json_schema::read::{Document, SchemaFile};
 use crate::lang::resolution::Resolution;
 use crate::lang::schemas::{Dependency, SetContents};
-use crate::model::{InputError, Origin};
+use crate::model::Origin;
 
 /// The memory that a byte of a schema needs once it is read, roughly.
 const BYTES_PER_BYTE: u64 = 8;
@@ -14,42 +14,47 @@ const BYTES_PER_BYTE: u64 = 8;
 #[derive(Debug)]
 pub enum JsonSchemaSet {
     Single(Arc<Document>),
-    /// The schemas by their paths in the directory.
-    Directory(BTreeMap<String, Result<Arc<Document>, InputError>>),
+    Directory(Box<SchemaFiles>),
 }
 
 impl JsonSchemaSet {
-    /// Returns the schema, unless this is a directory.
-    pub fn document(&self) -> Option<&Document> {
+    pub fn document(&self) -> Option<&Arc<Document>> {
         match self {
             Self::Single(document) => Some(document),
             Self::Directory(_) => None,
         }
     }
 
-    fn documents(&self) -> Vec<&Document> {
+    pub fn directory(&self) -> Option<&SchemaFiles> {
         match self {
-            Self::Single(document) => vec![document],
-            Self::Directory(files) => files.values().flatten().map(AsRef::as_ref).collect(),
+            Self::Single(_) => None,
+            Self::Directory(files) => Some(files),
+        }
+    }
+
+    /// Returns a single schema with the files that it refers to, or the schemas of a directory.
+    pub fn files(&self) -> Vec<&Arc<SchemaFile>> {
+        match self {
+            Self::Single(document) => document.files.iter().collect(),
+            Self::Directory(files) => files.counted.values().flatten().collect(),
         }
     }
 
     /// Whether one set can stand in for the other, because only their locations differ.
     pub fn is_same(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Single(one), Self::Single(other)) => one.is_same(other),
-            _ => false,
-        }
+        matches!((self, other), (Self::Single(one), Self::Single(other)) if one.is_same(other))
     }
 }
 
 impl SetContents for JsonSchemaSet {
     fn file_origins(&self) -> Vec<&Origin> {
-        let files = self
-            .documents()
-            .into_iter()
-            .flat_map(|document| &document.files);
-        files.map(|file| &file.origin).collect()
+        let mut origins: Vec<_> = self.files().into_iter().map(|file| &file.origin).collect();
+        origins.extend(
+            self.directory()
+                .into_iter()
+                .flat_map(SchemaFiles::referenced_files),
+        );
+        origins
     }
 
     fn declared_names(&self) -> Vec<&str> {
@@ -61,15 +66,22 @@ impl SetContents for JsonSchemaSet {
     }
 
     fn dependencies(&self) -> Vec<Dependency<'_>> {
-        let documents = self.documents().into_iter();
-        let missing = documents.filter(|document| document.missing_references().next().is_some());
-        let dependency = |_| Dependency {
+        let is_missing = |document: &Document| document.missing_references().next().is_some();
+        let has_missing = match self {
+            Self::Single(document) => is_missing(document),
+            Self::Directory(files) => {
+                let mut documents = files
+                    .documents_with_references()
+                    .flat_map(|(_, document)| document);
+                documents.any(|document| is_missing(&document))
+            }
+        };
+        Vec::from_iter(has_missing.then_some(Dependency {
             path: None,
             is_missing: true,
             is_common_library: false,
             is_from_tests: false,
-        };
-        missing.map(dependency).collect()
+        }))
     }
 
     fn resolutions(&self) -> Vec<Resolution> {
@@ -77,20 +89,22 @@ impl SetContents for JsonSchemaSet {
     }
 
     fn estimated_bytes(&self) -> u64 {
-        let files = self
-            .documents()
-            .into_iter()
-            .flat_map(|document| &document.files);
+        let files = self.files().into_iter();
         files
             .map(|file| file.text().len() as u64 * BYTES_PER_BYTE)
             .sum()
     }
 
     fn has_file(&self, file: &str) -> bool {
-        matches!(self, Self::Directory(files) if files.contains_key(file))
+        self.directory()
+            .is_some_and(|files| files.counted.contains_key(file))
     }
 
     fn has_errors_in(&self, file: &str) -> bool {
-        matches!(self, Self::Directory(files) if files.get(file).is_some_and(Result::is_err))
+        self.has_file(file)
+            && matches!(
+                self.directory().and_then(|files| files.document(file)),
+                Some(Err(_))
+            )
     }
 }

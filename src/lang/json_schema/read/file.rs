@@ -115,6 +115,21 @@ impl SchemaFile {
         &self.text
     }
 
+    /// Whether any reference has an address. Unless one does, the file is all that there is to the schema.
+    pub fn may_refer_to_others(&self) -> bool {
+        let mut pending = vec![&self.top];
+        while let Some(value) = pending.pop() {
+            let references = ["$ref", "$dynamicRef", "$recursiveRef"].into_iter();
+            let mut references = references.filter_map(|keyword| value.get(keyword)?.as_str());
+            if references.any(|reference| !reference.starts_with('#')) {
+                return true;
+            }
+            pending.extend(value.items());
+            pending.extend(value.members().iter().map(|member| &member.value));
+        }
+        false
+    }
+
     /// Returns the schema as JSON, in its own words if it is not YAML. A registry tells a new version by its text.
     pub fn to_json(&self) -> String {
         match serde_json::from_str::<serde::de::IgnoredAny>(&self.text) {

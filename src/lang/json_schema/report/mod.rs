@@ -73,7 +73,12 @@ impl Reporter {
     }
 
     /// Reports a file that only one version has.
-    pub fn lone_file(&self, name: &str, documents: OldNew<Option<&Document>>) -> AnyViolation {
+    pub fn lone_file(&self, documents: OldNew<Option<&Document>>) -> AnyViolation {
+        let path = documents
+            .new
+            .or(documents.old)
+            .map(|only| only.file().origin.path());
+        let name = self.file.as_deref().or(path).unwrap_or(TOP);
         let sites = documents.map(|document| Some(document?.site(document?.top).clone()));
         self.whole("schema", name, sites).into()
     }

@@ -68,6 +68,9 @@ fn describe_value(refusal: &Refusal, change: &Change, direction: Direction) -> S
         Direction::Backward => "no longer",
         Direction::Forward => "now",
     };
+    if keyword.is_empty() {
+        return format!("the schema {verb} allows some documents");
+    }
     if let ("enum", Some(counterpart)) = (keyword, &refusal.counterpart) {
         let accepted: BTreeSet<&Value> = refusal.keyword.value.items().iter().collect();
         let written = counterpart.value.items().iter();

@@ -161,7 +161,9 @@ impl Search<'_> {
             return Ok(Some(HistoryGap::Untraceable));
         };
         let is_own_path = job.provenance.base.is_some();
-        let has_changes = changes.has_changes_besides(&BTreeSet::new());
+        // A JSON Schema can refer to a file of any name.
+        let has_changes =
+            changes.has_changes_besides(&BTreeSet::new()) || proposed.json_schema().is_some();
         if is_own_path && !has_changes {
             return Ok(None);
         }
@@ -179,7 +181,13 @@ impl Search<'_> {
             let path = baseline.map_or(&changes.checked, |_| &file.path);
             let states = repository.states_of_file(self.base_id(), with_slashes(path))?;
             // The newest state is the baseline, if there is one.
-            return self.walk_file(states.into_iter().skip(usize::from(baseline.is_some())));
+            let earlier = states.iter().skip(usize::from(baseline.is_some()));
+            let gap = self.walk_file(earlier.cloned())?;
+            if proposed.json_schema().is_some() {
+                let paths = states.iter().map(|(_, path)| &**path).dedup();
+                self.walk_references(&paths.collect_vec())?;
+            }
+            return Ok(gap);
         }
 
         // The changes to its sources stand for those of a descriptor set. They say nothing about other sources, or about a
@@ -325,6 +333,7 @@ impl Search<'_> {
         let imported = needed.difference(&files).map(|file| PathBuf::from(&**file));
         let selection = LoadSelection {
             scope: SearchScope::Repository,
+            is_found: true,
             omitted: imported
                 .filter(|file| Language::Protobuf.owns(file))
                 .collect(),
@@ -351,6 +360,72 @@ impl Search<'_> {
                 self.note_load_failure(&snapshot);
             }
             self.oldest = snapshot.name;
+        }
+        Ok(None)
+    }
+
+    /// Adds the commits that only changed a file that a JSON Schema refers to. The schema has had these `paths`.
+    fn walk_references(&mut self, paths: &[&str]) -> Result<()> {
+        let repository = &self.base.repository;
+        let mut watched: BTreeSet<String> = paths.iter().map(|&path| path.to_owned()).collect();
+        let mut versions = Vec::from_iter(self.load_schema(self.base, paths)?);
+        let has_baseline = !versions.is_empty();
+        versions.extend(self.found.iter().cloned());
+
+        // An older version can refer to other files, whose commits then count too.
+        loop {
+            let documents = versions.iter().filter_map(LoadedVersion::json_schema);
+            let origins = documents
+                .flat_map(|document| &document.files)
+                .map(|file| &file.origin);
+            let count = watched.len();
+            watched.extend(
+                origins
+                    .filter(|origin| origin.is_in_git())
+                    .map(|origin| origin.path().to_owned()),
+            );
+            if watched.len() == count {
+                return Ok(());
+            }
+
+            versions.clear();
+            let files = watched.iter().map(String::as_str).collect_vec();
+            for commit in repository.log_of_files(self.base_id(), &files)? {
+                let version = self.load_schema(&commit.snapshot(repository), paths)?;
+                versions.extend(
+                    version.filter(|version| {
+                        !versions.iter().any(|later| later.is_same_schema(version))
+                    }),
+                );
+            }
+            self.found = versions
+                .iter()
+                .skip(usize::from(has_baseline))
+                .cloned()
+                .collect();
+        }
+    }
+
+    /// Loads the first of the `paths` that a commit has, unless it is invalid.
+    fn load_schema(
+        &mut self,
+        snapshot: &Snapshot,
+        paths: &[&str],
+    ) -> Result<Option<LoadedVersion>> {
+        for path in paths {
+            let place = self.context.workspace().snapshot(snapshot).at(path);
+            if place.exists()? {
+                let version = self.load(
+                    &place,
+                    snapshot,
+                    &LoadSelection::default(),
+                    FoundTypes::WholeFile,
+                )?;
+                if !version.is_valid() {
+                    self.note_load_failure(snapshot);
+                }
+                return Ok(version.is_valid().then_some(version));
+            }
         }
         Ok(None)
     }

@@ -26,6 +26,9 @@ use crate::wording;
 /// as `7/1`.
 pub fn plan_entry(entry: &VersionEntry) -> PlannedVersion {
     let mut planned = PlannedVersion::at(&entry.place);
+    if entry.is_dir && entry.types.has_json_schemas() {
+        planned = PlannedVersion::directory(&entry.place);
+    }
     planned.is_history_directory = entry.is_dir;
     let version = Arc::make_mut(&mut planned.version);
     version.number = entry.number();

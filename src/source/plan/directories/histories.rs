@@ -276,9 +276,10 @@ impl<'a> HistoryPlanner<'a> {
     }
 
     fn add_edit(&mut self, scope: &ChangeScope, old: &Path, new: &HistoryVersion<'_>) {
+        let place = scope.diff.roots.old.join(old);
         let before = PlannedVersion {
             is_history_directory: new.entry().is_dir,
-            ..PlannedVersion::at(&scope.diff.roots.old.join(old))
+            ..PlannedVersion::at(&place).or_json_schemas(self.context, &place)
         };
         if old != new.path {
             // The version both moved and changed. All versions declare the same types, so only the version

@@ -92,7 +92,9 @@ pub(super) fn add(
 /// A new descriptor set without a version was built from sources, or is the first of its kind.
 fn may_be_version(entry: &Entry) -> bool {
     let is_source = matches!(entry.kind, Kind::Source(_)) || is_schema(&entry.path);
-    entry.change == FileChange::Added && (is_source || is_named_like_version(&entry.path))
+    entry.change == FileChange::Added
+        && !matches!(entry.kind, Kind::JsonSchema)
+        && (is_source || is_named_like_version(&entry.path))
 }
 
 /// Returns the files that only moved to a new directory, with their names and versions. They have no new neighbors to succeed,

@@ -15,6 +15,7 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{Inputs, Source};
 use crate::source::baseline::{BaseCommit, CheckedPath, NamedCommits};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::job::Against;
 use crate::vfs::{FileChange, Revision, Snapshot, TrackedPath, TreePath};
 
@@ -70,7 +71,9 @@ impl BaselinePath<'_> {
 
         let is_checked = |file: &Path| {
             // The checked path can be a tracked descriptor set that the job has rebuilt.
-            (is_schema(file) || file == checked.path)
+            (is_schema(file)
+                || file == checked.path
+                || json_schemas::counts(self.context, &checked.top().join(file)))
                 && !self.context.is_exempt(file, &checked.path)
         };
         let diff = checked.diff_since(commit)?;

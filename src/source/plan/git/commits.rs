@@ -15,6 +15,7 @@ use crate::shell::CommandLine;
 use crate::source::arguments::{InputType, Source};
 use crate::source::context::LoadContext;
 use crate::source::formats::Reader;
+use crate::source::json_schemas;
 use crate::source::plan::job::{
     ChangeScope, Job, PlannedVersion, VersionRole, VersionSource, missing_path_error,
 };
@@ -156,7 +157,7 @@ impl CommitPlanner<'_> {
     fn add_commit(&mut self, snapshot: &Snapshot, path: &Path, role: VersionRole) -> Result<()> {
         let place = self.context.workspace().snapshot(snapshot).at(path);
         let origin = place.origin();
-        let mut version = self.job.version_at(self.source, &place);
+        let mut version = self.job.version_at(self.context, self.source, &place);
         if path != self.tracked.path {
             let paths = OldNew {
                 old: path.to_owned(),
@@ -182,7 +183,10 @@ impl CommitPlanner<'_> {
             } else if self.follows_renames() {
                 self.job.provenance.why_new = Some(NewSchema::NotInGit);
                 self.job.notes.skipped(origin.argument(), "has no schemas");
-                let proposed = || PlannedVersion::at(&self.tracked.place());
+                let proposed = || {
+                    let place = self.tracked.place();
+                    PlannedVersion::at(&place).or_json_schemas(self.context, &place)
+                };
                 if role == VersionRole::LatestCommit
                     && proposed().missing_error(self.context).is_none()
                 {
@@ -319,13 +323,16 @@ impl CommitPlanner<'_> {
 /// Imports can only be resolved by loading the schemas. Errors are ignored here, because they are reported
 /// when the version is loaded for the comparison.
 pub fn other_imports(context: &LoadContext<'_>, checked: &TrackedPath) -> Result<Vec<String>> {
-    // Only Avro IDL imports files that are not named like a schema.
+    // Only Avro IDL and JSON Schema have files that are not named like a schema.
     let is_idl = |file: &str| is_file_of_type(file.as_ref(), extensions::AVRO_IDL);
-    if checked.path.as_os_str().is_empty() && !checked.all_files()?.paths().any(is_idl) {
+    if checked.path.as_os_str().is_empty()
+        && !checked.all_files()?.paths().any(is_idl)
+        && !json_schemas::may_count_in(context, &checked.place())
+    {
         return Ok(Vec::new());
     }
 
-    let planned = PlannedVersion::at(&checked.place());
+    let planned = PlannedVersion::at(&checked.place()).or_json_schemas(context, &checked.place());
     let reader = Reader::new(context, checked.tree.clone(), None, None);
     let loaded = match planned.source {
         VersionSource::File(file) => reader.file(&file.path, &planned.version),

@@ -15,6 +15,7 @@ use crate::model::{ErrorKind, InputError, Result, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::{Extent, InputType, Source, is_input_name, is_set_name};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::job::{Against, ChangeScope, Job, PlannedVersion, VersionSource};
 use crate::vfs::{FileChange, Snapshot, TrackedPath, TreePath};
 use crate::wording::NAME_A_BASELINE;
@@ -78,6 +79,12 @@ impl FollowedPath {
             job.adds_or_deletes_sources =
                 files.any(|(file, change)| change != FileChange::Edited && is_schema(file));
             job.avro_in_json = self.avro_in_json(context, scope)?;
+            let places = [&scope.diff.roots.new, &scope.diff.roots.old]
+                .map(|root| root.join(&scope.checked));
+            job.has_json_schemas = !self.has_sources(&scope.diff.roots.new)?
+                && places
+                    .iter()
+                    .any(|place| json_schemas::is_directory_with_any(context, place));
         }
         if extent == Extent::Files {
             job.scope = SearchScope::Repository;
@@ -86,18 +93,20 @@ impl FollowedPath {
         Ok(())
     }
 
+    /// Whether the path has files that are named like sources, in the repository at `top`.
+    fn has_sources(&self, top: &TreePath) -> Result<bool> {
+        let index = top.tree.index(&top.path)?;
+        Ok(index.files.has_any_below(&with_slashes(&self.new.path)))
+    }
+
     /// Finds the Avro schemas among the changed `.json` and `.avro` files. A directory without source files is
     /// searched as a whole, since a project can keep all of its schemas in such files.
     fn avro_in_json(&self, context: &LoadContext<'_>, scope: &ChangeScope) -> Result<AvroInJson> {
         let ChangeScope { diff, checked } = scope;
         let listing = self.new.all_files()?;
         let mut files = diff.files.all().map(|(file, _)| file).collect_vec();
-        let has_sources = |TreePath { tree, path }: &TreePath| -> Result<bool> {
-            let index = tree.index(path)?;
-            Ok(index.files.has_any_below(&with_slashes(checked)))
-        };
         if self.new.place().is_dir()?
-            && !(has_sources(&diff.roots.new)? && has_sources(&diff.roots.old)?)
+            && !(self.has_sources(&diff.roots.new)? && self.has_sources(&diff.roots.old)?)
         {
             files.extend(listing.below(checked).map(Path::new));
         }
@@ -195,10 +204,14 @@ impl FollowedPath {
 
     /// Fails if git ignores the file or, for a directory, ignores an input there and lists no source file.
     /// Ignored files can never have a baseline in git, so they would always pass as new.
-    pub fn ensure_not_ignored(&self) -> Result<()> {
+    pub fn ensure_not_ignored(&self, context: &LoadContext<'_>) -> Result<()> {
         let path = self.real_path()?;
         let is_input = |file: &str| Path::new(file) == path || is_input_name(file.as_ref());
-        let is_source = |file: &str| Path::new(file) == path || is_schema(file.as_ref());
+        let is_source = |file: &str| {
+            Path::new(file) == path
+                || is_schema(file.as_ref())
+                || json_schemas::counts(context, &self.new.top().join(file))
+        };
         if self.new.all_files()?.below(&path).any(is_source)
             || !self
                 .new
@@ -256,7 +269,7 @@ impl FollowedPath {
         extent: Extent,
     ) -> Result<PlannedVersion> {
         let place = context.locate(source)?.unwrap_or_else(|| self.new.place());
-        let proposed = job.version_at(source, &place);
+        let proposed = job.version_at(context, source, &place);
         let is_deletable = match job.versions.last().map(|old| &old.source) {
             Some(VersionSource::Directory(_) | VersionSource::Emptied(_)) => true,
             // Other files, such as an `.avsc` file, are the schema of a topic, which cannot be empty.

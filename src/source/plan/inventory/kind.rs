@@ -11,6 +11,7 @@ use crate::lang::Language;
 use crate::lang::avro::AvroInJson;
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, is_lock};
 
@@ -19,6 +20,8 @@ use crate::vfs::{FileChange, is_lock};
 pub enum Kind {
     /// Declarations that are read together with the other sources in their directory.
     Source(Language),
+    /// A JSON Schema that counts. It is read with the sources, but declares no types.
+    JsonSchema,
     /// A request that uploads the schema of one topic or subject.
     Upload,
     /// A descriptor set or an image, and what happened to it.
@@ -62,6 +65,14 @@ impl Kind {
         if !is_opened {
             return None;
         }
+        let sides = [&diff.roots.new, &diff.roots.old].map(|root| root.join(path));
+        if sides.iter().any(|side| json_schemas::counts(context, side))
+            && sides
+                .iter()
+                .all(|side| json_schemas::may_count_in(context, side))
+        {
+            return Some(Self::JsonSchema);
+        }
         if let Some(change) = sets::classify(context, diff, path, change) {
             return Some(Self::Set(change));
         }
@@ -76,6 +87,7 @@ impl fmt::Display for Kind {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Source(language) => write!(formatter, "{language} source"),
+            Self::JsonSchema => write!(formatter, "{}", Language::JsonSchema),
             Self::Upload => formatter.write_str("request to a registry"),
             Self::Set(SetChange::Unreadable) => formatter.write_str("unreadable descriptor set"),
             Self::Set(_) => formatter.write_str("descriptor set"),

@@ -32,6 +32,7 @@ use crate::lang::avro::AvroInJson;
 use crate::model::{OldNew, Origin, Result};
 use crate::source::arguments::is_input_name;
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::vfs::{FileChange, TreePath, origin_of};
 
 /// The schemas that may have changed in a checked path.
@@ -73,7 +74,7 @@ impl Inventory {
         self.entries.iter().any(|Entry { path, kind, .. }| {
             !matches!(
                 kind,
-                Kind::Source(_) | Kind::Lock | Kind::Set(SetChange::Redundant)
+                Kind::Source(_) | Kind::JsonSchema | Kind::Lock | Kind::Set(SetChange::Redundant)
             ) && *path != self.scope.checked
                 && self.scope.diff.differs(path)
         })
@@ -109,6 +110,7 @@ impl Inventory {
                 is_input_name(file)
                     || context.inputs.input_type.is_some()
                     || declaration_of(context, &root.join(file)).is_some()
+                    || json_schemas::counts(context, &root.join(file))
             };
             let files = files.into_iter().filter(may_be_version);
             let found = Series::around(context, root, files, intent_for).into_iter();
@@ -138,6 +140,7 @@ impl Entry {
     pub fn needs_comparison(&self) -> bool {
         match self.kind {
             Kind::Source(_)
+            | Kind::JsonSchema
             | Kind::Set(SetChange::InPlace | SetChange::MovedTo(_) | SetChange::Replaces(_)) => {
                 true
             }

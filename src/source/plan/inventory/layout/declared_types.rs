@@ -8,10 +8,12 @@ use itertools::Itertools;
 
 use super::version_name::VersionName;
 use crate::client;
+use crate::lang::json_schema::is_json_or_yaml;
 use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, InputError, Result, Version};
 use crate::source::context::LoadContext;
 use crate::source::formats::{Reader, is_pointer_to_set, is_upload};
+use crate::source::json_schemas;
 use crate::source::plan::git::moves::is_one_of;
 use crate::vfs::{Child, FileTree, TreePath};
 use crate::wording::simple_name;
@@ -33,6 +35,18 @@ impl TypeName {
 
     pub fn simple(&self) -> &str {
         simple_name(&self.name)
+    }
+
+    /// A JSON Schema has no name of its own, so its versions are the paths that only differ in their numbers.
+    fn of_json_schema(path: &str) -> Self {
+        let stem = path
+            .rsplit_once('.')
+            .filter(|_| is_json_or_yaml(path.as_ref()))
+            .map_or(path, |(stem, _)| stem);
+        Self {
+            language: Language::JsonSchema,
+            name: stem.replace(|c: char| !c.is_alphabetic() && c != '/', "") + "$",
+        }
     }
 
     fn all(language: Language, names: Vec<impl Into<String>>) -> Vec<Self> {
@@ -106,6 +120,13 @@ impl DeclaredTypes {
                 }
             }
         }
+        if !types.has_sources {
+            let directory = tree.at(path);
+            names.extend(
+                json_schemas::below(context, &directory)?
+                    .map(|name| TypeName::of_json_schema(&name)),
+            );
+        }
         Ok(Self {
             names: names.into(),
             ..types
@@ -140,6 +161,12 @@ impl DeclaredTypes {
         let mut packages = self.namespaces().dedup();
         packages
             .any(|package| version.is_in_package(package) && !old.namespaces().contains(package))
+    }
+
+    pub fn has_json_schemas(&self) -> bool {
+        self.names
+            .iter()
+            .any(|declared| declared.language == Language::JsonSchema)
     }
 
     pub fn count_shared(&self, other: &Self) -> usize {
@@ -203,6 +230,9 @@ fn scan_file(context: &LoadContext<'_>, tree: &FileTree, path: &Path) -> Result<
             Ok(text) => Ok(TypeName::all(language, language.scan_identity(path, &text))),
             Err(error) => Err(vec![error]),
         },
+        None if json_schemas::counts(context, &tree.at(path)) => {
+            Ok(vec![TypeName::of_json_schema(&Child::name_of(path))])
+        }
         None => load_names(context, tree, path),
     };
     // A failure of git says nothing about the file. Ignoring it would make the file look unrelated to
@@ -235,6 +265,10 @@ fn load_names(
     Ok(match latest.protobuf_files() {
         Some(set) if !set.has_sources() => {
             TypeName::all(Language::Protobuf, set.identifying_names())
+        }
+        // A saved response has a number. A bare schema does not count here.
+        _ if latest.json_schema().is_some() && latest.version.number.is_some() => {
+            vec![TypeName::of_json_schema(&Child::name_of(path))]
         }
         _ if latest.is_avro() => TypeName::all(Language::Avro, latest.roots()),
         _ => TypeName::all(Language::Protobuf, latest.roots()),

@@ -1,6 +1,6 @@
 //! Files and directories with a version in their name.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -8,11 +8,13 @@ use itertools::Itertools;
 use super::declared_types::DeclaredTypes;
 use super::version_name::{self, VersionName};
 use crate::lang::is_schema;
+use crate::lang::json_schema::is_json_or_yaml;
 use crate::lang::protobuf::image::holds_image;
 use crate::model::{Exclusions, Result};
 use crate::parallel;
 use crate::source::arguments::{HistoryPattern, is_input_name};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::git::moves::namespace_of;
 use crate::vfs::{Child, DirectoryFile, TreePath, is_file_of_type, is_release_stage};
 
@@ -76,6 +78,11 @@ impl VersionEntry {
                 && !is_hidden_or_document(&child)
                 && let Some(name) = VersionName::of_path(&child.path)
                 && (needs_no_extension || !is_other_data())
+            {
+                entries.push(Self::new(directory, child, name));
+            } else if !is_hidden_or_document(&child)
+                && let Some(name) = VersionName::of_path(&without_yaml(&child.path))
+                && json_schemas::counts(context, &directory.tree.at(&child.path))
             {
                 entries.push(Self::new(directory, child, name));
             } else if is_file_of_type(&child.path, ".yaml")
@@ -211,7 +218,7 @@ impl VersionEntry {
     pub fn extension(&self) -> &str {
         match self.label.rsplit_once('.') {
             Some((_, extension))
-                if is_input_name(Path::new(&self.label)) || extension == "yaml" =>
+                if is_input_name(Path::new(&self.label)) || matches!(extension, "yaml" | "yml") =>
             {
                 extension
             }
@@ -277,6 +284,14 @@ pub fn is_hidden_or_document(child: &Child) -> bool {
         .iter()
         .any(|ending| lower.ends_with(ending));
     lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
+}
+
+fn without_yaml(file: &Path) -> PathBuf {
+    if is_json_or_yaml(file) {
+        file.with_extension("")
+    } else {
+        file.to_owned()
+    }
 }
 
 /// Whether sample data is as likely as an image to have this name, as with `v1.txtpb` and `1.json.gz`.

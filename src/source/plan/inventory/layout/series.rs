@@ -23,6 +23,7 @@ use crate::model::{InputError, Result, with_slashes};
 use crate::shell::CommandLine;
 use crate::source::arguments::{HistoryPattern, Inputs, Source, is_input_name};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::job::invalid;
 use crate::source::plan::named_versions::exclusions_within;
 use crate::vfs::{TreePath, is_file_of_type, walk_files};
@@ -155,14 +156,16 @@ impl Series {
 
         // Whatever is inside a version belongs to it.
         let TreePath { tree, path } = directory;
-        let files = if context.inputs.input_type.is_some() || !context.inputs.histories.is_empty() {
-            walk_files(tree, path, |_| true)?
-        } else if intent == Intent::Versions || context.inputs.invocation.covers_branch {
-            possible_versions(directory)?
-        } else {
-            let inputs = tree.files_below(path)?.into_iter();
-            inputs.map(|file| file.name).collect()
-        };
+        let mut files =
+            if context.inputs.input_type.is_some() || !context.inputs.histories.is_empty() {
+                walk_files(tree, path, |_| true)?
+            } else if intent == Intent::Versions || context.inputs.invocation.covers_branch {
+                possible_versions(directory)?
+            } else {
+                let inputs = tree.files_below(path)?.into_iter();
+                inputs.map(|file| file.name).collect()
+            };
+        files.extend(json_schemas::below(context, directory)?);
         let others = files
             .iter()
             .map(Path::new)
