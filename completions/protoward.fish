@@ -113,7 +113,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l root -d 'C
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry, avro or json-schema' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
@@ -228,7 +228,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d '
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry, avro or json-schema' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
@@ -286,7 +286,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand diff" -l root -d 'Ch
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand diff" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand diff" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry, avro or json-schema' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
@@ -439,7 +439,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l root -d 'C
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Exclude packages or paths: \'acme.*.v1alpha1\', drafts/, @unstable' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l json-schemas -d 'Check these JSON Schemas in a directory: \'events/**\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry, avro or json-schema' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
@@ -466,7 +466,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -s v -l verbo
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l root -d 'Show only this message and the types it uses' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
-complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l input-type -d 'Skip detection: proto, descriptor-set, native, registry, avro or json-schema' -r -f -a "proto\t'A `.proto` source'
 descriptor-set\t'A `FileDescriptorSet` or a buf image, in any encoding and compression that buf writes'
 native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'

@@ -178,7 +178,7 @@ pub struct InputArgs {
     #[arg(hide_short_help = true, help_heading = INPUTS)]
     pub proto_path: Vec<PathBuf>,
 
-    /// Skip detection: proto, descriptor-set, native, registry or avro.
+    /// Skip detection: proto, descriptor-set, native, registry, avro or json-schema.
     #[arg(long, value_name = "TYPE", ignore_case = true, value_parser = one_of::<InputType>())]
     #[arg(hide_possible_values = true, hide_short_help = true, help_heading = INPUTS)]
     pub input_type: Option<InputType>,

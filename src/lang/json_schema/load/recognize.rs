@@ -163,7 +163,15 @@ fn has_keywords(schema: &Value) -> bool {
         && (is_telling
             || has_own_type
             || has_common
-            || schema.get("items").is_some_and(has_keywords))
+            || schema
+                .get("items")
+                .is_some_and(|items| has_type(items) || has_keywords(items)))
+}
+
+fn has_type(schema: &Value) -> bool {
+    schema
+        .get("type")
+        .is_some_and(|name| !type_names(name).is_empty())
 }
 
 /// Returns the types of JSON Schema in the value of a key `type`.
@@ -181,11 +189,6 @@ fn type_names(value: &Value) -> Vec<&str> {
 
 /// Whether a file may be quoted although git does not track it. A key file is JSON, too, and would be a valid schema.
 pub(super) fn is_no_secret(file: &SchemaFile) -> bool {
-    let has_type = |value: &Value| {
-        value
-            .get("type")
-            .is_some_and(|name| !type_names(name).is_empty())
-    };
     let is_harmless = |member: &Member| {
         has_type(&member.value)
             || has_keywords(&member.value)

@@ -34,18 +34,19 @@ pub enum Format {
 }
 
 impl Format {
-    /// The other formats that a draft defines. Each only equals itself.
-    pub const UNSUPPORTED: [&str; 9] = [
-        "duration",
-        "idn-email",
-        "idn-hostname",
-        "iri",
-        "iri-reference",
-        "json-pointer",
-        "regex",
-        "relative-json-pointer",
-        "uri-template",
-    ];
+    /// Returns a valid string for any other format that a draft defines. Nothing else is known about those.
+    pub fn example_of_unsupported(name: &str) -> Option<&'static str> {
+        Some(match name {
+            "duration" => "P1D",
+            "idn-email" => Self::Email.example(),
+            "idn-hostname" => Self::Hostname.example(),
+            "iri" | "iri-reference" | "uri-template" => Self::Uri.example(),
+            "json-pointer" => "/a",
+            "regex" => "a",
+            "relative-json-pointer" => "0",
+            _ => return None,
+        })
+    }
 
     /// Returns a valid string, which is easier to recognize than the shortest one.
     pub fn example(self) -> &'static str {
@@ -88,7 +89,7 @@ impl Format {
             Self::Ipv4 => IPV4.to_owned(),
             Self::Ipv6 => "H(:H){7}|(H(:H){0,2})?::(H(:H){0,2})?".replace('H', r"[\da-fA-F]{1,4}"),
             Self::Uri => format!(
-                r"[a-z]+://[a-z\d]+([.-][a-z\d]+)*(:[1-9]\d{{0,3}})?(/[\w.~-]*)*{QUERY}|urn:[a-z]{{2,31}}(:[\w.-]+)+"
+                r"[a-z][a-z\d]*://[a-z\d]+([.-][a-z\d]+)*(:[1-9]\d{{0,3}})?(/[\w.~-]*)*{QUERY}|urn:[a-z]{{2,31}}(:[\w.-]+)+"
             ),
             Self::UriReference => {
                 format!(r"{}|/?([\w.~-]+/)*[\w.~-]*{QUERY}", Self::Uri.certain())

@@ -156,7 +156,7 @@ impl KeywordReader<'_> {
             ("uniqueItems", Value::Boolean(false)) => Test::Annotation,
             ("uniqueItems", _) => return Err(expected(site, "`true` or `false`")),
             ("pattern", Value::String(pattern)) => Test::Pattern(Arc::clone(pattern)),
-            ("format", Value::String(name)) if Format::UNSUPPORTED.contains(&&**name) => {
+            ("format", Value::String(name)) if Format::example_of_unsupported(name).is_some() => {
                 Test::Opaque(
                     Obstacle::Format(Arc::clone(name)),
                     Kinds::only(Kind::String),
@@ -395,6 +395,9 @@ pub(super) fn expected(site: &Site, shape: &str) -> InputError {
     let error = site.error(format!("`{}` must be {shape}", site.keyword));
     match &*site.keyword {
         "type" if site.value.items().contains(&Value::Null) => error.help("put `null` in quotes"),
+        "$ref" if site.value == Value::Null => {
+            error.help("put it in quotes, because `#` starts a comment in YAML")
+        }
         "required" if site.value.kind() == Kind::Boolean => {
             error.help("list the property's name in the `required` of its object")
         }

@@ -302,7 +302,7 @@ fn describe_doubt(place: &str, obstacle: &Obstacle) -> Description {
     match obstacle {
         Obstacle::Reference(_) => Description::new(
             message,
-            "save that schema with its `$id`, and pass its directory with `-I`",
+            "correct the reference, or save that schema with its `$id` and pass its directory with `-I`",
         )
         .or(BY_HAND),
         _ => Description::new(message, BY_HAND),

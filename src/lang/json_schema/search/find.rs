@@ -6,7 +6,7 @@ use super::branch::{Alternative, Branch};
 use super::lookahead::Lookahead;
 use super::question::{Literal, Outcome, Question, Role};
 use super::solver::{Answer, Limited, Solver};
-use crate::lang::json_schema::model::{Kind, Test, Value};
+use crate::lang::json_schema::model::{Format, Kind, Obstacle, Test, Value};
 
 /// If one branch ends in doubt, most others do for the same reason, and there can be millions of them.
 const MAX_DOUBTS: usize = 32;
@@ -174,7 +174,7 @@ impl Solver {
     }
 
     fn satisfy_atoms(&mut self, branch: &Branch) -> Limited<Outcome> {
-        // Leaving an opaque constraint out keeps a proof sound, but allows no witness.
+        // Leaving an opaque constraint out keeps a proof sound, but only a known example can be a witness.
         self.budget.spend(branch.assumed.len())?;
         let mut known = branch.clone();
         let mut opaque = Vec::new();
@@ -185,6 +185,15 @@ impl Solver {
             }
             _ => true,
         });
+        for (_, obstacle) in &opaque {
+            if let Obstacle::Format(name) = obstacle
+                && let Some(example) = Format::example_of_unsupported(name)
+                && let found @ Outcome::Found(_) =
+                    self.check(&branch.atoms, Value::String(example.into()))?
+            {
+                return Ok(found);
+            }
+        }
         let outcome = match branch.kind {
             Kind::String => self.find_string(&known)?,
             Kind::Array => self.find_array(&known)?,

@@ -5,7 +5,7 @@ use regex_syntax::hir::Hir;
 
 use super::question::{Literal, Outcome};
 use super::solver::{Limited, Solver};
-use crate::lang::json_schema::model::{Id, Measure, Obstacle, Reach, Test, Value};
+use crate::lang::json_schema::model::{Format, Id, Measure, Obstacle, Reach, Test, Value};
 use crate::lang::text::pattern::{self, Dialect};
 use crate::lang::text::{Automaton, Certainty, Undecidable};
 
@@ -158,6 +158,11 @@ impl Solver {
                     .sorted()
                     .tuple_windows()
                     .all(|(one, next)| one != next)
+            }
+            (Test::Opaque(Obstacle::Format(name), _), Value::String(text))
+                if Format::example_of_unsupported(name) == Some(text) =>
+            {
+                true
             }
             (Test::Opaque(obstacle, _), _) => return Ok(Validity::Unknown(obstacle.clone())),
             _ => true,
