@@ -8,7 +8,9 @@ use foldhash::HashSet;
 use super::claims::Claims;
 use super::git::moves::movable_names;
 use super::inventory::layout::{declaration_of, is_within, schemas_below};
-use super::inventory::{Entry, Kind, Role, SavedCopies, SetChange, role_by_name};
+use super::inventory::{
+    ChangedSchema, SavedCopies, SchemaKind, SchemaRole, SetChange, role_by_name,
+};
 use super::job::ChangeScope;
 use super::planner::{Plan, SubjectPlan};
 use crate::lang::Language;
@@ -81,7 +83,7 @@ impl Plan {
         &self,
         context: &LoadContext<'_>,
         scope: &ChangeScope,
-    ) -> Vec<Entry> {
+    ) -> Vec<ChangedSchema> {
         let inventories = self
             .subjects
             .iter()
@@ -108,7 +110,7 @@ impl Plan {
             context.inputs.max_size,
         );
         files()
-            .filter_map(|(file, change)| Entry::new(context, scope, &json, file, change))
+            .filter_map(|(file, change)| ChangedSchema::new(context, scope, &json, file, change))
             .collect()
     }
 }
@@ -139,12 +141,14 @@ impl OutsideSearch<'_> {
                 continue;
             }
             match role_by_name(self.context, &self.scope, &entry.path) {
-                _ if is_allowed(&entry.origin) && !matches!(entry.kind, Kind::Lock) => {
+                _ if is_allowed(&entry.origin) && !matches!(entry.kind, SchemaKind::Lock) => {
                     outside.allowed.push(entry.origin);
                 }
-                Some(Role::Library) => has_changed_library |= entry.change != FileChange::Added,
-                Some(Role::Test) => {}
-                _ if matches!(entry.kind, Kind::Lock) => {
+                Some(SchemaRole::Library) => {
+                    has_changed_library |= entry.change != FileChange::Added
+                }
+                Some(SchemaRole::Test) => {}
+                _ if matches!(entry.kind, SchemaKind::Lock) => {
                     has_changed_library = true;
                     continue;
                 }
@@ -154,7 +158,10 @@ impl OutsideSearch<'_> {
                 _ => {
                     // One Avro file cannot be checked once it is gone. Its new name is, and so are the schemas that used it.
                     let is_gone = entry.change == FileChange::Deleted
-                        && !matches!(entry.kind, Kind::Source(Language::Protobuf) | Kind::Set(_));
+                        && !matches!(
+                            entry.kind,
+                            SchemaKind::Source(Language::Protobuf) | SchemaKind::Set(_)
+                        );
                     checked.push((location, is_gone));
                     continue;
                 }
@@ -195,7 +202,7 @@ impl OutsideSearch<'_> {
             if claims.is_empty()
                 && !diff.files.is_deleted(file)
                 && self.claims.skip_reason(&version).is_none()
-                && role_by_name(self.context, &self.scope, file) != Some(Role::Excluded)
+                && role_by_name(self.context, &self.scope, file) != Some(SchemaRole::Excluded)
                 && diff.differs(file)
             {
                 versions.insert(version);
@@ -205,15 +212,17 @@ impl OutsideSearch<'_> {
     }
 
     /// A new file that is no source only has something to be compared with if it is in a history.
-    fn is_worth_checking(&self, entry: &Entry) -> Result<bool> {
+    fn is_worth_checking(&self, entry: &ChangedSchema) -> Result<bool> {
         match entry.kind {
-            Kind::Saved | Kind::Set(SetChange::Added) if entry.change == FileChange::Added => {
+            SchemaKind::Saved | SchemaKind::Set(SetChange::Added)
+                if entry.change == FileChange::Added =>
+            {
                 let roots = &self.scope.diff.roots;
                 let mut places = SavedCopies::new(self.context, roots);
                 places.find_histories(self.context, &roots.new, [&*entry.path].into_iter())?;
                 Ok(places.is_in_history(&entry.path))
             }
-            Kind::Saved | Kind::Set(SetChange::Redundant) => Ok(false),
+            SchemaKind::Saved | SchemaKind::Set(SetChange::Redundant) => Ok(false),
             _ => Ok(true),
         }
     }
@@ -228,7 +237,7 @@ impl OutsideSearch<'_> {
 
     /// Whether a subject checks all types of a `deleted` file, in a file of the same name. The subjects declare what is built,
     /// so the deleted one was the copy.
-    fn is_copy_of_checked_file(&self, deleted: &Entry) -> Result<bool> {
+    fn is_copy_of_checked_file(&self, deleted: &ChangedSchema) -> Result<bool> {
         let OldNew { old, new } = &self.scope.diff.roots;
         let types = movable_names(self.context, &old.join(&deleted.path))?;
         let index = new.tree.index(&new.path)?.files;
@@ -292,7 +301,7 @@ impl OutsideSearch<'_> {
 
 impl SubjectPlan {
     pub(super) fn excludes(&self, scope: &ChangeScope, file: &Path) -> bool {
-        role_by_name(&self.context(), scope, file) == Some(Role::Excluded)
+        role_by_name(&self.context(), scope, file) == Some(SchemaRole::Excluded)
     }
 
     /// Whether the subject excludes `file`, but would not without the patterns that `extends` adds.
@@ -306,7 +315,7 @@ impl SubjectPlan {
             scope.diff.roots.new.location() == diff.roots.new.location()
                 && self.excludes(scope, file)
                 && LoadContext::new(&inputs).is_ok_and(|context| {
-                    role_by_name(&context, scope, file) != Some(Role::Excluded)
+                    role_by_name(&context, scope, file) != Some(SchemaRole::Excluded)
                 })
         })
     }

@@ -9,7 +9,7 @@ use foldhash::HashSet;
 
 use super::git::followed::FollowedPath;
 use super::inventory::uploads::{has_references, is_upload_at};
-use super::inventory::{Entry, Inventory, Kind, Role, SetChange, role_by_name};
+use super::inventory::{ChangedSchema, Inventory, SchemaKind, SchemaRole, SetChange, role_by_name};
 use super::job::{ChangeScope, Job, Parts, PlannedVersion, SkipReason, VersionRole, VersionSource};
 use crate::history::HistoryKind;
 use crate::model::rules::not_compared;
@@ -38,7 +38,7 @@ pub(super) fn add(
     let compared_with_past: HashSet<_> = proposed.filter_map(location).collect();
     let name = |path: &Path| path.strip_prefix(checked).ok().map(Path::to_owned);
 
-    for Entry {
+    for ChangedSchema {
         path, change, kind, ..
     } in &inventory.entries
     {
@@ -50,20 +50,25 @@ pub(super) fn add(
         };
         let change = match kind {
             _ if path == checked || whole.directory_diff.is_some() => continue,
-            Kind::Upload if *change == FileChange::Deleted => continue,
-            Kind::Upload if has_references(&file) || has_references(&diff.roots.old.join(path)) => {
+            SchemaKind::Upload if *change == FileChange::Deleted => continue,
+            SchemaKind::Upload
+                if has_references(&file) || has_references(&diff.roots.old.join(path)) =>
+            {
                 continue;
             }
-            Kind::Upload => &SetChange::InPlace,
+            SchemaKind::Upload => &SetChange::InPlace,
             // A root selects its own files, so a check with one leaves sets alone.
-            Kind::Set(_) if extent == Extent::Roots => {
+            SchemaKind::Set(_) if extent == Extent::Roots => {
                 parts
                     .skipped
                     .push((file.location(), SkipReason::OnlyImported));
                 continue;
             }
-            Kind::Set(change) => change,
-            Kind::Source(_) | Kind::JsonSchema | Kind::Saved | Kind::Lock => continue,
+            SchemaKind::Set(change) => change,
+            SchemaKind::Source(_)
+            | SchemaKind::JsonSchema
+            | SchemaKind::Saved
+            | SchemaKind::Lock => continue,
         };
         match change {
             SetChange::Added | SetChange::Redundant => continue,
@@ -97,7 +102,8 @@ fn add_edited_versions(
     let scope @ ChangeScope { diff, checked } = &inventory.scope;
     for (directory, history) in &inventory.histories.new {
         for (path, entry) in history.paths_from(directory).zip(&history.entries) {
-            let is_checked = |(file, _)| role_by_name(context, scope, file) != Some(Role::Excluded);
+            let is_checked =
+                |(file, _)| role_by_name(context, scope, file) != Some(SchemaRole::Excluded);
             if entry.pattern.is_some()
                 && path.starts_with(checked)
                 && path != *checked

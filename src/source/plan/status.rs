@@ -10,7 +10,7 @@ use itertools::Itertools;
 
 use super::claims::Claims;
 use super::inventory::uploads::{self, is_upload_at, may_be_upload};
-use super::inventory::{Entry, Inventory, Kind, Role, SavedCopies};
+use super::inventory::{ChangedSchema, Inventory, SavedCopies, SchemaKind, SchemaRole};
 use super::job::{ChangeScope, Job, SkipReason};
 use super::planner::{Plan, SubjectPlan};
 use crate::model::rules::file_skipped;
@@ -53,7 +53,7 @@ impl SubjectPlan {
         }
     }
 
-    fn entries(&self) -> impl Iterator<Item = (&ChangeScope, &Entry)> {
+    fn entries(&self) -> impl Iterator<Item = (&ChangeScope, &ChangedSchema)> {
         let inventories = self.inventories.iter();
         inventories.flat_map(|Inventory { scope, entries, .. }| {
             entries.iter().map(move |entry| (scope, entry))
@@ -157,13 +157,13 @@ impl Plan {
         &self,
         claims: &Claims<'_>,
         subject: &SubjectPlan,
-        (scope, entry): (&ChangeScope, &Entry),
+        (scope, entry): (&ChangeScope, &ChangedSchema),
         copies: &SavedCopies,
     ) -> Option<FileLine> {
         if !is_changed(scope, entry) {
             return None;
         }
-        let Entry {
+        let ChangedSchema {
             path,
             origin,
             change,
@@ -184,7 +184,7 @@ impl Plan {
             Some(claim) if entry.needs_comparison() || claims.is_version(&location) => {
                 describe_job(claim.job, *change)
             }
-            Some(_) if matches!(kind, Kind::Lock) => {
+            Some(_) if matches!(kind, SchemaKind::Lock) => {
                 "compared where its libraries are imported".to_owned()
             }
             _ if self
@@ -205,8 +205,8 @@ impl Plan {
                 None => format!("skipped, because {}", SkipReason::NotSelected),
             },
         };
-        let role = Role::of(&subject.context(), scope, copies, path);
-        let is_own = role != Ok(Role::Excluded);
+        let role = SchemaRole::of(&subject.context(), scope, copies, path);
+        let is_own = role != Ok(SchemaRole::Excluded);
         let role = role.map_or_else(
             |error| format!("unknown role: {}", error.message),
             |role| role.to_string(),
@@ -260,7 +260,7 @@ fn report_upload(ChangeScope { diff, checked }: &ChangeScope, file: &Path) -> Fi
 }
 
 /// A file with a new timestamp is listed as edited, too.
-fn is_changed(scope: &ChangeScope, entry: &Entry) -> bool {
+fn is_changed(scope: &ChangeScope, entry: &ChangedSchema) -> bool {
     entry.change != FileChange::Edited || scope.diff.differs(&entry.path)
 }
 

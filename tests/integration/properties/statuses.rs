@@ -91,8 +91,15 @@ fn each_changed_file_has_one_status() {
         );
         for (file, status) in statuses {
             let is_excluded = file.contains("drafts") && settings.contains("drafts");
-            assert_eq!(status == "excluded", is_excluded, "{file}:\n{text}");
-            assert_ne!(status, "not part of any comparison", "{file}:\n{text}");
+            assert_eq!(
+                status.starts_with("excluded ("),
+                is_excluded,
+                "{file}:\n{text}"
+            );
+            assert!(
+                !status.starts_with("not part of any comparison"),
+                "{file}:\n{text}"
+            );
         }
     });
 }

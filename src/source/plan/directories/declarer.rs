@@ -17,7 +17,7 @@ use crate::source::plan::git::moves::{TypeFlow, read_for_scan};
 use crate::source::plan::inventory::layout::{
     DeclaredTypes, VersionName, declaration_of, unversioned,
 };
-use crate::source::plan::inventory::{Role, role_by_name, title_of};
+use crate::source::plan::inventory::{SchemaRole, role_by_name, title_of};
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::{TreePath, VersionOrder};
 
@@ -173,7 +173,7 @@ impl<'a> OldDeclarers<'a> {
     fn scan(&self, path: &Path) -> Result<Option<Declarer>> {
         let (context, diff) = (self.context, &self.scope.diff);
         let role = role_by_name(context, self.scope, path);
-        if !matches!(role, None | Some(Role::Version(_))) {
+        if !matches!(role, None | Some(SchemaRole::Version(_))) {
             return Ok(None);
         }
         let mut declarer = Declarer::scan(context, &diff.roots.old, path)?;

@@ -24,7 +24,9 @@ use crate::source::plan::git::moves::is_saved_from;
 use crate::source::plan::inventory::layout::{
     DeclaredTypes, VersionName, is_named_like_version, unversioned,
 };
-use crate::source::plan::inventory::{Declarations, Entry, Inventory, Kind, Role, role_by_name};
+use crate::source::plan::inventory::{
+    ChangedSchema, DeclarationIndex, Inventory, SchemaKind, SchemaRole, role_by_name,
+};
 use crate::source::plan::job::{ChangeScope, Parts, PlannedVersion, Rival};
 use crate::vfs::{FileChange, TreePath};
 
@@ -43,7 +45,7 @@ pub(super) fn add(
     planned: &mut Parts,
 ) -> Result<()> {
     let scope = &inventory.scope;
-    let declarations = Declarations::below(context, &scope.diff.roots.old);
+    let declarations = DeclarationIndex::below(context, &scope.diff.roots.old);
     let mut baseline = OldDeclarers::new(context, scope);
     let predecessors = predecessors_by_version(planned);
     let relocated = LazyCell::new(|| relocated_files(scope));
@@ -53,7 +55,7 @@ pub(super) fn add(
         .filter(|entry| may_be_version(entry))
     {
         let role = role_by_name(context, scope, &entry.path);
-        let is_declared = matches!(role, Some(Role::Version(_)));
+        let is_declared = matches!(role, Some(SchemaRole::Version(_)));
         if (role.is_some() && !is_declared) || relocated.contains(&*entry.path) {
             continue;
         }
@@ -90,10 +92,10 @@ pub(super) fn add(
 }
 
 /// A new descriptor set without a version was built from sources, or is the first of its kind.
-fn may_be_version(entry: &Entry) -> bool {
-    let is_source = matches!(entry.kind, Kind::Source(_)) || is_schema(&entry.path);
+fn may_be_version(entry: &ChangedSchema) -> bool {
+    let is_source = matches!(entry.kind, SchemaKind::Source(_)) || is_schema(&entry.path);
     entry.change == FileChange::Added
-        && !matches!(entry.kind, Kind::JsonSchema)
+        && !matches!(entry.kind, SchemaKind::JsonSchema)
         && (is_source || is_named_like_version(&entry.path))
 }
 
@@ -140,7 +142,7 @@ fn predecessors_by_version(planned: &Parts) -> HashMap<PathBuf, Vec<TreePath>> {
     predecessors
 }
 
-fn too_many(entry: &Entry, count: usize) -> FileViolation {
+fn too_many(entry: &ChangedSchema, count: usize) -> FileViolation {
     let file = &entry.origin;
     let message = format!(
         "`{file}` may be a later version of any of {count} files with its types, which are too many to compare"
@@ -172,7 +174,7 @@ impl NewFile<'_> {
     }
 
     /// Returns the files in the same form beside a version, with its title.
-    fn siblings(&self, declarations: &Declarations<'_>) -> Result<Vec<PathBuf>> {
+    fn siblings(&self, declarations: &DeclarationIndex<'_>) -> Result<Vec<PathBuf>> {
         let mut paths = declarations.titled_like(&self.file.path)?;
         paths.retain(|old| is_schema(old) == is_schema(&self.file.path) && self.is_beside(old));
         Ok(paths)
@@ -213,7 +215,7 @@ impl NewFile<'_> {
     }
 
     /// Returns the files that have one of this file's types, or may have it in another package.
-    fn other_declarations(&self, declarations: &Declarations<'_>) -> Result<Vec<PathBuf>> {
+    fn other_declarations(&self, declarations: &DeclarationIndex<'_>) -> Result<Vec<PathBuf>> {
         let Declarer { path, types, .. } = &self.file;
         let mut titled = declarations.titled_like(path)?;
         titled.retain(|old| {

@@ -11,7 +11,7 @@ use crate::lang::{Language, is_schema};
 use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::context::LoadContext;
 use crate::source::plan::inventory::layout::{Series, TypeName, VersionEntry, is_within};
-use crate::source::plan::inventory::{Inventory, Role, role_by_name};
+use crate::source::plan::inventory::{Inventory, SchemaRole, role_by_name};
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::{FileChange, TreeDiff, TreePath};
 
@@ -136,7 +136,7 @@ impl<'a> VersionChanges<'a> {
         for new in self.changed_versions(&self.histories.new, &VersionChange::Added) {
             let mut files = diff.files.below(&new.path);
             let role = files.find_map(|(file, _)| role_by_name(self.context, self.scope, file));
-            if matches!(role, Some(Role::Test | Role::Library))
+            if matches!(role, Some(SchemaRole::Test | SchemaRole::Library))
                 && new.path.starts_with(checked)
                 && !self.is_checked(&new, &diff.roots.new)
                 && diff.roots.old.join(new.path.with_file_name("")).exists()?

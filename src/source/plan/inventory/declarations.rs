@@ -19,7 +19,7 @@ use crate::vfs::{Cache, TreePath, cached};
 const FILES_PER_TASK: usize = 32;
 
 /// The files below a `root`, which are listed and scanned on first use. All paths are relative to it.
-pub struct Declarations<'a> {
+pub struct DeclarationIndex<'a> {
     context: &'a LoadContext<'a>,
     root: &'a TreePath,
     indexes: Arc<Indexes>,
@@ -34,7 +34,7 @@ struct Indexes {
     by_title: Cache<(), Arc<FilesBy<String>>>,
 }
 
-impl<'a> Declarations<'a> {
+impl<'a> DeclarationIndex<'a> {
     pub fn below(context: &'a LoadContext<'a>, root: &'a TreePath) -> Self {
         Self {
             context,

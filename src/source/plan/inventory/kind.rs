@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::Path;
 
 use super::layout::{DeclaredTypes, is_named_like_version};
-use super::role::{Role, role_by_name};
+use super::role::{SchemaRole, role_by_name};
 use super::sets::{self, SetChange};
 use super::uploads::is_upload_at;
 use crate::lang::Language;
@@ -17,7 +17,7 @@ use crate::vfs::{FileChange, is_lock};
 
 /// What a file holds.
 #[derive(Debug)]
-pub enum Kind {
+pub enum SchemaKind {
     /// Declarations that are read together with the other sources in their directory.
     Source(Language),
     /// A JSON Schema that counts. It is read with the sources, but declares no types.
@@ -32,7 +32,7 @@ pub enum Kind {
     Lock,
 }
 
-impl Kind {
+impl SchemaKind {
     /// Returns `None` if neither version of the file at `path` holds a schema.
     pub(super) fn of(
         context: &LoadContext<'_>,
@@ -47,7 +47,7 @@ impl Kind {
             FileChange::Added | FileChange::Edited => diff.roots.new.join(path),
         };
         let role = role_by_name(context, scope, path);
-        let is_declared = matches!(role, Some(Role::Version(_)));
+        let is_declared = matches!(role, Some(SchemaRole::Version(_)));
         // Fixtures can be many and large, and no contents would make them matter.
         let is_opened = is_declared || role.is_none();
         if is_opened && is_upload_at(&file) {
@@ -83,7 +83,7 @@ impl Kind {
     }
 }
 
-impl fmt::Display for Kind {
+impl fmt::Display for SchemaKind {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Source(language) => write!(formatter, "{language} source"),

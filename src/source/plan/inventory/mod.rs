@@ -1,6 +1,6 @@
 //! Says what each file is, once, before anything is planned.
 //!
-//! A file has a [`Kind`], which is what it holds, and a [`Role`], which is what it is for. The kinds of the changed files and
+//! A file has a [`SchemaKind`], which is what it holds, and a [`SchemaRole`], which is what it is for. The kinds of the changed files and
 //! the histories around them are found at once. A role can take a scan of the repository, so it is found on demand, also for
 //! files that did not change.
 //!
@@ -20,11 +20,11 @@ mod kind;
 
 use std::path::{Path, PathBuf};
 
-pub use declarations::{Declarations, title_of};
+pub use declarations::{DeclarationIndex, title_of};
 use itertools::Itertools;
-pub use kind::Kind;
+pub use kind::SchemaKind;
 use layout::{Intent, Series, declaration_of};
-pub use role::{Role, SavedAs, SavedCopies, role_by_name};
+pub use role::{SavedAs, SavedCopies, SchemaRole, role_by_name};
 pub use sets::SetChange;
 
 use super::job::ChangeScope;
@@ -40,27 +40,27 @@ use crate::vfs::{FileChange, TreePath, origin_of};
 pub struct Inventory {
     pub scope: ChangeScope,
     /// Sorted by path. An edited file can turn out to have the same contents.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<ChangedSchema>,
     /// The histories with a changed file, each with the path of its directory. The old side only has those that lost a file.
     pub histories: OldNew<Vec<(PathBuf, Series)>>,
 }
 
 /// A changed file that holds a schema in at least one of its two versions.
 #[derive(Debug)]
-pub struct Entry {
+pub struct ChangedSchema {
     /// Relative to the roots of the diff.
     pub path: PathBuf,
     pub origin: Origin,
     pub change: FileChange,
-    pub kind: Kind,
+    pub kind: SchemaKind,
 }
 
 impl Inventory {
     /// Classifies the changed files in `scope`. `json` has those whose contents already showed that they are Avro.
     pub fn take(context: &LoadContext<'_>, scope: ChangeScope, json: &AvroInJson) -> Self {
         let files = scope.diff.files.below(&scope.checked);
-        let entries =
-            files.filter_map(|(path, change)| Entry::new(context, &scope, json, path, change));
+        let entries = files
+            .filter_map(|(path, change)| ChangedSchema::new(context, &scope, json, path, change));
         Self {
             entries: entries.collect(),
             scope,
@@ -71,10 +71,13 @@ impl Inventory {
     /// Whether a schema changed that is not read with the sources, so that "no schema changes" would be false for the path.
     /// A lock is read with them.
     pub fn has_changes_besides_sources(&self) -> bool {
-        self.entries.iter().any(|Entry { path, kind, .. }| {
+        self.entries.iter().any(|ChangedSchema { path, kind, .. }| {
             !matches!(
                 kind,
-                Kind::Source(_) | Kind::JsonSchema | Kind::Lock | Kind::Set(SetChange::Redundant)
+                SchemaKind::Source(_)
+                    | SchemaKind::JsonSchema
+                    | SchemaKind::Lock
+                    | SchemaKind::Set(SetChange::Redundant)
             ) && *path != self.scope.checked
                 && self.scope.diff.differs(path)
         })
@@ -134,21 +137,21 @@ impl Inventory {
     }
 }
 
-impl Entry {
+impl ChangedSchema {
     /// Whether the check cannot pass unless something accounts for this file. A new file that is no source has nothing to
     /// be compared with, unless a history says so.
     pub fn needs_comparison(&self) -> bool {
         match self.kind {
-            Kind::Source(_)
-            | Kind::JsonSchema
-            | Kind::Set(SetChange::InPlace | SetChange::MovedTo(_) | SetChange::Replaces(_)) => {
-                true
-            }
-            Kind::Upload => self.change == FileChange::Edited,
+            SchemaKind::Source(_)
+            | SchemaKind::JsonSchema
+            | SchemaKind::Set(
+                SetChange::InPlace | SetChange::MovedTo(_) | SetChange::Replaces(_),
+            ) => true,
+            SchemaKind::Upload => self.change == FileChange::Edited,
             // An unreadable set is undecided anyway, and a lock only matters to the files that import from it.
-            Kind::Lock
-            | Kind::Set(SetChange::Added | SetChange::Redundant | SetChange::Unreadable)
-            | Kind::Saved => false,
+            SchemaKind::Lock
+            | SchemaKind::Set(SetChange::Added | SetChange::Redundant | SetChange::Unreadable)
+            | SchemaKind::Saved => false,
         }
     }
 
@@ -164,7 +167,7 @@ impl Entry {
             return None;
         }
         Some(Self {
-            kind: Kind::of(context, scope, json, path, change)?,
+            kind: SchemaKind::of(context, scope, json, path, change)?,
             origin: origin_of(&scope.diff.roots.new.join(path).location()),
             path: path.to_owned(),
             change,

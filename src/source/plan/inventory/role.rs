@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use foldhash::HashSet;
 use itertools::Itertools;
 
-use super::declarations::Declarations;
+use super::declarations::DeclarationIndex;
 use super::layout::{DeclaredTypes, Intent, Series, declaration_of};
 use crate::lang::avro::may_hold_avro;
 use crate::lang::is_schema;
@@ -26,7 +26,7 @@ use crate::vfs::{TreePath, path_below};
 
 /// What a file is for, with the setting or the rule that says so.
 #[derive(Debug, PartialEq, Eq)]
-pub enum Role {
+pub enum SchemaRole {
     Live,
     /// It is a version, or a part of one. Without a pattern, it has numbered siblings that share a type.
     Version(Option<HistoryPattern>),
@@ -55,7 +55,7 @@ pub fn role_by_name(
     context: &LoadContext<'_>,
     ChangeScope { diff, checked }: &ChangeScope,
     path: &Path,
-) -> Option<Role> {
+) -> Option<SchemaRole> {
     let sides = diff.roots.as_ref().map(|root| root.join(path));
     // The old package counts. Otherwise, a branch could hide a break by changing it to an excluded one.
     let file = if diff.files.is_added(path) {
@@ -74,10 +74,10 @@ pub fn role_by_name(
     if exclusions.excludes_file(path, checked)
         || (exclusions.has_namespaces() && exclusions.excludes_namespace(&namespace()))
     {
-        return Some(Role::Excluded);
+        return Some(SchemaRole::Excluded);
     }
     if let Some((pattern, _)) = declaration_of(context, file) {
-        return Some(Role::Version(Some(pattern.clone())));
+        return Some(SchemaRole::Version(Some(pattern.clone())));
     }
 
     let inside = with_slashes(path.strip_prefix(checked).unwrap_or(path));
@@ -85,14 +85,14 @@ pub fn role_by_name(
         && is_test_or_third_party(&inside, &namespace())
         && !is_enforced_by_buf(sides.clone(), &namespace());
     let exempt = if is_for_tests(&inside) {
-        Role::Test
+        SchemaRole::Test
     } else {
-        Role::Library
+        SchemaRole::Library
     };
     is_exempt.then_some(exempt)
 }
 
-impl Role {
+impl SchemaRole {
     /// Returns the role of the file at `path`, which need not have changed. `copies` must know the histories around it.
     pub fn of(
         context: &LoadContext<'_>,
@@ -115,7 +115,7 @@ impl Role {
         };
         let types = DeclaredTypes::scan(context, &root.join(path))?;
         for root in [old, new] {
-            for source in Declarations::below(context, root).sources_of(&types)? {
+            for source in DeclarationIndex::below(context, root).sources_of(&types)? {
                 if let Some(saved) = copies.why_saved(path, &source)
                     && source != path
                     && role_by_name(context, scope, &source).is_none()
@@ -225,7 +225,7 @@ impl SavedCopies {
     }
 }
 
-impl fmt::Display for Role {
+impl fmt::Display for SchemaRole {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Live => formatter.write_str("live, because nothing says otherwise"),
