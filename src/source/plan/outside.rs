@@ -145,7 +145,7 @@ impl OutsideSearch<'_> {
                     outside.allowed.push(entry.origin);
                 }
                 Some(SchemaRole::Library) => {
-                    has_changed_library |= entry.change != FileChange::Added
+                    has_changed_library |= entry.change != FileChange::Added;
                 }
                 Some(SchemaRole::Test) => {}
                 _ if matches!(entry.kind, SchemaKind::Lock) => {
