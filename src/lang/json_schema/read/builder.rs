@@ -1,4 +1,4 @@
-//! The state of reading one [`Document`].
+//! The state of reading one `Document`.
 //!
 //! A subschema gets its node when it is first met, and its keywords are read later. So a recursive schema is read once,
 //! and no depth of nesting can overflow the stack.
