@@ -241,7 +241,6 @@ impl<C: CopyComparer> Readings<'_, C> {
             && request
                 .levels
                 .enforces(self.comparer.removal_rule(&variants.old.definition))
-            && request.is_latest()
         {
             let sites = variants.map(|variant| self.comparer.site(&variant.definition));
             if !self.broken_elements.contains(&sites.old.name) {

@@ -305,9 +305,9 @@ def still_fails(box, old, new):
     code, steps = box.propose(old, new), set(new.case.steps)
     if code == 1 or code == 2 and "invalid-file" in steps:
         return None
-    # If there is no telling which copy is live, a warning is enough.
+    # If there is no telling which copy is live, a stop or a warning is enough.
     is_unclear = steps & {"leave-behind", "consolidate"} or new.case.edit == "delete-service" and steps & OLD_COPIES
-    return None if is_unclear and code == 0 and "warning[" in box.log[-1] else f"exit {code}"
+    return None if is_unclear and (code == 3 or code == 0 and "warning[" in box.log[-1]) else f"exit {code}"
 
 
 def still_passes(box, old, new):
