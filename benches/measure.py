@@ -106,9 +106,9 @@ def native_protoc():
     return str(found[-1]) if found else shutil.which("protoc")
 
 
-def need_tools():
+def need_tools(protoward=PROTOWARD):
     """Exits if protoward or GNU time is missing."""
-    if not PROTOWARD.exists():
+    if not protoward.exists():
         sys.exit("build first: cargo build --profile dist")
     if not TIME:
         sys.exit("install GNU time first: the Debian package is named time")
