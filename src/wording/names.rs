@@ -59,9 +59,11 @@ fn lowercase_start(name: &str) -> String {
 
 /// Compares two names, ignoring case and treating `-` as `_`.
 pub fn is_same_name(one: &str, other: &str) -> bool {
-    let one = one.replace('-', "_");
-    let other = other.replace('-', "_");
-    one.eq_ignore_ascii_case(&other)
+    let normal = |byte: u8| match byte {
+        b'-' => b'_',
+        _ => byte.to_ascii_lowercase(),
+    };
+    one.len() == other.len() && one.bytes().map(normal).eq(other.bytes().map(normal))
 }
 
 /// Whether one name starts or ends with all of the other, like `latitude` and `lat`. True for equal names.

@@ -17,7 +17,6 @@ use std::path::{Path, PathBuf};
 
 use document::{Bases, Document, ModuleSubject};
 pub use extends::Extended;
-use notes::TranslationNotes;
 use policy::Policy;
 pub use rules::BufRule;
 use workspace::BufWorkspace;
@@ -118,11 +117,18 @@ impl BufWorkspace<'_> {
             ));
         }
 
-        let modules = self.modules.iter();
-        let subjects = modules
-            .map(|module| subject_for(module, schemas, &self.root, self.inputs, &mut self.notes));
+        // Hundreds of modules can inherit the same rules, whose translation takes longer than the check of a module.
+        let have_same_rules = |one: &BufModule, other: &BufModule| {
+            one.version == other.version && one.checks().eq(other.checks())
+        };
+        let mut subjects = Vec::new();
+        for modules in self.modules.chunk_by(have_same_rules) {
+            let policy = Policy::new(&modules[0], &mut self.notes);
+            let subject = |module| subject_for(module, &policy, schemas, &self.root, self.inputs);
+            subjects.extend(modules.iter().map(subject));
+        }
         Document {
-            subjects: subjects.collect(),
+            subjects,
             outside,
             import_paths: self.import_paths,
             notes: self.notes,
@@ -133,12 +139,11 @@ impl BufWorkspace<'_> {
 /// Translates one module. `schemas` are all `.proto` files below `root`.
 fn subject_for(
     module: &BufModule,
+    policy: &Policy,
     schemas: &[PathBuf],
     root: &Path,
     inputs: &Inputs,
-    notes: &mut TranslationNotes,
 ) -> ModuleSubject {
-    let policy = Policy::new(module, notes);
     let mut ignored = policy.ignored.clone();
     let excluded = ignored.iter().chain(&module.excludes).cloned().collect();
 
@@ -162,6 +167,6 @@ fn subject_for(
         excluded,
         ignored,
         ignores_unstable_packages: module.checks().all(|check| check.ignore_unstable_packages),
-        policy,
+        policy: policy.clone(),
     }
 }

@@ -55,7 +55,7 @@ const CLASSES: [(&str, ChangeClass); 6] = [
 ];
 
 /// The translated rule configuration of a module.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Policy {
     pub profile: Profile,
     /// Overrides of the profile's levels.
@@ -68,7 +68,7 @@ pub struct Policy {
 
 /// An exemption for changes that buf allows. Written as an `[[allow]]` entry, in which an empty
 /// list matches everything.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Waiver {
     pub target: WaiverTarget,
     pub kinds: BTreeSet<&'static str>,

@@ -111,8 +111,13 @@ impl<'a> BufWorkspace<'a> {
         self.modules.extend(missing);
 
         for old in known {
-            let files = schemas.old.iter().filter(|file| old.contains(file));
-            let lost = paths_outside(self.directories(), &files.cloned().collect_vec());
+            // Most modules keep their directories, which saves a pass over all schemas and modules for each.
+            let is_kept = |path: &PathBuf| self.directories().contains(path);
+            let mut lost = BTreeSet::new();
+            if !old.directories().iter().all(is_kept) {
+                let files = schemas.old.iter().filter(|file| old.contains(file));
+                lost = paths_outside(self.directories(), &files.cloned().collect_vec());
+            }
             if let Some(module) = self
                 .modules
                 .iter_mut()
