@@ -19,7 +19,11 @@ use crate::lang::{Language, SavedPast};
 use crate::model::{
     OldNew, Result, file_name, is_in_copy_directory, is_test_or_third_party, shared_parts,
 };
-use crate::vfs::TreePath;
+use crate::vfs::{Cache, TreePath, cached};
+
+/// Keyed by the sources. Each subject that imports a changed file asks for the same ones.
+#[derive(Default)]
+struct KnownPasts(Cache<Vec<String>, SavedPast>);
 
 /// Returns the saved versions that the commit at `top` has of its `sources`.
 pub fn saved_past(top: &TreePath, sources: &[&str]) -> Result<SavedPast> {
@@ -28,7 +32,10 @@ pub fn saved_past(top: &TreePath, sources: &[&str]) -> Result<SavedPast> {
         ..Inputs::default()
     };
     let context = LoadContext::with_exclusions(&inputs, Arc::default());
-    unless_unfetched(top, search(&context, top, sources))
+    let key = sources.iter().map(ToString::to_string).collect_vec();
+    cached(&top.fact(KnownPasts::default).0, &key, || {
+        unless_unfetched(top, search(&context, top, sources))
+    })
 }
 
 fn search(context: &LoadContext<'_>, top: &TreePath, sources: &[&str]) -> Result<SavedPast> {
