@@ -6,6 +6,7 @@
 //! `confinement` to every read. Git only runs if something on disk suggests that it is needed.
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -25,6 +26,10 @@ pub(super) struct FileSystem {
     pub(super) repositories: Repositories,
     pub(super) working_directory: PathBuf,
     directories: Cache<PathBuf, Arc<DirectoryFacts>>,
+    /// Planning asks about the directory of each subject dozens of times, and each answer takes many system calls.
+    /// The keys are strings, because `order.proto/` equals `order.proto` as a path, but does not exist.
+    real_paths: Cache<OsString, Option<PathBuf>>,
+    stand_ins: Cache<OsString, Option<StandIn>>,
     /// The contents of the pipes that the shell opened. Planning and loading both need them, but a pipe can
     /// only be read once.
     pipes: Cache<PathBuf, Result<Vec<u8>>>,
@@ -47,6 +52,7 @@ struct CheckoutFacts {
 }
 
 /// Where to find the contents of a path that the checkout does not have as git would commit it.
+#[derive(Clone, Debug)]
 enum StandIn {
     /// The target of a symlink that was checked out as text.
     Target(PathBuf),
@@ -60,13 +66,15 @@ impl FileSystem {
             repositories,
             working_directory: working_directory().unwrap_or_default(),
             directories: Cache::default(),
+            real_paths: Cache::default(),
+            stand_ins: Cache::default(),
             pipes: Cache::default(),
         }
     }
 
     pub(super) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let Some(metadata) = disk::symlink_metadata(path)? else {
-            self.repositories.reject_escaping_symlinks(path)?;
+            self.reject_escaping_symlinks(path)?;
             return self
                 .read_stand_in(path, max_size)?
                 .map_or_else(|| disk::read(path, max_size), Ok);
@@ -99,6 +107,21 @@ impl FileSystem {
             return attributes::undo_rewrites(&self.repositories, &real, bytes, max_size);
         }
         Ok(bytes)
+    }
+
+    /// Like [`Repositories::reject_escaping_symlinks`], but usually knows already that no parent is a symlink.
+    pub(super) fn reject_escaping_symlinks(&self, path: &Path) -> Result<()> {
+        // The operating system follows the symlink in `link/`, and does not reach the one in `missing/../link`.
+        let plain: PathBuf = path.components().collect();
+        if !plain.iter().any(|part| part == "..")
+            && let Ok(file_type) = disk::file_type(&plain)
+            && !file_type.is_some_and(|found| found.is_symlink())
+            && let Ok(directory) = self.facts_of_parent(&plain)
+            && !directory.is_behind_symlink
+        {
+            return Ok(());
+        }
+        self.repositories.reject_escaping_symlinks(path)
     }
 
     fn read_stand_in(&self, path: &Path, max_size: MaxSize) -> Result<Option<Vec<u8>>> {
@@ -162,6 +185,10 @@ impl FileSystem {
     }
 
     pub(super) fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        cached(&self.real_paths, path.as_os_str(), || self.resolve(path))
+    }
+
+    fn resolve(&self, path: &Path) -> Result<Option<PathBuf>> {
         match self.stand_in(path)? {
             Some(StandIn::Target(target)) => return self.real_path(&target),
             Some(StandIn::Staged(index, path)) => {
@@ -184,6 +211,12 @@ impl FileSystem {
     /// Returns the replacement for `path`, if a sparse checkout omits it, or if it is or leads through a
     /// symlink that was checked out as text.
     fn stand_in(&self, path: &Path) -> Result<Option<StandIn>> {
+        cached(&self.stand_ins, path.as_os_str(), || {
+            self.find_stand_in(path)
+        })
+    }
+
+    fn find_stand_in(&self, path: &Path) -> Result<Option<StandIn>> {
         let path: PathBuf = self.working_directory.join(path).components().collect();
         let nearest = path
             .ancestors()

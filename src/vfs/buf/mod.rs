@@ -87,9 +87,7 @@ impl BufWorkspaces {
             let file = self
                 .top
                 .join(without_dots(file).filter(|file| !file.has_root())?);
-            if !file.exists().ok()? {
-                return None;
-            }
+            file.tree.real_path(&file.path).ok()??;
             file.read(MaxSize::default()).ok()
         };
         let files = BUF_FILES.map(|name| directory.join(name));

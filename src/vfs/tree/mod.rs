@@ -2,8 +2,8 @@
 //!
 //! [`FileTree`] is the only way to read a checked file. Its storage is private, so that callers treat all
 //! trees alike. `checkout` adds what git knows about a tree, `index` lists its schemas, `walk` lists
-//! directories without git, `diff` compares two trees, `overlay` mixes them, and `submodules` adds the
-//! files of other repositories.
+//! directories without git, `diff` compares two trees, `overlay` mixes them, `submodules` adds the
+//! files of other repositories, and `json_files` saves repeated reads.
 
 mod walk;
 mod checkout;
@@ -11,6 +11,7 @@ mod index;
 mod diff;
 mod overlay;
 mod submodules;
+mod json_files;
 
 use std::any::{Any, TypeId};
 use std::hash::{Hash, Hasher};
@@ -20,6 +21,7 @@ use std::sync::Arc;
 pub use checkout::TrackedPath;
 pub use diff::TreeDiff;
 pub use index::{DirectoryFile, TreeIndex};
+use json_files::JsonFiles;
 pub use walk::walk_files;
 
 use super::cache::Cache;
@@ -27,7 +29,7 @@ use super::changed_files::ChangedFiles;
 use super::disk;
 use super::environment::Environment;
 use super::file_index::FileIndex;
-use super::file_names::{Child, FileFilter, FileTypes};
+use super::file_names::{Child, FileFilter, FileTypes, is_file_of_type};
 use super::file_system::FileSystem;
 use super::git::{LocatedPath, Repositories, Repository, Snapshot};
 use super::max_size::MaxSize;
@@ -52,6 +54,7 @@ struct WorkspaceState {
     changes: Cache<(Snapshot, Storage), Arc<ChangedFiles>>,
     /// See [`TreePath::fact`].
     facts: Cache<(Storage, PathBuf, TypeId), AnyFact>,
+    json_files: JsonFiles,
 }
 
 type AnyFact = Arc<dyn Any + Send + Sync>;
@@ -63,6 +66,7 @@ impl Workspace {
             indexes: Cache::default(),
             changes: Cache::default(),
             facts: Cache::default(),
+            json_files: JsonFiles::default(),
         }))
     }
 
@@ -159,7 +163,13 @@ impl FileTree {
         if let Some(file) = self.overlaid(path) {
             return file.read(max_size);
         }
+        if is_file_of_type(path, ".json") && !matches!(self.0.storage, Storage::Memory(_)) {
+            return self.workspace().0.json_files.read(self, path, max_size);
+        }
+        self.read_from_storage(path, max_size)
+    }
 
+    fn read_from_storage(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         match &self.0.storage {
             Storage::Disk => self.file_system().read(path, max_size),
             Storage::Memory(files) => files.read(path, max_size),
@@ -285,7 +295,7 @@ impl FileTree {
         }
 
         match &self.0.storage {
-            Storage::Disk => self.repositories().reject_escaping_symlinks(path)?,
+            Storage::Disk => self.file_system().reject_escaping_symlinks(path)?,
             Storage::Memory(_) => {}
             Storage::Git(snapshot) => return snapshot.contains(path),
         }
