@@ -279,6 +279,14 @@ impl JsonParser<'_> {
     fn parse_member(&mut self, depth: usize) -> Result<JsonMember, JsonError> {
         self.skip_space()?;
         let key_offset = self.offset();
+        if !self.rest.starts_with('"') {
+            return Err(self.error(match self.rest {
+                "" => "the text ends inside an object",
+                rest if rest.starts_with('}') => "JSON allows no `,` before `}`",
+                rest if rest.starts_with("<<<<<<<") => "unresolved merge conflict",
+                _ => "expected a key in double quotes",
+            }));
+        }
         let key = self.parse_string()?;
         if !self.consume(':')? {
             return Err(self.error("expected `:`"));
@@ -414,7 +422,10 @@ mod tests {
             ("01", 0, "expected a JSON value"),
             ("[1,]", 3, "expected a JSON value"),
             ("[1 2]", 3, "expected `,` or `]`"),
-            ("{1: 2}", 1, "not a valid JSON string"),
+            ("{1: 2}", 1, "expected a key in double quotes"),
+            ("{\"a\": 1,}", 8, "JSON allows no `,` before `}`"),
+            ("{\"a\": 1,", 8, "the text ends inside an object"),
+            ("{\n<<<<<<< HEAD", 2, "unresolved merge conflict"),
             ("{\"a\" 2}", 5, "expected `:`"),
             ("\"a\tb\"", 0, "not a valid JSON string"),
             ("\"é\\", 0, "not a valid JSON string"),
