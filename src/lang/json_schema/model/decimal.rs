@@ -25,22 +25,29 @@ impl Decimal {
         Self { digits, exponent }
     }
 
-    /// Parses an integer. One that does not fit in 128 bits is rounded to a double, as in most validators.
-    pub fn of_integer(text: &str) -> Option<Self> {
-        match text.parse::<i128>() {
-            Ok(digits) if digits != i128::MIN => Some(Self::new(digits, 0)),
-            _ => Self::of_float(text.parse().ok()?),
+    /// Parses a number of JSON. One with more than 38 digits is rounded to a double, as in most validators. Returns `None`
+    /// if it is too large for that.
+    pub fn parse(text: &str) -> Option<Self> {
+        let rounded: f64 = text.parse().ok()?;
+        if rounded.is_normal() {
+            Self::exact(text).or_else(|| Self::of_float(rounded))
+        } else {
+            Self::of_float(rounded)
         }
     }
 
-    /// Returns the shortest decimal that rounds to `number`, which is what the author wrote. `None` if it is not finite.
+    /// Returns the shortest decimal that rounds to `number`. `None` if it is not finite.
     pub fn of_float(number: f64) -> Option<Self> {
-        let text = format!("{number:e}");
-        let (mantissa, exponent) = text.split_once('e')?;
+        Self::exact(&format!("{number:e}"))
+    }
+
+    fn exact(text: &str) -> Option<Self> {
+        let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
         let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+        let fraction = fraction.trim_end_matches('0');
         let exponent = exponent.parse::<i32>().ok()? - i32::try_from(fraction.len()).ok()?;
-        let digits = format!("{whole}{fraction}").parse().ok()?;
-        Some(Self::new(digits, exponent))
+        let digits: i128 = format!("{whole}{fraction}").parse().ok()?;
+        (digits != i128::MIN).then(|| Self::new(digits, exponent))
     }
 
     pub fn is_integer(self) -> bool {

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_saphyr::{DuplicateKeyPolicy, Spanned, UserMessageFormatter};
 
-use crate::lang::json::{self, JsonError, JsonNode, JsonValue};
+use crate::lang::json::{self, JsonError, JsonMember, JsonNode, JsonValue};
 use crate::lang::json_schema::model::{Decimal, Member, Value};
 
 /// The YAML parser needs far more stack for each level than the one for JSON.
@@ -33,14 +33,15 @@ impl Syntax {
     }
 
     pub fn parse(self, text: &str) -> Result<Value, JsonError> {
-        match self {
-            Self::Json => convert(json::parse(text, 0)?),
-            Self::Yaml => parse_yaml(text),
-        }
+        let node = match self {
+            Self::Json => json::parse(text, 0)?,
+            Self::Yaml => parse_yaml(text)?,
+        };
+        convert(node, text)
     }
 }
 
-fn convert(JsonNode { offset, value }: JsonNode) -> Result<Value, JsonError> {
+fn convert(JsonNode { offset, value }: JsonNode, source: &str) -> Result<Value, JsonError> {
     let number = |number: Option<_>| {
         number
             .map(Value::Number)
@@ -49,13 +50,15 @@ fn convert(JsonNode { offset, value }: JsonNode) -> Result<Value, JsonError> {
     Ok(match value {
         JsonValue::Null => Value::Null,
         JsonValue::Bool(value) => Value::Boolean(value),
-        JsonValue::Integer(digits) => number(Decimal::of_integer(&digits))?,
-        JsonValue::Float(bits) => number(Decimal::of_float(f64::from_bits(bits)))?,
+        JsonValue::Integer(digits) => number(Decimal::parse(&digits))?,
+        JsonValue::Float(bits) => {
+            number(unrounded(bits, source.get(offset..).unwrap_or_default()))?
+        }
         JsonValue::String(text) => Value::String(text.into()),
         JsonValue::Array(nodes) => {
             let mut items = Vec::with_capacity(nodes.len());
             for node in nodes {
-                items.push(convert(node)?);
+                items.push(convert(node, source)?);
             }
             Value::Array(items.into())
         }
@@ -65,7 +68,7 @@ fn convert(JsonNode { offset, value }: JsonNode) -> Result<Value, JsonError> {
                 members.push(Member {
                     key: member.key.into(),
                     offset: member.key_offset,
-                    value: convert(member.node)?,
+                    value: convert(member.node, source)?,
                 });
             }
             Value::Object(members.into())
@@ -73,8 +76,17 @@ fn convert(JsonNode { offset, value }: JsonNode) -> Result<Value, JsonError> {
     })
 }
 
+/// Both parsers round a number to the `bits` of a double, so its digits are read again from the start of `text`.
+fn unrounded(bits: u64, text: &str) -> Option<Decimal> {
+    let mut words = text.split(|c: char| !c.is_ascii_digit() && !"+-.eE".contains(c));
+    match words.next() {
+        Some(literal) if literal.parse().map(f64::to_bits) == Ok(bits) => Decimal::parse(literal),
+        _ => Decimal::of_float(f64::from_bits(bits)),
+    }
+}
+
 /// Reads YAML 1.2, in which `no` and `2024-03-01` are strings.
-fn parse_yaml(text: &str) -> Result<Value, JsonError> {
+fn parse_yaml(text: &str) -> Result<JsonNode, JsonError> {
     let options = serde_saphyr::options! {
         with_snippet: false,
         emit_comments: false,
@@ -88,7 +100,7 @@ fn parse_yaml(text: &str) -> Result<Value, JsonError> {
         },
     };
     match serde_saphyr::from_str_with_options(text, options) {
-        Ok(YamlValue(value)) => Ok(value),
+        Ok(YamlValue(value)) => Ok(JsonNode { offset: 0, value }),
         Err(error) => {
             // The default wording advises programmers on the parser's options.
             let message = error.render_with_formatter(&UserMessageFormatter);
@@ -104,7 +116,14 @@ fn byte_offset(location: serde_saphyr::Location) -> usize {
     usize::try_from(span.byte_offset().unwrap_or(span.offset())).unwrap_or_default()
 }
 
-struct YamlValue(Value);
+fn located(spanned: Spanned<YamlValue>) -> JsonNode {
+    JsonNode {
+        offset: byte_offset(spanned.defined),
+        value: spanned.value.0,
+    }
+}
+
+struct YamlValue(JsonValue);
 
 impl<'de> Deserialize<'de> for YamlValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
@@ -115,55 +134,53 @@ impl<'de> Deserialize<'de> for YamlValue {
 struct YamlVisitor;
 
 impl<'de> Visitor<'de> for YamlVisitor {
-    type Value = Value;
+    type Value = JsonValue;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("a value that JSON can represent")
     }
 
-    fn visit_unit<E>(self) -> Result<Value, E> {
-        Ok(Value::Null)
+    fn visit_unit<E>(self) -> Result<JsonValue, E> {
+        Ok(JsonValue::Null)
     }
 
-    fn visit_bool<E>(self, value: bool) -> Result<Value, E> {
-        Ok(Value::Boolean(value))
+    fn visit_bool<E>(self, value: bool) -> Result<JsonValue, E> {
+        Ok(JsonValue::Bool(value))
     }
 
-    fn visit_i64<E>(self, number: i64) -> Result<Value, E> {
-        Ok(Value::Number(Decimal::new(number.into(), 0)))
+    fn visit_i64<E>(self, number: i64) -> Result<JsonValue, E> {
+        Ok(JsonValue::Integer(number.to_string().into()))
     }
 
-    fn visit_u64<E>(self, number: u64) -> Result<Value, E> {
-        Ok(Value::Number(Decimal::new(number.into(), 0)))
+    fn visit_u64<E>(self, number: u64) -> Result<JsonValue, E> {
+        Ok(JsonValue::Integer(number.to_string().into()))
     }
 
-    fn visit_f64<E: de::Error>(self, number: f64) -> Result<Value, E> {
-        Decimal::of_float(number)
-            .map(Value::Number)
-            .ok_or_else(|| E::custom(NOT_FINITE))
+    fn visit_f64<E>(self, number: f64) -> Result<JsonValue, E> {
+        Ok(JsonValue::float(number))
     }
 
-    fn visit_str<E>(self, text: &str) -> Result<Value, E> {
-        Ok(Value::String(text.into()))
+    fn visit_str<E>(self, text: &str) -> Result<JsonValue, E> {
+        Ok(JsonValue::String(text.into()))
     }
 
-    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<Value, A::Error> {
+    fn visit_seq<A: SeqAccess<'de>>(self, mut sequence: A) -> Result<JsonValue, A::Error> {
         let mut items = Vec::new();
-        while let Some(YamlValue(item)) = sequence.next_element()? {
-            items.push(item);
+        while let Some(item) = sequence.next_element()? {
+            items.push(located(item));
         }
-        Ok(Value::Array(items.into()))
+        Ok(JsonValue::Array(items.into()))
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Value, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<JsonValue, A::Error> {
         let mut members = Vec::new();
-        while let Some((key, YamlValue(value))) = map.next_entry::<Spanned<String>, _>()? {
-            members.push(Member {
+        while let Some((key, value)) = map.next_entry::<Spanned<String>, _>()? {
+            members.push(JsonMember {
                 key: key.value.into(),
-                offset: byte_offset(key.defined),
-                value,
+                key_offset: byte_offset(key.defined),
+                node: located(value),
             });
         }
-        Ok(Value::object(members))
+        Ok(JsonValue::Object(json::sort_members(members)))
     }
 }
