@@ -58,7 +58,11 @@ impl InputType {
         // therefore only treated as JSON if its second character also looks like JSON, as in `{"`.
         let is_named_proto = named == Some(Self::Proto);
         let start = first_characters(bytes);
+        let is_named_yaml = is_file_of_type(path, ".yaml") || is_file_of_type(path, ".yml");
+        let is_json_schema = || recognize(input, bytes, Recognition::Keywords) > Recognition::No;
         match start[..] {
+            // YAML can start like JSON, but need not quote its strings.
+            [b'{', ..] if is_named_yaml && is_json_schema() => return Ok(Self::JsonSchema),
             [b'[' | b'{', _] if !is_named_proto && holds_avro(bytes) => return Ok(Self::Avro),
             [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
             [b'['] | [b'[', b']'] if !is_named_proto => return Ok(Self::Registry),
@@ -72,7 +76,7 @@ impl InputType {
         if !is_other_source
             && matches!(named, None | Some(Self::Native))
             && !starts_like_idl(bytes)
-            && recognize(input, bytes, Recognition::Keywords) > Recognition::No
+            && is_json_schema()
         {
             return Ok(Self::JsonSchema);
         }
