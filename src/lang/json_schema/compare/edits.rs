@@ -205,52 +205,18 @@ impl<'d> Differ<'d> {
     }
 
     fn compare_keyword(&mut self, compared: &Compared, ids: OldNew<Option<Id>>) {
-        let place = &compared.place;
-        let versions = self.sides.zip(ids);
-        let nodes = versions.map(|(side, id)| Some(&side.document.graph[id?]));
-        let sites = versions.map(|(side, id)| Some(side.document.site(id?).clone()));
-        let identities = versions.map(|(side, id)| Some(side.identity(id?)));
-
-        let mut inside = |place: Place, child: usize| {
-            let schemas = nodes.map(|node| Vec::from_iter(node.map(|node| node.children[child])));
-            self.pending.push_back((place, schemas));
-        };
-        let has_schemas = sites
-            .as_ref()
-            .map(|site| site.iter().any(|site| site.value.kind() != Kind::Boolean));
-        let is_changed = match nodes
-            .map(|node| node.map(|node| &node.test))
-            .both()
-            .map(|tests| tests.new)
-        {
-            Some(Test::Items(indices)) if has_schemas.old && has_schemas.new => {
-                return inside(place.items(indices), 0);
+        let is_changed = match ids.both() {
+            Some(ids) => {
+                let inner = inner_schemas(self.sides, ids, &compared.place);
+                self.pending.extend(inner);
+                is_edited(self.sides, ids)
             }
-            Some(Test::Members)
-                if has_schemas.old && has_schemas.new && !is_about_names(&sites) =>
-            {
-                return inside(place.values(), 1);
-            }
-            Some(Test::Condition) => {
-                inside(place.clone(), 1);
-                inside(place.clone(), 2);
-                let conditions = self
-                    .sides
-                    .zip(nodes)
-                    .map(|(side, node)| Some(side.identity(node?.children[0])));
-                conditions.old != conditions.new
-            }
-            Some(Test::Annotation | Test::Members) => {
-                let values = sites
-                    .as_ref()
-                    .map(|site| site.as_ref().map(|site| &site.value));
-                values.old != values.new
-            }
-            Some(_) => identities.old != identities.new,
             None => true,
         };
         if is_changed {
-            self.push(compared, place.clone(), EditKind::Keyword, sites);
+            let versions = self.sides.zip(ids);
+            let sites = versions.map(|(side, id)| Some(side.document.site(id?).clone()));
+            self.push(compared, compared.place.clone(), EditKind::Keyword, sites);
         }
     }
 
@@ -428,11 +394,44 @@ fn keywords(side: Side<'_>, outline: &Outline) -> IndexMap<KeywordKey, Vec<Id>, 
     keywords
 }
 
-fn is_about_names(sites: &OldNew<Option<Site>>) -> bool {
-    sites
-        .new
-        .iter()
-        .any(|site| &*site.keyword == "propertyNames")
+/// Whether both versions of a keyword give a schema to the items or values, so that its edits are at their place.
+fn is_container(sides: OldNew<Side<'_>>, ids: OldNew<Id>) -> bool {
+    let sites = sides.zip(ids).map(|(side, id)| side.document.site(id));
+    matches!(
+        sides.new.document.graph[ids.new].test,
+        Test::Items(_) | Test::Members
+    ) && &*sites.new.keyword != "propertyNames"
+        && sites.old.value.kind() != Kind::Boolean
+        && sites.new.value.kind() != Kind::Boolean
+}
+
+/// Returns the schemas inside a keyword at `place` that are compared by themselves.
+fn inner_schemas(sides: OldNew<Side<'_>>, ids: OldNew<Id>, place: &Place) -> Vec<(Place, Schemas)> {
+    let nodes = sides.zip(ids).map(|(side, id)| &side.document.graph[id]);
+    let child = |index: usize| nodes.map(|node| vec![node.children[index]]);
+    match &nodes.new.test {
+        Test::Items(indices) if is_container(sides, ids) => vec![(place.items(indices), child(0))],
+        Test::Members if is_container(sides, ids) => vec![(place.values(), child(1))],
+        Test::Condition => vec![(place.clone(), child(1)), (place.clone(), child(2))],
+        _ => Vec::new(),
+    }
+}
+
+/// Whether a keyword changed, apart from its [inner schemas](inner_schemas).
+fn is_edited(sides: OldNew<Side<'_>>, ids: OldNew<Id>) -> bool {
+    let versions = sides.zip(ids);
+    let identities = match sides.new.document.graph[ids.new].test {
+        _ if is_container(sides, ids) => return false,
+        Test::Annotation | Test::Members => {
+            let values = versions.map(|(side, id)| &side.document.site(id).value);
+            return values.old != values.new;
+        }
+        Test::Condition => {
+            versions.map(|(side, id)| side.identity(side.document.graph[id].children[0]))
+        }
+        _ => versions.map(|(side, id)| side.identity(id)),
+    };
+    identities.old != identities.new
 }
 
 /// Returns the only member of a union that allows more than `null`.
