@@ -86,3 +86,60 @@ fn a_text_imports_nothing_from_disk() {
             .any(|file| file.ends_with(import))
     );
 }
+
+/// Returns a JSON Schema whose only property has these `keywords`.
+fn parcel(name: &str, keywords: &str) -> Source {
+    let text = format!(r#"{{"type": "object", "properties": {{"note": {{{keywords}}}}}}}"#);
+    Source::text(name, text)
+}
+
+#[test]
+fn a_json_schema_gets_a_verdict() {
+    let old = parcel("old.json", r#""maxLength": 20"#);
+    let report = check(&Subject::new(
+        parcel("new.json", r#""maxLength": 10"#),
+        [old],
+    ));
+
+    assert_eq!(report.verdict(), Verdict::Incompatible);
+    let findings = report
+        .findings()
+        .map(|finding| (finding.rule.id, &*finding.element));
+    assert_eq!(
+        Vec::from_iter(findings),
+        [("JSON_SCHEMA_VALUE_REJECTED", "$.note")]
+    );
+    assert_eq!(files_with_findings(&report), ["new.json"]);
+}
+
+#[test]
+fn each_strategy_applies_to_json_schemas() {
+    // The greatest length in each of three versions, and the strategies that they meet.
+    let cases = [
+        (
+            [2, 2, 2],
+            "BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE",
+        ),
+        ([2, 2, 3], "BACKWARD BACKWARD_TRANSITIVE"),
+        ([2, 2, 1], "FORWARD FORWARD_TRANSITIVE"),
+        ([1, 2, 2], "BACKWARD BACKWARD_TRANSITIVE FORWARD FULL"),
+        ([3, 2, 2], "BACKWARD FORWARD FORWARD_TRANSITIVE FULL"),
+    ];
+    let strategies = format!("{} ALWAYS_COMPATIBLE ALWAYS_INCOMPATIBLE", cases[0].1);
+    for (lengths, met) in cases {
+        let [first, second, third] = [0, 1, 2].map(|index| {
+            let keywords = format!(r#""title": "{index}", "maxLength": {}"#, lengths[index]);
+            parcel(&format!("{index}.json"), &keywords)
+        });
+        let mut subject = Subject::new(third, [first, second]);
+        for name in strategies.split(' ') {
+            subject.strategy = Some(name.parse().expect("a strategy"));
+            let expected = if name == "ALWAYS_COMPATIBLE" || met.split(' ').any(|met| met == name) {
+                Verdict::Compatible
+            } else {
+                Verdict::Incompatible
+            };
+            assert_eq!(check(&subject).verdict(), expected, "{name} {lengths:?}");
+        }
+    }
+}
