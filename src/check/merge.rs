@@ -62,6 +62,8 @@ pub struct GroupKey<'a> {
     pub dedup_key: &'a DedupKey,
     /// `None` if the violations are grouped regardless of element.
     pub element: Option<&'a str>,
+    /// The file that tells the element from others of that name.
+    pub scope: Option<&'a str>,
 }
 
 impl<'a> GroupKey<'a> {
@@ -75,6 +77,7 @@ impl<'a> GroupKey<'a> {
             component: result.component,
             dedup_key: &violation.dedup_key,
             element,
+            scope: violation.node.scope(),
         }
     }
 }

@@ -16,6 +16,7 @@ pub struct ViolationKey {
     component: Option<Component>,
     dedup_key: DedupKey,
     element: Option<String>,
+    scope: Option<String>,
     first_change: Option<Change>,
     level: Level,
 }
@@ -28,6 +29,7 @@ impl ViolationKey {
             component: key.component,
             dedup_key: key.dedup_key.clone(),
             element: key.element.map(str::to_owned),
+            scope: key.scope.map(str::to_owned),
             first_change: violation.changes.first().cloned(),
             level: result.level(levels, violation),
         }

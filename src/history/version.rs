@@ -434,4 +434,5 @@ fn is_blank(text: &[u8]) -> bool {
 
 pub fn no_sources(directory: &Origin) -> InputError {
     InputError::new(ErrorKind::NoSchema, directory, "contains no schema files")
+        .help("if it has JSON Schemas, declare them with `json-schemas` in protoward.toml")
 }

@@ -40,6 +40,12 @@ pub trait Node: Any + Send + Sync {
 
     fn element(&self) -> Element;
 
+    /// Returns the file within which the element's name is unique, if the language has no full names. Every JSON Schema
+    /// has a `$`, for example.
+    fn scope(&self) -> Option<&str> {
+        None
+    }
+
     /// Returns keys that identify the element across proposed versions, to recognize old breaks.
     ///
     /// If the baseline and the branch both break the same field of an earlier version, their violations

@@ -6,9 +6,11 @@
 use std::path::{Path, PathBuf};
 
 use crate::lang::avro::is_json_avro;
-use crate::lang::is_schema;
-use crate::lang::json_schema::{Recognition, is_json_or_yaml, list_files, recognize};
-use crate::model::{ErrorKind, InputError, Result, with_slashes};
+use crate::lang::json_schema::{
+    Recognition, SchemaFile, SchemaFiles, is_json_or_yaml, list_files, recognize,
+};
+use crate::lang::{DirectoryInput, SearchScope, is_schema};
+use crate::model::{ErrorKind, InputError, Result, Version, with_slashes};
 use crate::source::arguments::{Inputs, JsonSchemaPattern, is_input_name, is_set_name, place_of};
 use crate::source::context::LoadContext;
 use crate::vfs::{DirectoryFile, TreePath};
@@ -18,6 +20,13 @@ pub fn candidates(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec
     if !may_count_in(context, directory) {
         return Ok(Vec::new());
     }
+    with_matching_names(context, directory)
+}
+
+fn with_matching_names(
+    context: &LoadContext<'_>,
+    directory: &TreePath,
+) -> Result<Vec<DirectoryFile>> {
     let tracked = directory.tree.track(&directory.path)?;
     let in_git = tracked.map(|tracked| tracked.path).unwrap_or_default();
     let checked = checked_around(context, directory).location();
@@ -35,6 +44,21 @@ pub fn candidates(context: &LoadContext<'_>, directory: &TreePath) -> Result<Vec
         path_in_git: None,
     };
     Ok(names.into_iter().map(file).collect())
+}
+
+/// Loads the schemas below `directory`, even if other languages keep them from counting.
+pub fn load(context: &LoadContext<'_>, directory: &TreePath) -> Result<SchemaFiles> {
+    let files = with_matching_names(context, directory)?;
+    let input = DirectoryInput {
+        version: &Version::new(directory.origin(), None).into(),
+        tree: &directory.tree,
+        path: &directory.path,
+        root: None,
+        files: files.iter().collect(),
+        scope: SearchScope::Directory,
+        selection: None,
+    };
+    SchemaFiles::load(&context.loader, &input)
 }
 
 /// Lists the schemas that count below a `directory`, reading only as many files as the caller takes.
@@ -70,6 +94,17 @@ pub fn may_count(context: &LoadContext<'_>, file: &TreePath) -> bool {
 /// Whether a file is a schema that counts, as far as its own version can tell.
 pub fn counts(context: &LoadContext<'_>, file: &TreePath) -> bool {
     may_count(context, file) && has_contents(context, file) && may_count_in(context, file)
+}
+
+/// Whether the settings select a file, which outranks the names of its directories, such as `vendor`.
+pub fn is_declared(context: &LoadContext<'_>, file: &TreePath) -> bool {
+    context.inputs.json_schemas.is_some() && counts(context, file)
+}
+
+/// Whether a file may be a schema that only counts once it is declared, such as `parcel/1-0-0` or `parcel/1.0.0`.
+pub fn lacks_extension(file: &Path) -> bool {
+    let extension = file.extension().unwrap_or_default();
+    extension.as_encoded_bytes().iter().all(u8::is_ascii_digit)
 }
 
 /// Whether any schema at or below `place` can count.
@@ -118,9 +153,22 @@ pub fn ensure_patterns_match(context: &LoadContext<'_>, directories: &[TreePath]
 pub fn suggestions(inputs: &Inputs) -> Result<Vec<String>> {
     let context = &LoadContext::new(inputs)?;
     let project = context.project();
-    let mut names = list_files(&project, is_json_or_yaml)?;
+    let mut names = list_files(&project, |file| {
+        is_json_or_yaml(file) || lacks_extension(file)
+    })?;
     names.retain(|name| has_contents(context, &project.join(name)));
     Ok(names.iter().map(|name| with_slashes(name)).collect())
+}
+
+/// Whether two files have the same `title`, or the same `$id`. One that cannot be read is reported when it is loaded.
+pub fn name_same_schema(context: &LoadContext<'_>, files: [&TreePath; 2]) -> bool {
+    let parse =
+        |file: &TreePath| SchemaFile::parse(file.origin(), &file.read(context.inputs.max_size)?);
+    let [Ok(one), Ok(other)] = files.map(parse) else {
+        return false;
+    };
+    (one.title().is_some() && one.title() == other.title())
+        || (!one.address().is_empty() && one.address() == other.address())
 }
 
 fn has_name(context: &LoadContext<'_>, location: &Path, checked: &Path) -> bool {

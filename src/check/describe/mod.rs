@@ -182,6 +182,7 @@ impl<'a> Describer<'a> {
             cause: main.violation.cause,
             blocks_deployment: group.blocks_deployment(),
             element: main.violation.element.clone(),
+            scope: main.violation.node.scope().map(Box::from),
             package: main.violation.node.element().namespace,
             signature: self.signature(main),
             used_types: main.violation.node.types_of_removed_call(),

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::load::JsonSchemaSet;
-use super::pairs::{self, FilePair};
+use super::pairs::{self, FilePair, Schema};
 use super::report::Reporter;
 use crate::lang::Language;
 use crate::lang::engine::{Engine, EngineOptions, InvalidFile, Mode, Validation};
@@ -12,7 +12,7 @@ use crate::lang::node::AnyViolation;
 use crate::lang::request::ComparisonRequest;
 use crate::lang::result::{ComparisonResult, Removals};
 use crate::lang::schemas::Schemas;
-use crate::model::{Impact, OldNew, Result, SchemaSize, is_test_or_third_party};
+use crate::model::{Impact, OldNew, Result, SchemaSize, SourceFile};
 use crate::parallel;
 
 /// The minimum number of files to compare in parallel.
@@ -37,48 +37,83 @@ impl JsonSchemaEngine {
     }
 
     /// Returns the schemas that may differ. Without an `existing` version, all are new.
-    fn pairs(&self, existing: Option<usize>, proposed: usize) -> Result<Vec<FilePair>> {
+    fn pairs<'e>(&'e self, existing: Option<usize>, proposed: usize) -> Result<Vec<FilePair<'e>>> {
         let indices = OldNew {
             old: existing,
             new: Some(proposed),
         };
         let sets = indices.map(|index| self.set(index?));
+        let singles = sets.map(|set| set?.document());
         let directories = sets.map(|set| set?.directory());
-        let Some(any) = directories.new.or(directories.old) else {
-            let documents = sets.map(|set| Some(Ok(Arc::clone(set?.document()?))));
-            let has_schema = documents.old.is_some() || documents.new.is_some();
-            return Ok(Vec::from_iter(has_schema.then_some(FilePair {
-                name: None,
-                documents,
-            })));
-        };
 
-        if let Some(single) = [sets.old, sets.new]
-            .into_iter()
-            .flatten()
-            .find_map(JsonSchemaSet::document)
-        {
-            let namesake = pairs::namesake_in(any, single)?;
-            let documents = directories
-                .map(|directory| directory.map_or(Ok(Arc::clone(single)), |_| namesake.clone()));
+        if let Some(single) = singles.new.or(singles.old) {
+            let version = |set: Option<&'e JsonSchemaSet>| match set {
+                Some(JsonSchemaSet::Single(document)) => Ok(Some(Schema::Single(document))),
+                Some(JsonSchemaSet::Directory(files)) => {
+                    pairs::namesake_in(files, single).map(Some)
+                }
+                None => Ok(None),
+            };
             return Ok(vec![FilePair {
                 name: None,
-                documents: documents.map(Some),
+                versions: OldNew {
+                    old: version(sets.old)?,
+                    new: version(sets.new)?,
+                },
+                is_doubtful: false,
             }]);
         }
 
-        // Beside other languages, only declared files count. A found commit was loaded for those languages: a JSON Schema
-        // has a job of its own to find its past.
-        let versions = [indices.old, indices.new].into_iter().flatten();
-        let mut sets = versions
-            .flat_map(|index| &self.versions[index])
-            .flat_map(|schemas| &schemas.sets);
-        let is_undeclared =
-            !any.are_declared && sets.any(|set| set.language() != Language::JsonSchema);
-        if is_undeclared || existing.is_some_and(|index| self.options.is_found(index)) {
+        // A found commit was loaded for other languages: a JSON Schema has a job of its own to find its past.
+        let is_found = existing.is_some_and(|index| self.options.is_found(index));
+        if is_found || (!self.are_declared() && self.has_other_languages(indices)) {
             return Ok(Vec::new());
         }
         pairs::of_directories(directories)
+    }
+
+    /// Whether the settings select the files. Beside other languages, no others count.
+    fn are_declared(&self) -> bool {
+        let mut directories =
+            (0..self.versions.len()).filter_map(|index| self.set(index)?.directory());
+        directories.next().is_some_and(|files| files.are_declared)
+    }
+
+    fn has_other_languages(&self, indices: OldNew<Option<usize>>) -> bool {
+        let indices = [indices.old, indices.new].into_iter().flatten();
+        let versions = indices.flat_map(|index| &self.versions[index]);
+        versions
+            .flat_map(Schemas::languages)
+            .any(|language| language != Language::JsonSchema)
+    }
+
+    fn source_file(&self, name: &str) -> SourceFile {
+        SourceFile {
+            is_declared: self.are_declared(),
+            ..SourceFile::new(name, "")
+        }
+    }
+
+    /// Returns `None` if a version of the file is invalid.
+    fn compare_pair(&self, pair: &FilePair<'_>) -> Option<Vec<AnyViolation>> {
+        let read = |schema: &Option<Schema<'_>>| schema.as_ref().map(Schema::read).transpose();
+        let new = read(&pair.versions.new).ok()?;
+        let Ok(old) = read(&pair.versions.old) else {
+            // A deleted file need not have been valid.
+            return new.is_none().then(Vec::new);
+        };
+        let reporter = Reporter {
+            file: pair.name.as_deref().map(|name| self.source_file(name)),
+            documents: OldNew {
+                old: old.as_deref(),
+                new: new.as_deref(),
+            },
+        };
+        Some(match reporter.documents.both() {
+            Some(documents) if pair.is_doubtful => vec![reporter.doubtful_move(documents)],
+            Some(documents) => reporter.compare(documents),
+            None => vec![reporter.lone_file()],
+        })
     }
 }
 
@@ -92,7 +127,7 @@ impl Engine for JsonSchemaEngine {
                 return result;
             }
         };
-        let compared = parallel::map(pairs, MANY_PAIRS, |pair| compare(&pair));
+        let compared = parallel::map(pairs, MANY_PAIRS, |pair| self.compare_pair(&pair));
         let is_incomplete = compared.iter().any(Option::is_none);
         let violations: Vec<_> = compared.into_iter().flatten().flatten().collect();
 
@@ -119,17 +154,19 @@ impl Engine for JsonSchemaEngine {
         let none = existing.is_empty().then_some(None);
         for old in existing.rev().map(Some).chain(none) {
             // A comparison reports the error.
-            for FilePair { name, documents } in self.pairs(old, proposed).unwrap_or_default() {
+            for FilePair { name, versions, .. } in self.pairs(old, proposed).unwrap_or_default() {
                 let name = name.unwrap_or_default();
                 // A deleted file need not have been valid.
-                let old = old.filter(|_| documents.new.is_some());
-                for (version, document) in [(old, documents.old), (Some(proposed), documents.new)] {
-                    if let (Some(version), Some(Err(error))) = (version, document) {
+                let old = old.filter(|_| versions.new.is_some());
+                for (version, schema) in [(old, versions.old), (Some(proposed), versions.new)] {
+                    if let (Some(version), Some(schema)) = (version, schema)
+                        && let Err(error) = schema.read()
+                    {
                         validation.invalid_files.push(InvalidFile {
                             version,
-                            name: name.to_string(),
+                            name: name.clone(),
                             errors: vec![error],
-                            is_test_only: is_test_or_third_party(&name, ""),
+                            is_test_only: self.source_file(&name).is_test_or_third_party(),
                         });
                     }
                 }
@@ -139,12 +176,16 @@ impl Engine for JsonSchemaEngine {
     }
 
     fn size(&self, index: usize) -> Option<SchemaSize> {
-        let is_one_baseline =
-            self.options.mode == Mode::Check && index == self.options.found.len() + 1;
+        // The found commits come first, so any other earlier version is a baseline.
+        let baselines = index.saturating_sub(self.options.found.len());
+        let mut changed = None;
+        if self.options.mode == Mode::Check
+            && baselines == 1
+            && let Ok(pairs) = self.pairs(Some(index - 1), index)
+        {
+            changed = Some(pairs.iter().filter(|pair| pair.name.is_some()).count());
+        }
         let files = self.set(index).and_then(JsonSchemaSet::directory);
-        let changed =
-            is_one_baseline.then(|| self.pairs(Some(index - 1), index).unwrap_or_default());
-        let changed = changed.map(|pairs| pairs.iter().filter(|pair| pair.name.is_some()).count());
         let files = files.map_or(0, |files| files.counted.len());
         (files > 0 || changed > Some(0)).then(|| SchemaSize {
             files,
@@ -159,17 +200,5 @@ impl Engine for JsonSchemaEngine {
 
         let files = self.set(index).into_iter().flat_map(JsonSchemaSet::files);
         files.map(|file| file.text().len()).sum::<usize>() / BYTES_PER_DECLARATION
-    }
-}
-
-/// Returns `None` if a version of the file is invalid.
-fn compare(FilePair { name, documents }: &FilePair) -> Option<Vec<AnyViolation>> {
-    let reporter = Reporter { file: name.clone() };
-    match (&documents.old, &documents.new) {
-        (Some(Ok(old)), Some(Ok(new))) => Some(reporter.compare(OldNew { old, new })),
-        (Some(Ok(old)), None) => Some(vec![reporter.lone_file(OldNew::only_old(&**old))]),
-        (None, Some(Ok(new))) => Some(vec![reporter.lone_file(OldNew::only_new(&**new))]),
-        (_, None) => Some(Vec::new()),
-        _ => None,
     }
 }

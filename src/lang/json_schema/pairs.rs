@@ -4,158 +4,231 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::load::{Recognition, SchemaFiles, is_json_or_yaml};
-use super::read::Document;
+use super::model::Value;
+use super::read::{Document, SchemaFile};
 use crate::model::{ErrorKind, InputError, OldNew, Result, file_name, with_slashes};
 use crate::vfs::FileTree;
 
+/// What a schema keeps when it moves, from the strongest evidence to the weakest.
+const TRAITS: [fn(&SchemaFile) -> Option<Value>; 4] = [
+    |file| Some(file.top.clone()),
+    |file| Some(Value::String(file.id_of(&file.top)?.into())),
+    |file| file.title().cloned().map(Value::String),
+    untitled_properties,
+];
+
 /// A schema that may differ between two versions.
-pub struct FilePair {
+pub struct FilePair<'s> {
     /// The path in the new directory, or else in the old one. `None` for two single files.
-    pub name: Option<Arc<str>>,
-    pub documents: Documents,
+    pub name: Option<String>,
+    /// `None` in a version that lacks the schema.
+    pub versions: OldNew<Option<Schema<'s>>>,
+    /// Whether only their names suggest that the two files are one schema, as for `a.json` and `a.yaml`.
+    pub is_doubtful: bool,
 }
 
-/// Pairs files by path, then by git's renames, and then a JSON file with the YAML file of the same name.
-pub fn of_directories(directories: OldNew<Option<&SchemaFiles>>) -> Result<Vec<FilePair>> {
-    let both = [directories.old, directories.new].into_iter().flatten();
-    let names: BTreeSet<&str> = both
-        .flat_map(|files| files.counted.keys())
-        .map(String::as_str)
-        .collect();
+/// One version of a schema. Those in a directory are read late, because all of them together may not fit in memory.
+pub enum Schema<'s> {
+    Single(&'s Arc<Document>),
+    InDirectory(&'s SchemaFiles, String),
+}
 
-    let mut pairs = BTreeMap::new();
+impl Schema<'_> {
+    pub fn read(&self) -> Result<Arc<Document>> {
+        match self {
+            Self::Single(document) => Ok(Arc::clone(document)),
+            Self::InDirectory(files, name) => files.document(name),
+        }
+    }
+}
+
+type Pairs<'s> = BTreeMap<String, FilePair<'s>>;
+
+/// Pairs files by path, then by git's renames, and then by their contents.
+pub fn of_directories(directories: OldNew<Option<&SchemaFiles>>) -> Result<Vec<FilePair<'_>>> {
+    let both = [directories.old, directories.new].into_iter().flatten();
+    let names: BTreeSet<&String> = both.flat_map(|files| files.counted.keys()).collect();
+
+    let mut pairs = Pairs::new();
     for name in names {
-        let counted = directories.map(|files| files?.counted.get(name));
-        if let Some(OldNew {
-            old: Some(old),
-            new: Some(new),
-        }) = counted.both()
-            && old.top == new.top
-            && !new.may_refer_to_others()
-        {
+        let having = OldNew {
+            old: directories.old.filter(|files| has_schema(files, name)),
+            new: directories.new.filter(|files| files.has(name)),
+        };
+        if having.both().is_some_and(|both| is_unchanged(both, name)) {
             continue;
         }
-        let mut documents = directories.map(|files| files?.document(name));
-        // An example that becomes a schema has no earlier version.
-        let was_schema = |old: &Result<Arc<Document>>| {
-            old.as_ref()
-                .is_ok_and(|old| Recognition::of(old.file()) > Recognition::No)
+        let pair = FilePair {
+            name: Some(name.clone()),
+            versions: having.map(|files| Some(Schema::InDirectory(files?, name.clone()))),
+            is_doubtful: false,
         };
-        documents
-            .old
-            .take_if(|old| counted.old.is_none() && !was_schema(old));
-        if !are_same(name, directories, &documents) {
-            pairs.insert(name.to_owned(), documents);
-        }
+        pairs.insert(name.clone(), pair);
     }
 
     if let Some(directories) = directories.both() {
-        for OldNew { old, new } in moves(directories, &pairs)? {
-            if pairs.get(&new).is_some_and(|added| added.old.is_none())
-                && let Some(deleted) = pairs.remove(&old)
-            {
-                pairs.entry(new).and_modify(|added| added.old = deleted.old);
-            }
-        }
+        pair_moved_files(directories, &mut pairs)?;
     }
-    let pairs = pairs.into_iter();
-    Ok(pairs
-        .map(|(name, documents)| FilePair {
-            name: Some(name.into()),
-            documents,
-        })
-        .collect())
+    Ok(pairs.into_values().collect())
 }
-
-/// `None` in a version that lacks the schema.
-type Documents = OldNew<Option<Result<Arc<Document>>>>;
 
 /// Returns the version of a `single` file in a directory: its only schema, or the only one with that file's name.
-pub fn namesake_in(directory: &SchemaFiles, single: &Document) -> Result<Result<Arc<Document>>> {
+pub fn namesake_in<'s>(directory: &'s SchemaFiles, single: &Document) -> Result<Schema<'s>> {
     let wanted = file_name(single.file().origin.path());
     let names = directory.counted.keys();
-    let only = names
-        .filter(|name| directory.counted.len() == 1 || file_name(name) == wanted)
-        .exactly_one();
-    only.ok()
-        .and_then(|name| directory.document(name))
-        .ok_or_else(|| {
-            let message = format!("none of its JSON Schemas is clearly a version of `{wanted}`");
-            InputError::new(
-                ErrorKind::NothingToCompare,
-                &directory.place.origin(),
-                message,
-            )
-            .help("pass two files, or two directories")
-        })
-}
-
-/// An invalid file that nobody touched must not stop a check.
-fn are_same(name: &str, directories: OldNew<Option<&SchemaFiles>>, documents: &Documents) -> bool {
-    match (&documents.old, &documents.new, directories.both()) {
-        (Some(Ok(old)), Some(Ok(new)), _) => old.is_same(new),
-        (Some(Err(old)), Some(Err(new)), Some(directories)) => {
-            let texts = directories.map(|files| files.text(name));
-            old.message == new.message && texts.old.is_some() && texts.old == texts.new
-        }
-        _ => false,
-    }
-}
-
-/// Returns the paths of each deleted file that may have become an added one.
-fn moves(
-    directories: OldNew<&SchemaFiles>,
-    pairs: &BTreeMap<String, Documents>,
-) -> Result<Vec<OldNew<String>>> {
-    let lone = |is_lone: fn(&Documents) -> bool| -> BTreeSet<&Path> {
-        let pairs = pairs.iter().filter(|(_, documents)| is_lone(documents));
-        pairs.map(|(name, _)| Path::new(name)).collect()
+    let matching = names.filter(|name| directory.counted.len() == 1 || file_name(name) == wanted);
+    let Ok(name) = matching.exactly_one() else {
+        let message = format!("none of its JSON Schemas is clearly a version of `{wanted}`");
+        let origin = directory.place.origin();
+        let error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
+        return Err(error.help("pass two files, or two directories"));
     };
-    let (deleted, added) = (
-        lone(|documents| documents.new.is_none()),
-        lone(|documents| documents.old.is_none()),
-    );
-    if deleted.is_empty() || added.is_empty() {
+    Ok(Schema::InDirectory(directory, name.clone()))
+}
+
+/// A file that did not count is still an earlier version if it was a schema, and not if it was an example.
+fn has_schema(old: &SchemaFiles, name: &str) -> bool {
+    let is_schema = |document: Arc<Document>| Recognition::of(document.file()) > Recognition::No;
+    old.counted.contains_key(name) || (old.has(name) && old.document(name).is_ok_and(is_schema))
+}
+
+/// This can hold for an invalid schema, too, which must not stop a check while nobody touches it.
+fn is_unchanged(directories: OldNew<&SchemaFiles>, name: &str) -> bool {
+    let OldNew { old, new } = directories.map(|files| files.parts(name));
+    old.len() == new.len() && old.iter().zip(&new).all(|(old, new)| old.is_same(new))
+}
+
+/// Gives each added file the deleted one that it came from.
+fn pair_moved_files<'s>(directories: OldNew<&'s SchemaFiles>, pairs: &mut Pairs<'s>) -> Result<()> {
+    let join = |pairs: &mut Pairs<'s>, OldNew { old, new }: OldNew<String>, is_doubtful| {
+        pairs.remove(&old);
+        pairs.entry(new).and_modify(|added| {
+            added.versions.old = Some(Schema::InDirectory(directories.old, old));
+            added.is_doubtful = is_doubtful;
+        });
+    };
+
+    for names in renamed_in_git(directories, &lone_files(pairs).new)? {
+        join(pairs, names, false);
+    }
+    for trait_of in TRAITS {
+        for names in with_same_trait(directories, &lone_files(pairs), trait_of) {
+            join(pairs, names, false);
+        }
+    }
+    for names in with_same_stem(&lone_files(pairs)) {
+        join(pairs, names, true);
+    }
+    Ok(())
+}
+
+/// Returns the names of the deleted files, and those of the added ones.
+fn lone_files(pairs: &Pairs<'_>) -> OldNew<BTreeSet<String>> {
+    let mut lone = OldNew::<BTreeSet<String>>::default();
+    for (name, pair) in pairs {
+        if pair.versions.new.is_none() {
+            lone.old.insert(name.clone());
+        } else if pair.versions.old.is_none() {
+            lone.new.insert(name.clone());
+        }
+    }
+    lone
+}
+
+/// The old file need not count, because the change that moves a schema also updates `json-schemas`.
+fn renamed_in_git(
+    directories: OldNew<&SchemaFiles>,
+    added: &BTreeSet<String>,
+) -> Result<Vec<OldNew<String>>> {
+    if added.is_empty() {
         return Ok(Vec::new());
     }
-
-    let mut moves = Vec::new();
     let places = directories.map(|files| &files.place);
-    let in_git = OldNew {
-        old: places.old.tree.track(&places.old.path)?,
-        new: places.new.tree.track(&places.new.path)?,
+    let (Some(old_top), Some(new_top)) = (
+        places.old.tree.track(&places.old.path)?,
+        places.new.tree.track(&places.new.path)?,
+    ) else {
+        return Ok(Vec::new());
     };
-    if let Some(in_git) = in_git.both() {
-        let suffixes = deleted
-            .iter()
-            .chain(&added)
-            .map(|file| file.extension().unwrap_or_default());
-        let suffixes = suffixes
-            .map(|suffix| suffix.to_string_lossy().into_owned())
-            .collect();
-        for file in FileTree::renames(places.map(|place| &place.tree), &suffixes)? {
-            if let (Ok(old), Ok(new)) = (
-                file.from.strip_prefix(&in_git.old.path),
-                file.to.strip_prefix(&in_git.new.path),
-            ) && deleted.contains(old)
-            {
-                moves.push(OldNew { old, new }.map(with_slashes));
-            }
+
+    let extension = |name: &String| {
+        let extension = Path::new(name).extension().unwrap_or_default();
+        extension.to_string_lossy().into_owned()
+    };
+    let names = added.iter().chain(directories.old.counted.keys());
+    let suffixes = names.map(extension).collect();
+    let mut renamed = Vec::new();
+    for file in FileTree::renames(places.map(|place| &place.tree), &suffixes)? {
+        if let Ok(old) = file.from.strip_prefix(&old_top.path).map(with_slashes)
+            && let Ok(new) = file.to.strip_prefix(&new_top.path).map(with_slashes)
+            && added.contains(&new)
+            && has_schema(directories.old, &old)
+            && !directories.new.has(&old)
+        {
+            renamed.push(OldNew { old, new });
         }
     }
-    let by_stem: HashMap<_, _> = added
+    Ok(renamed)
+}
+
+/// Git misses a move that is not staged, and one from JSON to YAML. A trait only counts if no other schema has it, because
+/// some generators give every file the same `title` and `$id`.
+fn with_same_trait(
+    directories: OldNew<&SchemaFiles>,
+    lone: &OldNew<BTreeSet<String>>,
+    trait_of: fn(&SchemaFile) -> Option<Value>,
+) -> Vec<OldNew<String>> {
+    if lone.old.is_empty() || lone.new.is_empty() {
+        return Vec::new();
+    }
+    let by_trait = directories.map(|files| {
+        let files = files.counted.iter();
+        files
+            .filter_map(|(name, file)| Some((trait_of(file.as_ref()?)?, name.clone())))
+            .into_group_map()
+    });
+
+    let mut moved = Vec::new();
+    for (value, names) in &by_trait.old {
+        if let [old] = &names[..]
+            && let Some([new]) = by_trait.new.get(value).map(Vec::as_slice)
+            && lone.old.contains(old)
+            && lone.new.contains(new)
+        {
+            moved.push(OldNew { old, new }.map(String::clone));
+        }
+    }
+    moved
+}
+
+/// Returns the names of the properties, unless a `title` tells the schema from others with the same names.
+fn untitled_properties(file: &SchemaFile) -> Option<Value> {
+    let properties = file.top.get("properties")?.members();
+    let names = properties
         .iter()
-        .filter(|file| is_json_or_yaml(file))
-        .map(|&file| (file.with_extension(""), file))
-        .collect();
-    for old in deleted {
-        if let Some(&new) = by_stem.get(&old.with_extension("")) {
-            moves.push(OldNew { old, new }.map(with_slashes));
-        }
-    }
-    Ok(moves)
+        .map(|member| Value::String(member.key.clone()));
+    (file.title().is_none() && !properties.is_empty()).then(|| Value::Array(names.collect()))
+}
+
+/// Returns the files that only differ in their extensions.
+fn with_same_stem(lone: &OldNew<BTreeSet<String>>) -> Vec<OldNew<String>> {
+    let stem = |name: &String| Path::new(name).with_extension("");
+    let added = lone
+        .new
+        .iter()
+        .filter(|name| is_json_or_yaml(name.as_ref()));
+    let mut added: BTreeMap<_, _> = added.map(|name| (stem(name), name)).collect();
+    let pair = |old| {
+        Some(
+            OldNew {
+                old,
+                new: added.remove(&stem(old))?,
+            }
+            .map(String::clone),
+        )
+    };
+    lone.old.iter().filter_map(pair).collect()
 }

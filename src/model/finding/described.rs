@@ -32,6 +32,8 @@ pub struct Finding {
     /// The full name of the edited declaration, such as `shop.Order.note`, or the name of an input
     /// that is rejected as a whole.
     pub element: String,
+    /// The file within which the element's name is unique, if the language has no full names.
+    pub(crate) scope: Option<Box<str>>,
     /// The package or namespace, possibly empty. Only set when comparing whole files.
     pub package: Option<Arc<str>>,
     /// The kind and type of the element. Only set for a changelog.
@@ -73,6 +75,19 @@ impl Finding {
     /// Whether this finding is an unaccepted error, and so fails the check.
     pub fn fails(&self) -> bool {
         self.level == Level::Error && self.accepted().is_none()
+    }
+
+    /// Returns the file that tells the element from others of that name, unless the element is that file.
+    pub(crate) fn file_of_element(&self) -> Option<&str> {
+        self.scope.as_deref().filter(|file| *file != self.element)
+    }
+
+    /// Returns the element after [its file](Self::file_of_element): `order.json $.note`.
+    pub(crate) fn scoped_element(&self) -> String {
+        match self.file_of_element() {
+            Some(file) => format!("{file} {}", self.element),
+            None => self.element.clone(),
+        }
     }
 
     /// Classifies the finding by its most important change, regardless of rule and level.

@@ -60,6 +60,8 @@ pub struct SourceFile {
     pub path: String,
     /// The package or namespace. May be empty.
     pub namespace: String,
+    /// Whether the settings select the file, which outranks the names of its directories.
+    pub is_declared: bool,
 }
 
 impl SourceFile {
@@ -67,10 +69,11 @@ impl SourceFile {
         Self {
             path: path.into(),
             namespace: namespace.into(),
+            is_declared: false,
         }
     }
 
     pub fn is_test_or_third_party(&self) -> bool {
-        is_test_or_third_party(&self.path, &self.namespace)
+        !self.is_declared && is_test_or_third_party(&self.path, &self.namespace)
     }
 }

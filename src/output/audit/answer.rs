@@ -325,20 +325,23 @@ enum PartName<'a> {
     Package(&'a str),
     /// The root message or record, regardless of where the edited declaration is.
     Type(&'a str),
+    /// The file, in a language without packages.
+    File(&'a str),
 }
 
 impl<'a> PartName<'a> {
     fn new(result: &'a AuditResult, finding: &'a Finding) -> Self {
-        match &result.subject.root {
-            Some(root) => Self::Type(root),
-            None => Self::Package(finding.package.as_deref().unwrap_or_default()),
+        match (&result.subject.root, &finding.scope) {
+            (Some(root), _) => Self::Type(root),
+            (None, Some(file)) => Self::File(file),
+            (None, None) => Self::Package(finding.package.as_deref().unwrap_or_default()),
         }
     }
 
     fn text(self) -> &'a str {
         match self {
             Self::Package("") => "(no package)",
-            Self::Package(name) | Self::Type(name) => name,
+            Self::Package(name) | Self::Type(name) | Self::File(name) => name,
         }
     }
 
@@ -346,6 +349,7 @@ impl<'a> PartName<'a> {
         match self {
             Self::Package(_) => "package",
             Self::Type(_) => "type",
+            Self::File(_) => "file",
         }
     }
 }

@@ -213,7 +213,9 @@ fn print_timeline_row(out: &mut Printer, row: &TimelineRow<'_>, name_width: usiz
     print_sentence(out, &row.result);
 
     for entry in &row.entries {
-        diagnostic::put_headline(out.put("  "), entry).wrap(2 * HANGING_INDENT);
+        diagnostic::put_headline(out.put("  "), entry)
+            .put(entry.file_remark())
+            .wrap(2 * HANGING_INDENT);
     }
     if row.omitted > 0 {
         out.paint(Color::Dim, format!("  and {} more", row.omitted))

@@ -20,7 +20,7 @@ const MIN_OPTION_GROUP: usize = 4;
 pub struct ChangelogLine<'a> {
     pub section: Section,
     /// The name of a declaration, a package or an option.
-    pub name: &'a str,
+    pub name: String,
     /// The description of the change, with code in backticks. May be empty.
     pub description: String,
     pub items: Vec<Item<'a>>,
@@ -28,10 +28,10 @@ pub struct ChangelogLine<'a> {
 
 impl<'a> ChangelogLine<'a> {
     fn single(item: Item<'a>) -> Self {
-        Self::new(&item.finding.element, item.describe(), vec![item])
+        Self::new(&item.finding.scoped_element(), item.describe(), vec![item])
     }
 
-    fn new(name: &'a str, description: String, items: Vec<Item<'a>>) -> Self {
+    fn new(name: &str, description: String, items: Vec<Item<'a>>) -> Self {
         let section = items
             .iter()
             .map(|item| item.section())
@@ -39,7 +39,7 @@ impl<'a> ChangelogLine<'a> {
             .unwrap_or(Section::Other);
         Self {
             section,
-            name,
+            name: name.to_owned(),
             description,
             items,
         }
@@ -116,7 +116,7 @@ pub fn entries(report: &CheckReport, verbosity: Verbosity) -> Vec<ChangelogLine<
         (
             entry.section,
             Reverse(entry.level()),
-            entry.name,
+            entry.name.clone(),
             entry.description.clone(),
             entry.accepted(),
         )
@@ -155,7 +155,7 @@ fn unique_items(report: &CheckReport) -> Vec<Item<'_>> {
     items.retain(|item| {
         let finding = item.finding;
         let edit = (item.kind() == ChangeKind::Other).then(|| (&finding.changes, item.describe()));
-        seen.insert((&finding.element, item.kind(), edit))
+        seen.insert((&finding.scope, &finding.element, item.kind(), edit))
     });
     items
 }

@@ -76,7 +76,7 @@ fn print_text(out: &mut Printer, entries: &[ChangelogLine<'_>]) {
             let details = split_at_backticks(&details(entry))
                 .map(|span| span.text)
                 .join("");
-            out.put(format!("  {}  {details}", pad(entry.name, width)).trim_end())
+            out.put(format!("  {}  {details}", pad(&entry.name, width)).trim_end())
                 .wrap(width + 4);
         }
     }
@@ -135,7 +135,7 @@ fn render_json(report: &CheckReport, entries: &[ChangelogLine<'_>]) -> String {
 fn entry_json(entry: &ChangelogLine<'_>) -> impl Serialize {
     object! {
         section: entry.section,
-        name: entry.name,
+        name: &entry.name,
         description: &entry.description,
         accepted: entry.accepted(),
         findings: array(&entry.items, |item| object! {

@@ -5,6 +5,7 @@
 use foldhash::HashMap;
 use sha2::{Digest as _, Sha256};
 
+use crate::model::Finding;
 use crate::model::Fingerprint;
 use crate::output::parts::entry::{self, Entry, EntrySource, Severity};
 use crate::output::parts::view::ReportView;
@@ -51,5 +52,8 @@ fn tracking_key(entry: &Entry<'_>) -> String {
         }
     }
 
-    [subject, root, &component, &entry.id(), &entry.element()].join("\0")
+    let element = entry
+        .finding()
+        .map_or_else(|| entry.element(), Finding::scoped_element);
+    [subject, root, &component, &entry.id(), &element].join("\0")
 }

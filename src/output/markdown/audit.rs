@@ -122,7 +122,10 @@ fn timeline_lines(row: &TimelineRow<'_>) -> Vec<String> {
 /// Formats a finding as a list item with a severity icon.
 fn change_item(entry: &Entry<'_>) -> String {
     let icon = severity_prefix(entry.severity);
-    format!("- {icon}{}", prose(&entry.sentence()))
+    format!(
+        "- {icon}{}",
+        prose(&(entry.sentence() + &entry.file_remark()))
+    )
 }
 
 /// Adds the compatibility grid for the latest versions, with its legend.

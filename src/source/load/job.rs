@@ -82,6 +82,11 @@ impl<'a> JobLoader<'a> {
             if history.versions.is_empty() {
                 history.versions.extend(why_empty(job, &history));
             }
+            if let Err(error) =
+                json_files::report_in_commits(self.context, self.options, job, &mut history.notes)
+            {
+                history.notes.diagnostics.push(error);
+            }
             return History {
                 former_state,
                 ..history

@@ -1,15 +1,17 @@
 //! Reports the changed JSON and YAML files that a check of a directory leaves out, although they may be meant to count.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use crate::history::Notes;
-use crate::lang::json_schema::{Recognition, is_json_or_yaml, recognize};
+use crate::lang::json_schema::{Recognition, is_json_or_yaml, may_be_part, recognize};
 use crate::model::rules::file_skipped;
-use crate::model::{OldNew, Profile, Result, SourceFile, with_lf, with_slashes};
+use crate::model::{ErrorKind, OldNew, Origin, Profile, Result, SourceFile, with_lf, with_slashes};
+use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
 use crate::source::json_schemas;
-use crate::source::plan::ChangeScope;
+use crate::source::plan::{ChangeScope, Job};
 use crate::vfs::{TreeDiff, TreePath};
 
 /// Warns of each changed JSON Schema that does not count, unless the settings say which do. Then it only logs the matching files
@@ -42,23 +44,29 @@ pub(super) fn report_skipped(
         Recognition::Draft
     };
 
+    let referenced = LazyCell::new(|| referenced_files(context, &directories.new));
+
     for name in scope.files_in(checked) {
         let files = directories.as_ref().map(|directory| directory.join(&name));
         let path = checked.join(&name);
-        if !json_schemas::may_count(context, &files.new)
-            || context.exclusions().excludes_file(&path, checked)
-        {
+        let may_count = json_schemas::may_count(context, &files.new);
+        let needs_declaration = !is_declared && json_schemas::lacks_extension(&name);
+        if !(may_count || needs_declaration) || context.exclusions().excludes_file(&path, checked) {
             continue;
         }
-        let read = |file: &TreePath| file.read(context.inputs.max_size).ok().map(with_lf);
-        let Some(text) = read(&files.new) else {
-            continue;
+        let read = |file: &TreePath| file.read(context.inputs.max_size).map(with_lf);
+        let text = match read(&files.new) {
+            Ok(text) => text,
+            // Among JSON Schemas, a file that is too large to look into may well be one.
+            Err(error) if error.kind == ErrorKind::TooLarge && may_count && !is_declared => {
+                if json_schemas::is_directory_with_any(context, &directories.new) {
+                    return Err(error);
+                }
+                continue;
+            }
+            Err(_) => continue,
         };
-        let TreePath {
-            tree,
-            path: on_disk,
-        } = &files.new;
-        let origin = tree.editable(on_disk.strip_prefix(".").unwrap_or(on_disk));
+        let origin = editable(&files.new);
         if is_declared {
             if !json_schemas::counts(context, &files.new) {
                 notes.skipped(origin, "no JSON Schema");
@@ -66,12 +74,16 @@ pub(super) fn report_skipped(
             continue;
         }
 
-        let recognition = recognize(&origin, &text, least);
-        if recognition >= least
-            && !(recognition == Recognition::Draft && *is_compared)
-            && read(&files.old) != Some(text)
-            && !moved.contains(&*path)
-        {
+        let is_skipped = match recognize(&origin, &text, least) {
+            Recognition::Draft => !(may_count && *is_compared),
+            recognition if recognition >= least => may_count,
+            _ if may_count && may_be_part(&origin, &text) && !*is_compared => referenced
+                .as_ref()
+                .map_err(Clone::clone)?
+                .contains(&files.new.location()),
+            _ => false,
+        };
+        if is_skipped && read(&files.old) != Ok(text) && !moved.contains(&*path) {
             let file = SourceFile::new(with_slashes(&name), "");
             notes
                 .violations
@@ -79,4 +91,38 @@ pub(super) fn report_skipped(
         }
     }
     Ok(())
+}
+
+/// Like [`report_skipped`], for the commits of an audit. Only the first and the last are read, since there can be thousands.
+pub(super) fn report_in_commits(
+    context: &LoadContext<'_>,
+    options: LoadOptions<'_>,
+    job: &Job,
+    notes: &mut Notes,
+) -> Result<()> {
+    let commits = job
+        .versions
+        .iter()
+        .filter(|planned| planned.version.origin.is_in_git());
+    let mut directories = commits.filter_map(|planned| planned.source.directory().cloned());
+    match (directories.next(), directories.next_back()) {
+        (Some(old), Some(new)) if options.extent == Extent::Files => {
+            report_skipped(context, options.profile, &OldNew { old, new }, None, notes)
+        }
+        _ => Ok(()),
+    }
+}
+
+fn editable(TreePath { tree, path }: &TreePath) -> Origin {
+    tree.editable(path.strip_prefix(".").unwrap_or(path))
+}
+
+/// Returns the locations of the files that are part of a schema in `directory`. They need no `$schema` of their own.
+fn referenced_files(context: &LoadContext<'_>, directory: &TreePath) -> Result<BTreeSet<PathBuf>> {
+    let files = json_schemas::load(context, directory)?;
+    let places = files
+        .counted
+        .keys()
+        .flat_map(|name| files.places_of_parts(name));
+    Ok(places.map(|place| place.location()).collect())
 }

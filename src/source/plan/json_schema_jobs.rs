@@ -1,11 +1,10 @@
 //! Plans the JSON Schemas that the job for a whole directory cannot handle by itself.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::job::{ChangeScope, Job, Parts, VersionSource};
-use crate::lang::json_schema::{SchemaFiles, is_json_or_yaml};
-use crate::lang::{DirectoryInput, SearchScope};
+use crate::lang::json_schema::SchemaFiles;
 use crate::model::{Result, with_slashes};
 use crate::source::context::LoadContext;
 use crate::source::json_schemas;
@@ -41,38 +40,36 @@ pub(super) fn follow_separately(
     let VersionSource::Directory(directory) = &proposed.source else {
         return Ok(());
     };
-    let candidates = json_schemas::candidates(context, directory)?;
-    if candidates.is_empty() {
+    if !json_schemas::may_count_in(context, directory) {
         return Ok(());
     }
-    let input = DirectoryInput {
-        version: &proposed.version,
-        tree: &directory.tree,
-        path: &directory.path,
-        root: None,
-        files: candidates.iter().collect(),
-        scope: SearchScope::Directory,
-        selection: None,
-    };
-    let mut affected = affected(&SchemaFiles::load(&context.loader, &input)?, &scope);
+    let ChangeScope { diff, checked } = &scope;
+    let files = json_schemas::load(context, directory)?;
+    let mut affected = affected(&files, &scope);
     // A version of a history has its past beside it, and a fixture must stay exempt.
     affected.retain(|name| {
         !parts.omitted.new.contains(name)
-            && !context.is_exempt(&scope.checked.join(name), &scope.checked)
+            && (files.are_declared || !context.is_exempt(&checked.join(name), checked))
     });
 
-    // Git does not see that a YAML file replaces the JSON file of the same name, but the job for the directory does.
-    let deleted = scope
-        .diff
-        .files
-        .below(&scope.checked)
-        .filter(|(_, change)| *change == FileChange::Deleted);
-    let deleted: BTreeSet<_> = deleted.map(|(file, _)| file.with_extension("")).collect();
-    affected.retain(|name| {
-        !is_json_or_yaml(name) || !deleted.contains(&scope.checked.join(name).with_extension(""))
+    // Git misses some moves, such as from JSON to YAML, which the job for the directory finds by the contents.
+    let former_names = former_names(&scope, &affected)?;
+    let moved: BTreeSet<_> = former_names
+        .values()
+        .map(|name| checked.join(name))
+        .collect();
+    let has_lost_schema = diff.files.below(checked).any(|(file, change)| {
+        change == FileChange::Deleted
+            && !moved.contains(file)
+            && json_schemas::counts(context, &diff.roots.old.join(file))
     });
+    if has_lost_schema {
+        affected.retain(|name| {
+            former_names.contains_key(name) || !diff.files.is_added(&checked.join(name))
+        });
+    }
 
-    parts.omitted.old.extend(former_names(&scope, &affected)?);
+    parts.omitted.old.extend(former_names.into_values());
     for name in affected {
         parts.paths.push(directory.join(&name).path);
         parts.omitted.old.insert(name.clone());
@@ -98,25 +95,26 @@ fn affected(files: &SchemaFiles, ChangeScope { diff, checked }: &ChangeScope) ->
             affected.insert(name.to_owned());
         }
     }
-    for (name, document) in files.documents_with_references() {
-        if document.is_ok_and(|document| files.places_of(&document).iter().any(is_changed)) {
+    for name in files.counted.keys() {
+        if files.places_of_parts(name).iter().any(is_changed) {
             affected.insert(name.into());
         }
     }
     affected
 }
 
-/// Returns the names from which the branch has moved the `schemas`. Their own jobs follow them there.
+/// Returns the old name of each of the `schemas` that git saw move. Their own jobs follow them there.
 fn former_names(
     ChangeScope { diff, checked }: &ChangeScope,
     schemas: &BTreeSet<PathBuf>,
-) -> Result<Vec<PathBuf>> {
-    if !diff
-        .files
-        .below(checked)
-        .any(|(_, change)| change == FileChange::Deleted)
+) -> Result<BTreeMap<PathBuf, PathBuf>> {
+    if schemas.is_empty()
+        || !diff
+            .files
+            .below(checked)
+            .any(|(_, change)| change == FileChange::Deleted)
     {
-        return Ok(Vec::new());
+        return Ok(BTreeMap::new());
     }
     let suffixes = schemas.iter().map(|name| {
         name.extension()
@@ -128,13 +126,15 @@ fn former_names(
         diff.roots.as_ref().map(|root| &root.tree),
         &suffixes.collect(),
     )?;
-    let moved = renames.iter().filter(|file| {
-        file.to
-            .strip_prefix(checked)
-            .is_ok_and(|name| schemas.contains(name))
-    });
-    Ok(moved
-        .flat_map(|file| file.from.strip_prefix(checked))
-        .map(Path::to_owned)
-        .collect())
+    let mut former_names = BTreeMap::new();
+    for file in &renames {
+        if let (Ok(old), Ok(new)) = (
+            file.from.strip_prefix(checked),
+            file.to.strip_prefix(checked),
+        ) && schemas.contains(new)
+        {
+            former_names.insert(new.to_owned(), old.to_owned());
+        }
+    }
+    Ok(former_names)
 }

@@ -332,3 +332,24 @@ fn many_allowed_paths_with_many_findings() {
         .run_safely(&["check", "new", "--against", "old"])
         .exits_with(0, &["entry 2000"]);
 }
+
+#[test]
+fn a_file_that_many_json_schemas_share_is_read_once() {
+    let scratch = Scratch::new();
+    let property = |index| (format!("p{index}"), json!({ "maxLength": index }));
+    let shared = json!({ "properties": Value::Object((0..30_000).map(property).collect()) });
+    let schema =
+        json!({ "$schema": "http://json-schema.org/draft-07/schema#", "$ref": "../shared.json" });
+    for version in ["old", "new"] {
+        scratch.write(&format!("{version}/shared.json"), &shared.to_string());
+        for index in 0..300 {
+            scratch.write(
+                &format!("{version}/events/e{index}x.json"),
+                &schema.to_string(),
+            );
+        }
+    }
+    scratch
+        .run_safely(&["check", "new", "--against", "old"])
+        .exits_with(0, &["no schema changes"]);
+}

@@ -286,7 +286,9 @@ impl Walk<'_> {
         Ok(match checked {
             Outcome::Found(value) => Ok(value),
             Outcome::Doubt(obstacle) => Err(obstacle),
-            Outcome::Empty => Err(Obstacle::Limit),
+            Outcome::Empty => Err(Obstacle::Failure(
+                "the document that was found is no witness".into(),
+            )),
         })
     }
 

@@ -3,21 +3,21 @@
 mod place;
 mod side;
 mod tags;
+mod definitions;
 mod breaks;
 mod renames;
 mod edits;
 
-use std::thread;
+use std::{panic, thread};
 
 pub use breaks::{Problem, Refusal};
 use edits::Differ;
 pub use edits::{Edit, EditKind};
-use itertools::{Itertools, chain};
 pub use place::{Place, TOP};
 use side::Side;
 
-use super::model::{Id, Interner, Name};
-use super::read::Document;
+use super::model::{Id, Interner, Obstacle};
+use super::read::{Definition, Document};
 use super::search::{Limited, Outcome, Question, Role, STACK_BYTES, Solver};
 use crate::lang::text::{Budget, Undecidable};
 use crate::model::{Direction, OldNew, WriterReader};
@@ -30,26 +30,30 @@ const STEPS_PER_CONSTRAINT: usize = 200;
 
 /// All that was found between two documents.
 #[derive(Default)]
-pub struct Comparison {
+pub struct Comparison<'d> {
     pub refusals: Vec<(Direction, Refusal)>,
     pub edits: Vec<Edit>,
-    /// The definitions that only one version has, if the files are compared by their definitions.
-    pub lone_definitions: OldNew<Vec<Name>>,
+    /// Those of the definitions that are compared by themselves that only one version has.
+    pub lone_definitions: Vec<OldNew<Option<&'d Definition>>>,
 }
 
-/// Fails if even the identities or the edits exceed the work limit.
-pub fn compare(documents: OldNew<&Document>) -> Limited<Comparison> {
+/// Fails if even the identities or the edits exceed the work limit, or the system has no thread for the search.
+pub fn compare(documents: OldNew<&Document>) -> Result<Comparison<'_>, Obstacle> {
     thread::scope(|scope| {
         let builder = thread::Builder::new().stack_size(STACK_BYTES);
-        let search = builder.spawn_scoped(scope, || compare_on_large_stack(documents));
-        search
-            .map_err(|_| Undecidable)?
+        let search = builder
+            .spawn_scoped(scope, move || compare_on_large_stack(documents))
+            .map_err(|error| {
+                Obstacle::Failure(format!("no thread could be started: {error}").into())
+            })?;
+        let compared = search
             .join()
-            .map_err(|_| Undecidable)?
+            .unwrap_or_else(|payload| panic::resume_unwind(payload));
+        compared.map_err(|Undecidable| Obstacle::Limit)
     })
 }
 
-fn compare_on_large_stack(documents: OldNew<&Document>) -> Limited<Comparison> {
+fn compare_on_large_stack(documents: OldNew<&Document>) -> Limited<Comparison<'_>> {
     let graphs = documents.map(|document| &document.graph);
     let size = graphs.old.nodes.len() + graphs.new.nodes.len();
     let budget = || Budget::of(STEPS + STEPS_PER_CONSTRAINT * size);
@@ -64,15 +68,16 @@ fn compare_on_large_stack(documents: OldNew<&Document>) -> Limited<Comparison> {
 
     solver.budget = budget();
     let mut pairs = vec![(Place::new(TOP), documents.map(|document| document.top))];
-    if only_defines(&mut solver, sides.old)? || only_defines(&mut solver, sides.new)? {
-        let definitions = documents.map(|document| &document.definitions);
-        for name in chain(definitions.old.keys(), definitions.new.keys()).unique() {
-            let ids = definitions.map(|definitions| definitions.get(name).copied());
-            match (ids.both(), ids.old) {
-                (Some(ids), _) => pairs.push((Place::new(name), ids)),
-                (None, Some(_)) => comparison.lone_definitions.old.push(name.clone()),
-                (None, None) => comparison.lone_definitions.new.push(name.clone()),
-            }
+    let definitions =
+        if only_defines(&mut solver, sides.old)? || only_defines(&mut solver, sides.new)? {
+            definitions::pairs(documents)
+        } else {
+            definitions::unused_pairs(documents)
+        };
+    for versions in definitions {
+        match versions.both() {
+            Some(both) => pairs.push((Place::new(&both.new.name), both.map(|it| it.schema))),
+            None => comparison.lone_definitions.push(versions),
         }
     }
     comparison.edits = Differ::edits(&mut solver, sides, &pairs)?;

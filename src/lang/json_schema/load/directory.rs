@@ -12,15 +12,20 @@ use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::files::{VersionFiles, absolute};
+use super::parts::{Links, Part};
 use super::recognize::{Recognition, recognize_parsed};
-use crate::lang::json_schema::read::{Document, SchemaFile, read};
+use crate::lang::json_schema::read::{Document, Files, SchemaFile, read};
 use crate::lang::loader::{DirectoryInput, Loader};
-use crate::model::{ErrorKind, Origin, Result, with_lf};
+use crate::model::{ErrorKind, Origin, Result};
 use crate::parallel::{self, lock};
-use crate::vfs::{MaxSize, TreePath};
+use crate::vfs::TreePath;
 
 /// The minimum number of files to parse in parallel.
 const MANY_FILES: usize = 32;
+
+/// How many constraints the documents that are kept for the next comparison can have. Each document has its own copy of the
+/// files that it refers to, so keeping all would take the memory of a shared file once for each schema.
+const MAX_KEPT_CONSTRAINTS: usize = 100_000;
 
 pub struct SchemaFiles {
     pub place: TreePath,
@@ -30,14 +35,16 @@ pub struct SchemaFiles {
     pub are_declared: bool,
     /// The files that other comparisons account for.
     omitted: BTreeSet<PathBuf>,
-    max_size: MaxSize,
     referenced: OnceLock<Vec<Origin>>,
-    opened: Mutex<OpenedFiles>,
+    files: Mutex<VersionFiles>,
+    links: Mutex<Links>,
+    kept: Mutex<KeptDocuments>,
 }
 
-struct OpenedFiles {
-    files: VersionFiles,
-    documents: HashMap<String, Result<Arc<Document>>>,
+#[derive(Default)]
+struct KeptDocuments {
+    by_name: HashMap<String, Arc<Document>>,
+    constraints: usize,
 }
 
 impl SchemaFiles {
@@ -89,66 +96,83 @@ impl SchemaFiles {
                 .selection
                 .map(|selection| selection.omitted.clone())
                 .unwrap_or_default(),
-            max_size: loader.options.max_size,
             referenced: OnceLock::new(),
-            opened: Mutex::new(OpenedFiles {
-                files,
-                documents: HashMap::default(),
-            }),
+            files: Mutex::new(files),
+            links: Mutex::default(),
+            kept: Mutex::default(),
         })
     }
 
-    /// Reads a file with all that it refers to, whether or not it counts. Returns `None` if this version lacks it.
-    pub fn document(&self, name: &str) -> Option<Result<Arc<Document>>> {
-        let place = absolute(&self.place.tree, &self.place.path.join(name));
-        let is_absent = || {
-            self.omitted.contains(Path::new(name)) || place.tree.real_file(&place.path) == Ok(None)
+    /// Whether this version has a file, whether or not it counts.
+    pub fn has(&self, name: &str) -> bool {
+        let is_present = || {
+            let TreePath { tree, path } = self.place_of(name);
+            !self.omitted.contains(Path::new(name)) && tree.real_file(&path) != Ok(None)
         };
-        if !self.counted.contains_key(name) && is_absent() {
-            return None;
+        self.counted.contains_key(name) || is_present()
+    }
+
+    /// Reads a file with all that it refers to, whether or not it counts.
+    pub fn document(&self, name: &str) -> Result<Arc<Document>> {
+        if let Some(known) = lock(&self.kept).by_name.get(name) {
+            return Ok(Arc::clone(known));
         }
-        let OpenedFiles { files, documents } = &mut *lock(&self.opened);
-        let read = || Ok(Arc::new(read(&files.open(&place)?, files)?));
-        Some(
-            documents
-                .entry(name.to_owned())
-                .or_insert_with(read)
-                .clone(),
-        )
+        let file = lock(&self.files).open(&self.place_of(name))?;
+        let document = Arc::new(read(&file, &mut &self.files)?);
+
+        let mut kept = lock(&self.kept);
+        let constraints = kept.constraints + document.graph.nodes.len();
+        if constraints <= MAX_KEPT_CONSTRAINTS {
+            kept.constraints = constraints;
+            kept.by_name.insert(name.to_owned(), Arc::clone(&document));
+        }
+        Ok(document)
     }
 
-    /// Returns the contents of a file, if they can be read.
-    pub fn text(&self, name: &str) -> Option<Vec<u8>> {
-        let text = self.place.join(name).read(self.max_size).ok()?;
-        Some(with_lf(text).into_owned())
+    /// Returns a file, followed by all that it may refer to.
+    pub fn parts(&self, name: &str) -> Vec<Part> {
+        lock(&self.links).parts(&mut lock(&self.files), &self.place_of(name))
     }
 
-    /// Returns where the files of one of the directory's documents are.
-    pub fn places_of(&self, document: &Document) -> Vec<TreePath> {
-        let opened = lock(&self.opened);
-        let files = document.files.iter();
+    /// Returns where the [parts](Self::parts) of a schema are.
+    pub fn places_of_parts(&self, name: &str) -> Vec<TreePath> {
+        let parts = self.parts(name);
+        let opened = lock(&self.files);
+        let files = parts.iter().filter_map(Part::file);
         files
-            .filter_map(|file| opened.files.place_of(file).cloned())
+            .filter_map(|file| opened.place_of(file).cloned())
             .collect()
+    }
+
+    /// Returns what the references of all schemas lead to.
+    pub fn referenced_parts(&self) -> impl Iterator<Item = Part> {
+        let names = self.counted.keys();
+        names.flat_map(|name| self.parts(name).into_iter().skip(1))
     }
 
     /// Returns the files that any schema refers to.
     pub fn referenced_files(&self) -> &[Origin] {
         self.referenced.get_or_init(|| {
-            let documents = self
-                .documents_with_references()
-                .flat_map(|(_, document)| document);
-            let files = documents.flat_map(|document| document.files[1..].to_vec());
-            files.map(|file| file.origin.clone()).unique().collect()
+            let parts = self.referenced_parts();
+            let origins = parts.filter_map(|part| Some(part.file()?.origin.clone()));
+            origins.unique().collect()
         })
     }
 
-    /// Returns the files that count and refer to other files, with what they refer to.
-    pub fn documents_with_references(&self) -> impl Iterator<Item = (&str, Result<Arc<Document>>)> {
-        let files = self.counted.iter();
-        files
-            .filter(|(_, file)| file.as_ref().is_some_and(|file| file.may_refer_to_others()))
-            .filter_map(|(name, _)| Some((&**name, self.document(name)?)))
+    fn place_of(&self, name: &str) -> TreePath {
+        absolute(&self.place.tree, &self.place.path.join(name))
+    }
+}
+
+/// Only locks the files to find one, so that documents can be read in parallel.
+impl Files for &Mutex<VersionFiles> {
+    fn find(
+        &mut self,
+        from: &SchemaFile,
+        path: Option<&str>,
+        address: &str,
+    ) -> Result<Option<Arc<SchemaFile>>> {
+        lock(self).find(from, path, address)
     }
 }
 

@@ -7,16 +7,21 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use memchr::memmem;
 
-use super::recognize::{Recognition, is_no_secret, recognize};
+use super::recognize::{Recognition, has_only_schemas, recognize};
 use crate::lang::json_schema::read::{Files, SchemaFile};
 use crate::lang::loader::{Loader, VersionRoot, highest_importable_directory};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result, with_lf};
 use crate::vfs::{
     FileTree, TreePath, conceal, is_file_of_type, is_in_git_directory, walk_files, without_dots,
 };
 
-/// The files in a directory that have each `$id`.
-type Addresses = HashMap<String, Vec<TreePath>>;
+/// The `$id`s in a directory.
+#[derive(Default)]
+struct Addresses {
+    files: HashMap<String, Vec<TreePath>>,
+    /// The error of a file that is too large to read, and so may have any address.
+    unread: Option<InputError>,
+}
 
 /// Whether a file is named like JSON or YAML.
 pub fn is_json_or_yaml(path: &Path) -> bool {
@@ -32,6 +37,7 @@ pub(super) struct VersionFiles {
     bounds: Vec<TreePath>,
     by_place: HashMap<TreePath, Arc<SchemaFile>>,
     places: HashMap<Origin, TreePath>,
+    unparsed: HashMap<Origin, Arc<[u8]>>,
     /// The addresses in each of the `bounds`. They are only listed if a reference needs them.
     addresses: HashMap<usize, Addresses>,
 }
@@ -55,6 +61,7 @@ impl VersionFiles {
             bounds,
             by_place: HashMap::default(),
             places: HashMap::default(),
+            unparsed: HashMap::default(),
             addresses: HashMap::default(),
         })
     }
@@ -79,13 +86,16 @@ impl VersionFiles {
         let origin = tree.editable_target(&tree.relative(path))?;
         let parsed = SchemaFile::parse(origin.clone(), bytes);
         let may_be_quoted = match &parsed {
-            Ok(file) => is_no_secret(file),
+            Ok(file) => has_only_schemas(file),
             Err(_) => recognize(&origin, bytes, Recognition::Keywords) > Recognition::No,
         };
         if !may_be_quoted && tree.is_confidential(path, |_| false)? {
             return Err(conceal(&origin));
         }
 
+        if parsed.is_err() {
+            self.unparsed.insert(origin, with_lf(bytes).into());
+        }
         let file = parsed?;
         self.insert(place, &file);
         Ok(file)
@@ -99,6 +109,11 @@ impl VersionFiles {
 
     pub fn place_of(&self, file: &SchemaFile) -> Option<&TreePath> {
         self.places.get(&file.origin)
+    }
+
+    /// Returns the text of a file that was opened, and has a syntax error.
+    pub fn unparsed_text(&self, file: &Origin) -> Option<Arc<[u8]>> {
+        self.unparsed.get(file).cloned()
     }
 
     fn is_within_bounds(&self, TreePath { tree, path }: &TreePath) -> bool {
@@ -115,7 +130,11 @@ impl VersionFiles {
                 self.addresses
                     .insert(index, list_addresses(&self.loader, bound)?);
             }
-            let matches = self.addresses[&index].get(address).into_iter().flatten();
+            let matches = self.addresses[&index]
+                .files
+                .get(address)
+                .into_iter()
+                .flatten();
             let nearest = matches.min_by_key(|file| {
                 let location = file.location();
                 let shared = location
@@ -128,7 +147,9 @@ impl VersionFiles {
                 return Ok(nearest.cloned());
             }
         }
-        Ok(None)
+        let mut listed = (0..self.bounds.len()).map(|index| &self.addresses[&index]);
+        let unread = listed.find_map(|addresses| addresses.unread.clone());
+        unread.map_or(Ok(None), Err)
     }
 }
 
@@ -199,20 +220,41 @@ fn list_addresses(loader: &Loader, directory: &TreePath) -> Result<Addresses> {
     let readable = directory.for_reading(names.len())?;
     let mut addresses = Addresses::default();
     for name in names {
-        // A file that cannot be read or parsed has no address, and a reference to it is then not found.
-        let Ok(bytes) = readable.join(&name).read(loader.options.max_size) else {
-            continue;
+        let bytes = match readable.join(&name).read(loader.options.max_size) {
+            Ok(bytes) => bytes,
+            Err(error) if error.kind == ErrorKind::Git => return Err(error),
+            Err(error) if error.kind == ErrorKind::TooLarge => {
+                addresses.unread.get_or_insert(error);
+                continue;
+            }
+            // Such as a symlink to nothing.
+            Err(_) => continue,
         };
-        let has = |word: &str| memmem::find(&bytes, word.as_bytes()).is_some();
-        if (has("$id") || (has("id") && has("$schema")))
-            && let place = directory.tree.at(directory.path.join(name))
-            && let Ok(file) = SchemaFile::parse(place.origin(), &bytes)
-        {
-            addresses
-                .entry(file.address().to_owned())
-                .or_default()
-                .push(place);
+        let place = directory.tree.at(directory.path.join(name));
+        if let Some(address) = address_of(&place.origin(), &bytes) {
+            addresses.files.entry(address).or_default().push(place);
         }
     }
     Ok(addresses)
+}
+
+/// A file that cannot be parsed keeps the first `$id` in its text, so that a reference to it shows the syntax error.
+fn address_of(origin: &Origin, bytes: &[u8]) -> Option<String> {
+    let has = |word: &str| memmem::find(bytes, word.as_bytes()).is_some();
+    let keyword = if has("$id") {
+        "$id"
+    } else if has("id") && has("$schema") {
+        "id"
+    } else {
+        return None;
+    };
+    if let Ok(file) = SchemaFile::parse(origin.clone(), bytes) {
+        return Some(file.address().to_owned());
+    }
+
+    let text = String::from_utf8_lossy(bytes);
+    let words = text.split(|c: char| c.is_whitespace() || "\"'{},#".contains(c));
+    let mut words = words.filter(|word| !matches!(*word, "" | ":"));
+    words.find(|word| word.trim_end_matches(':') == keyword)?;
+    words.next().map(str::to_owned)
 }

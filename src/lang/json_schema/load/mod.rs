@@ -2,6 +2,7 @@
 
 mod recognize;
 mod files;
+mod parts;
 mod directory;
 mod set;
 mod registered;

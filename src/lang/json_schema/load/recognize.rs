@@ -5,7 +5,7 @@ use std::sync::Arc;
 use memchr::memmem;
 
 use crate::lang::json_schema::model::{Kind, Kinds, Member, Value};
-use crate::lang::json_schema::read::SchemaFile;
+use crate::lang::json_schema::read::{SPECIFICATION, SchemaFile};
 use crate::lang::loader::FileOptions;
 use crate::model::Origin;
 
@@ -50,8 +50,6 @@ const COMMON_KEYWORDS: [&str; 16] = [
 /// The keys of documents that contain schemas, but are none.
 const API_KEYS: [&str; 3] = ["openapi", "swagger", "asyncapi"];
 
-const SPECIFICATION: &str = "json-schema.org/";
-
 /// How sure it is that a file is a JSON Schema, from least to most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Recognition {
@@ -86,7 +84,8 @@ pub(super) fn recognize_parsed(
     });
     let has =
         |word: &str| memmem::find(narrowed.as_deref().unwrap_or(bytes), word.as_bytes()).is_some();
-    let names_draft = has("$schema") && has("json-schema.org");
+    // JSON can escape a slash.
+    let names_draft = has("$schema") && has(SPECIFICATION.trim_end_matches('/'));
     let has_keyword = || has("type") || TELLING_KEYWORDS.iter().any(|(keyword, _)| has(keyword));
     if !names_draft && (least == Recognition::Draft || !has_keyword()) {
         return (Recognition::No, None);
@@ -104,7 +103,7 @@ pub(super) fn recognize_parsed(
 pub fn may_be_part(origin: &Origin, bytes: &[u8]) -> bool {
     match recognize_parsed(origin, bytes, Recognition::Keywords) {
         (Recognition::No, file) => {
-            file.is_some_and(|file| file.top.kind() == Kind::Object && is_no_secret(&file))
+            file.is_some_and(|file| file.top.kind() == Kind::Object && has_only_schemas(&file))
         }
         _ => true,
     }
@@ -187,8 +186,8 @@ fn type_names(value: &Value) -> Vec<&str> {
         .collect()
 }
 
-/// Whether a file may be quoted although git does not track it. A key file is JSON, too, and would be a valid schema.
-pub(super) fn is_no_secret(file: &SchemaFile) -> bool {
+/// Whether a file is a schema, or a collection of them. Any JSON is a valid schema, even a key file, so that says nothing.
+pub(super) fn has_only_schemas(file: &SchemaFile) -> bool {
     let is_harmless = |member: &Member| {
         has_type(&member.value)
             || has_keywords(&member.value)

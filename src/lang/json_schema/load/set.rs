@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::directory::SchemaFiles;
+use super::parts::Part;
 use crate::lang::json_schema::read::{Document, SchemaFile};
 use crate::lang::resolution::Resolution;
 use crate::lang::schemas::{Dependency, SetContents};
@@ -66,15 +67,11 @@ impl SetContents for JsonSchemaSet {
     }
 
     fn dependencies(&self) -> Vec<Dependency<'_>> {
-        let is_missing = |document: &Document| document.missing_references().next().is_some();
         let has_missing = match self {
-            Self::Single(document) => is_missing(document),
-            Self::Directory(files) => {
-                let mut documents = files
-                    .documents_with_references()
-                    .flat_map(|(_, document)| document);
-                documents.any(|document| is_missing(&document))
-            }
+            Self::Single(document) => document.missing_references().next().is_some(),
+            Self::Directory(files) => files
+                .referenced_parts()
+                .any(|part| matches!(part, Part::Missing)),
         };
         Vec::from_iter(has_missing.then_some(Dependency {
             path: None,
@@ -102,9 +99,8 @@ impl SetContents for JsonSchemaSet {
 
     fn has_errors_in(&self, file: &str) -> bool {
         self.has_file(file)
-            && matches!(
-                self.directory().and_then(|files| files.document(file)),
-                Some(Err(_))
-            )
+            && self
+                .directory()
+                .is_some_and(|files| files.document(file).is_err())
     }
 }

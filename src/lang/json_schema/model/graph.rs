@@ -91,6 +91,8 @@ pub enum Obstacle {
     Pattern(Arc<str>),
     Format(Arc<str>),
     Limit,
+    /// What went wrong in the program, through no fault of the schema.
+    Failure(Arc<str>),
 }
 
 impl Test {

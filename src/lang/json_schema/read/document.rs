@@ -14,12 +14,21 @@ pub struct Document {
     /// Where each node of the graph is written.
     pub(super) sites: Vec<Site>,
     pub top: Id,
-    /// The schemas in the file's `$defs` and `definitions`.
-    pub definitions: BTreeMap<Name, Id>,
+    /// The schemas in the file's `$defs` and `definitions`, and in theirs.
+    pub definitions: Vec<Definition>,
     /// The file itself, followed by the others.
     pub files: Vec<Arc<SchemaFile>>,
     /// The other files that the file itself refers to, by the addresses that it has for them.
     pub imports: BTreeMap<String, Arc<SchemaFile>>,
+}
+
+#[derive(Debug)]
+pub struct Definition {
+    /// The keys that lead to it, such as `/$defs/shop/$defs/Order`.
+    pub pointer: String,
+    /// The same without the keywords, which depend on the draft: `shop/Order`.
+    pub name: String,
+    pub schema: Id,
 }
 
 /// The keyword that a constraint comes from. For a schema, this is the keyword that has it.

@@ -9,6 +9,9 @@ use crate::lang::json_schema::model::Value;
 use crate::model::{ErrorKind, InputError, Lines, Location, Origin, Result};
 use crate::vfs::is_file_of_type;
 
+/// What the `$schema` of every draft contains.
+pub const SPECIFICATION: &str = "json-schema.org/";
+
 /// A version of the specification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Draft {
@@ -23,10 +26,7 @@ pub enum Draft {
 impl Draft {
     /// Returns the draft that a schema's `$schema` names. People write it with either scheme, and with or without `#`.
     pub fn of(schema: &Value) -> Option<Self> {
-        let (_, name) = schema
-            .get("$schema")?
-            .as_str()?
-            .split_once("json-schema.org/")?;
+        let (_, name) = schema.get("$schema")?.as_str()?.split_once(SPECIFICATION)?;
         match name.rsplit_once('/')?.0 {
             "draft-03" => Some(Self::Three),
             "draft-04" => Some(Self::Four),
@@ -111,23 +111,12 @@ impl SchemaFile {
         split_fragment(self.id_of(&self.top).unwrap_or_default()).0
     }
 
-    pub fn text(&self) -> &str {
-        &self.text
+    pub fn title(&self) -> Option<&Arc<str>> {
+        self.top.get("title")?.as_str()
     }
 
-    /// Whether any reference has an address. Unless one does, the file is all that there is to the schema.
-    pub fn may_refer_to_others(&self) -> bool {
-        let mut pending = vec![&self.top];
-        while let Some(value) = pending.pop() {
-            let references = ["$ref", "$dynamicRef", "$recursiveRef"].into_iter();
-            let mut references = references.filter_map(|keyword| value.get(keyword)?.as_str());
-            if references.any(|reference| !reference.starts_with('#')) {
-                return true;
-            }
-            pending.extend(value.items());
-            pending.extend(value.members().iter().map(|member| &member.value));
-        }
-        false
+    pub fn text(&self) -> &str {
+        &self.text
     }
 
     /// Returns the schema as JSON, in its own words if it is not YAML. A registry tells a new version by its text.

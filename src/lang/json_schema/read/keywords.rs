@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::builder::{Builder, Scope};
 use super::document::Site;
 use super::file::Draft::{self, Four, Of2019, Of2020, Seven, Six};
+use super::pattern;
 use crate::lang::json_schema::model::{
     Bound, Decimal, Format, Id, Kind, Kinds, MAX_SIZE, Measure, Name, Obstacle, Test, Value,
 };
@@ -31,10 +32,11 @@ pub(super) struct KeywordReader<'r> {
 /// Returns the first and the last draft that have a keyword.
 fn drafts(keyword: &str) -> (Draft, Draft) {
     match keyword {
-        "const" | "contains" | "propertyNames" => (Six, Of2020),
+        "$id" | "const" | "contains" | "propertyNames" => (Six, Of2020),
         "if" | "then" | "else" => (Seven, Of2020),
         "dependencies" => (Four, Seven),
-        "dependentRequired"
+        "$anchor"
+        | "dependentRequired"
         | "dependentSchemas"
         | "minContains"
         | "maxContains"
@@ -42,7 +44,7 @@ fn drafts(keyword: &str) -> (Draft, Draft) {
         | "unevaluatedProperties" => (Of2019, Of2020),
         "additionalItems" => (Four, Of2019),
         "$recursiveRef" => (Of2019, Of2019),
-        "prefixItems" | "$dynamicRef" => (Of2020, Of2020),
+        "prefixItems" | "$dynamicAnchor" | "$dynamicRef" => (Of2020, Of2020),
         _ => (Four, Of2020),
     }
 }
@@ -155,7 +157,7 @@ impl KeywordReader<'_> {
             ("uniqueItems", Value::Boolean(true)) => Test::Unique,
             ("uniqueItems", Value::Boolean(false)) => Test::Annotation,
             ("uniqueItems", _) => return Err(expected(site, "`true` or `false`")),
-            ("pattern", Value::String(pattern)) => Test::Pattern(Arc::clone(pattern)),
+            ("pattern", Value::String(pattern)) => pattern_test(site, pattern)?,
             ("format", Value::String(name)) if Format::example_of_unsupported(name).is_some() => {
                 Test::Opaque(
                     Obstacle::Format(Arc::clone(name)),
@@ -163,7 +165,12 @@ impl KeywordReader<'_> {
                 )
             }
             ("format", Value::String(name)) => name.parse().map_or(Test::Annotation, Test::Format),
-            ("pattern" | "format", _) => return Err(expected(site, "a string")),
+            ("$id" | "$anchor" | "$dynamicAnchor", Value::String(_)) => Test::Annotation,
+            ("pattern" | "format" | "$id" | "$anchor" | "$dynamicAnchor", _) => {
+                return Err(expected(site, "a string"));
+            }
+            // `contains` reads these, and without it they constrain nothing.
+            ("minContains" | "maxContains", _) => count(site).map(|_| Test::Annotation)?,
             _ => Test::Annotation,
         })
     }
@@ -210,7 +217,7 @@ impl KeywordReader<'_> {
     fn pattern_properties(&mut self, site: &Site) -> Result<Vec<Id>> {
         let mut parts = Vec::new();
         for (member, entry) in site.value.members().iter().zip(entries(site)?) {
-            let names = self.add(&entry, Test::Pattern(member.key.clone()), []);
+            let names = self.add(&entry, pattern_test(&entry, &member.key)?, []);
             let schema = self.subschema(&entry)?;
             parts.push(self.add(&entry, Test::Members, [names, schema]));
         }
@@ -371,6 +378,15 @@ fn kinds(value: &Value) -> Option<Kinds> {
     names
         .iter()
         .try_fold(Kinds::NONE, |kinds, name| Some(kinds | Kinds::named(name)?))
+}
+
+fn pattern_test(site: &Site, pattern: &Name) -> Result<Test> {
+    match pattern::mistake(pattern) {
+        Some(mistake) => {
+            Err(site.error(format!("this pattern is no regular expression: {mistake}")))
+        }
+        None => Ok(Test::Pattern(Arc::clone(pattern))),
+    }
 }
 
 fn exclusive_bound(site: &Site) -> Result<Bound> {

@@ -7,19 +7,20 @@ mod address;
 mod file;
 mod document;
 mod builder;
+mod pattern;
 mod keywords;
 mod references;
 mod unevaluated;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use builder::Files;
 use builder::{Builder, Scope};
-pub use document::{Document, Site};
+pub use document::{Definition, Document, Site};
 use file::Draft;
-pub use file::SchemaFile;
+pub use file::{SPECIFICATION, SchemaFile};
 use keywords::{Deferred, KeywordReader, entries};
+pub use references::references_in;
 use references::{References, top_site};
 use unevaluated::Unevaluated;
 
@@ -50,20 +51,7 @@ pub fn read(file: &Arc<SchemaFile>, files: &mut dyn Files) -> Result<Document> {
     unevaluated::resolve(&mut builder, &placeholders)?;
     reject_cycles(&builder)?;
 
-    let mut definitions = BTreeMap::new();
-    for keyword in ["definitions", "$defs"]
-        .iter()
-        .filter_map(|key| file.top.member(key))
-    {
-        for (member, site) in keyword
-            .value
-            .members()
-            .iter()
-            .zip(entries(&scope.site(keyword))?)
-        {
-            definitions.insert(member.key.clone(), builder.schema(&site, &scope)?);
-        }
-    }
+    let definitions = definitions(&mut builder, &scope)?;
     Ok(Document {
         graph: builder.graph,
         sites: builder.sites,
@@ -72,6 +60,31 @@ pub fn read(file: &Arc<SchemaFile>, files: &mut dyn Files) -> Result<Document> {
         imports: references.imports,
         files: references.tops.into_iter().map(|top| top.file).collect(),
     })
+}
+
+/// Lists the definitions of a file that has been read.
+fn definitions(builder: &mut Builder, scope: &Scope) -> Result<Vec<Definition>> {
+    let mut definitions = Vec::new();
+    let mut pending = vec![(scope.file.top.clone(), String::new(), String::new())];
+    while let Some((owner, pointer, prefix)) = pending.pop() {
+        for keyword in ["definitions", "$defs"]
+            .iter()
+            .filter_map(|key| owner.member(key))
+        {
+            let members = keyword.value.members().iter();
+            for (member, site) in members.zip(entries(&scope.site(keyword))?) {
+                let pointer = format!("{pointer}/{}/{}", keyword.key, member.key);
+                let name = format!("{prefix}{}", member.key);
+                pending.push((member.value.clone(), pointer.clone(), format!("{name}/")));
+                definitions.push(Definition {
+                    pointer,
+                    name,
+                    schema: builder.schema(&site, scope)?,
+                });
+            }
+        }
+    }
+    Ok(definitions)
 }
 
 fn read_keywords(builder: &mut Builder, id: Id, scope: &Scope) -> Result<Vec<Deferred>> {

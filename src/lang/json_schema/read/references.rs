@@ -3,7 +3,7 @@
 //! The target of an anchor, or of an `$id` below the top level, depends on the validator's support for them, and that of
 //! a dynamic reference even on the document. So these are opaque, but still change whenever a possible target does.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use foldhash::HashMap;
@@ -15,13 +15,55 @@ use super::document::Site;
 use super::file::SchemaFile;
 use super::keywords::expected;
 use crate::lang::json_schema::model::{Id, Kinds, Node, Obstacle, Test, Value};
-use crate::model::Result;
+use crate::model::{ErrorKind, Result};
 
 /// The keywords whose values are data, so that an `$id` in them names nothing.
 const DATA_KEYWORDS: [&str; 4] = ["const", "default", "enum", "examples"];
 
 /// The keywords whose keys are names, and not keywords.
 const MAP_KEYWORDS: [&str; 4] = ["$defs", "definitions", "patternProperties", "properties"];
+
+/// The keywords that refer to another schema.
+const REFERENCE_KEYWORDS: [&str; 3] = ["$ref", "$dynamicRef", "$recursiveRef"];
+
+/// The two ways in which a reference can name another file. See [`Files::find`].
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub struct FileReference {
+    pub path: Option<String>,
+    pub address: String,
+}
+
+impl FileReference {
+    /// Returns `None` if the `address` is that of the `scope` itself.
+    fn new(scope: &Scope, address: &str) -> Option<Self> {
+        if address.is_empty() {
+            return None;
+        }
+        let path = as_path(address).map(|path| percent_decode_str(path).decode_utf8_lossy().into());
+        let address = join(&scope.address, address);
+        (path.is_some() || address != *scope.address).then_some(Self { path, address })
+    }
+}
+
+/// Returns all that looks like a reference to another file, even in an example, because a pointer can lead anywhere.
+pub fn references_in(file: &Arc<SchemaFile>, reached_by: &str) -> BTreeSet<FileReference> {
+    let mut references = BTreeSet::new();
+    let mut pending = vec![(&file.top, Scope::of_file(file, reached_by))];
+    while let Some((value, scope)) = pending.pop() {
+        for keyword in REFERENCE_KEYWORDS {
+            if let Some(reference) = value.get(keyword).and_then(Value::as_str) {
+                references.extend(FileReference::new(&scope, split_fragment(reference).0));
+            }
+        }
+        let members = value.members().iter().map(|member| &member.value);
+        for inner in members.chain(value.items()) {
+            if matches!(inner, Value::Object(_) | Value::Array(_)) {
+                pending.push((inner, scope.enter(inner)));
+            }
+        }
+    }
+    references
+}
 
 /// A schema, and the scope inside it.
 #[derive(Clone)]
@@ -118,11 +160,13 @@ impl<'f> References<'f> {
 
     /// Returns the file or the embedded schema that has an `address`, as it is written in `scope`.
     fn resource(&mut self, site: &Site, scope: &Scope, address: &str) -> Result<Option<Scope>> {
-        let joined = join(&scope.address, address);
-        let path = as_path(address).map(|path| percent_decode_str(path).decode_utf8_lossy());
-        if address.is_empty() || (path.is_none() && joined == *scope.address) {
+        let Some(FileReference {
+            path,
+            address: joined,
+        }) = FileReference::new(scope, address)
+        else {
             return Ok(Some(scope.clone()));
-        }
+        };
         let named = self
             .find_named(&joined, &scope.file)
             .map(|target| target.scope);
@@ -134,6 +178,10 @@ impl<'f> References<'f> {
             .files
             .find(&scope.file, path.as_deref(), &joined)
             .map_err(|mut error| {
+                // Such an error has no position of its own, and would seem to be about this file.
+                if error.kind == ErrorKind::TooLarge {
+                    error.message = format!("`{}` {}", error.input, error.message);
+                }
                 error.location.get_or_insert_with(|| site.locate());
                 error
             })?;

@@ -16,20 +16,22 @@ use crate::model::rules::{
     added, edited, field_removed, message_removed, not_compared, option_changed,
 };
 use crate::model::{
-    Cause, Change, Description, Direction, ElementKind, Impact, OldNew, Property, Rule, Violation,
-    WriterReader,
+    Cause, Change, DedupKey, Description, Direction, ElementKind, Impact, OldNew, Property, Rule,
+    SourceFile, Violation, WriterReader,
 };
+use crate::shell::CommandLine;
 use crate::wording;
 
 type SchemaViolation = Violation<SchemaNode>;
 
 /// Builds the violations of one file.
-pub struct Reporter {
+pub struct Reporter<'d> {
     /// See [`SchemaNode::file`].
-    pub file: Option<Arc<str>>,
+    pub file: Option<SourceFile>,
+    pub documents: OldNew<Option<&'d Document>>,
 }
 
-impl Reporter {
+impl Reporter<'_> {
     /// Returns the violations in both directions. There is at least one if the documents differ.
     pub fn compare(&self, documents: OldNew<&Document>) -> Vec<AnyViolation> {
         if documents.old.is_same(documents.new) {
@@ -37,10 +39,14 @@ impl Reporter {
         }
         let tops = documents.map(|document| Some(document.site(document.top).clone()));
         let contents = Change::new(Property::Content, documents.map(digest));
-        let Ok(comparison) = compare(documents) else {
-            let description = describe_doubt(TOP, &Obstacle::Limit);
-            let violation = self.violation(&not_compared::RULE, TOP, contents, description, tops);
-            return vec![violation.caused_by(Cause::Limit).into()];
+        let comparison = match compare(documents) {
+            Ok(comparison) => comparison,
+            Err(obstacle) => {
+                let description = describe_doubt(TOP, &obstacle);
+                let violation =
+                    self.violation(&not_compared::RULE, TOP, contents, description, tops);
+                return vec![violation.caused_by(cause_of(&obstacle)).into()];
+            }
         };
 
         let refusals = comparison.refusals.into_iter();
@@ -48,21 +54,13 @@ impl Reporter {
             .map(|(direction, refusal)| self.refusal(refusal, direction, &contents))
             .collect();
         violations.extend(comparison.edits.into_iter().map(|edit| self.edit(edit)));
-        let definition =
-            |document: &Document, name| document.site(document.definitions[name]).clone();
-        for name in &comparison.lone_definitions.old {
-            violations.push(self.whole(
-                "definition",
-                name,
-                OldNew::only_old(definition(documents.old, name)),
-            ));
-        }
-        for name in &comparison.lone_definitions.new {
-            violations.push(self.whole(
-                "definition",
-                name,
-                OldNew::only_new(definition(documents.new, name)),
-            ));
+        for definitions in comparison.lone_definitions {
+            let sites = documents
+                .zip(definitions)
+                .map(|(document, definition)| Some(document.site(definition?.schema).clone()));
+            if let Some(only) = definitions.old.or(definitions.new) {
+                violations.push(self.whole("definition", &only.name, sites));
+            }
         }
         if violations.is_empty() {
             let description =
@@ -72,13 +70,38 @@ impl Reporter {
         violations.into_iter().map(AnyViolation::from).collect()
     }
 
+    /// Reports a deleted and an added file that may be one schema.
+    pub fn doubtful_move(&self, documents: OldNew<&Document>) -> AnyViolation {
+        let OldNew { old, new } = documents.map(|document| &document.file().origin);
+        let command =
+            CommandLine::protoward(["check", &new.operand(), "--against", &old.argument()]);
+        let description = Description::new(
+            format!(
+                "`{new}` may replace `{}`, but their contents do not show that",
+                old.path()
+            ),
+            format!("to compare them, run `{command}`"),
+        )
+        .or("if they are compatible or unrelated, accept the change");
+        let tops = documents.map(|document| Some(document.site(document.top).clone()));
+        let contents = Change::new(Property::Content, documents.map(digest));
+        let violation = self.violation(&not_compared::RULE, TOP, contents, description, tops);
+        violation.caused_by(Cause::NoRule).into()
+    }
+
     /// Reports a file that only one version has.
-    pub fn lone_file(&self, documents: OldNew<Option<&Document>>) -> AnyViolation {
+    pub fn lone_file(&self) -> AnyViolation {
+        let documents = self.documents;
         let path = documents
             .new
             .or(documents.old)
             .map(|only| only.file().origin.path());
-        let name = self.file.as_deref().or(path).unwrap_or(TOP);
+        let name = self
+            .file
+            .as_ref()
+            .map(|file| &*file.path)
+            .or(path)
+            .unwrap_or(TOP);
         let sites = documents.map(|document| Some(document?.site(document?.top).clone()));
         self.whole("schema", name, sites).into()
     }
@@ -141,8 +164,13 @@ impl Reporter {
 
         let violation = if let Err(obstacle) = &refusal.witness {
             let description = describe_doubt(&place, obstacle);
-            self.violation(&not_compared::RULE, &place, change, description, sites)
-                .caused_by(cause_of(obstacle))
+            let mut violation =
+                self.violation(&not_compared::RULE, &place, change, description, sites);
+            // A missing schema leaves every keyword of the other version in doubt, for one reason.
+            if let Obstacle::Reference(_) = obstacle {
+                violation.dedup_key = DedupKey::Rule(not_compared::RULE.id);
+            }
+            violation.caused_by(cause_of(obstacle))
         } else {
             let description = json_schema_value_rejected::describe(&refusal, &change, direction);
             let mut violation = self.violation(
@@ -222,6 +250,7 @@ impl Reporter {
     ) -> SchemaViolation {
         let node = SchemaNode {
             description,
+            scope: self.scope(&sites),
             sites,
             kind: if element == TOP {
                 ElementKind::Message
@@ -232,6 +261,26 @@ impl Reporter {
             file: self.file.clone(),
         };
         Violation::new(rule, element.to_owned(), vec![change], node)
+    }
+
+    /// Returns the compared file, or the one that it refers to if both `sites` are in such a file. An edit to that is then
+    /// one finding for all schemas that use it in the same place.
+    fn scope(&self, sites: &OldNew<Option<Site>>) -> Option<String> {
+        let name = &self.file.as_ref()?.path;
+        let (Some(documents), Some(old), Some(new)) =
+            (self.documents.both(), &sites.old, &sites.new)
+        else {
+            return Some(name.clone());
+        };
+        if Arc::ptr_eq(&old.file, documents.old.file())
+            || Arc::ptr_eq(&new.file, documents.new.file())
+        {
+            return Some(name.clone());
+        }
+        let [own, shared] = [documents.new.file(), &new.file]
+            .map(|file| file.origin.path().trim_start_matches("./"));
+        let directory = own.strip_suffix(name).unwrap_or_default();
+        Some(shared.strip_prefix(directory).unwrap_or(shared).to_owned())
     }
 }
 
@@ -280,7 +329,10 @@ fn cause_of(obstacle: &Obstacle) -> Cause {
     match obstacle {
         Obstacle::Reference(_) => Cause::MissingImport,
         Obstacle::Limit => Cause::Limit,
-        Obstacle::Keyword(_) | Obstacle::Pattern(_) | Obstacle::Format(_) => Cause::NoRule,
+        Obstacle::Keyword(_)
+        | Obstacle::Pattern(_)
+        | Obstacle::Format(_)
+        | Obstacle::Failure(_) => Cause::NoRule,
     }
 }
 
@@ -297,6 +349,7 @@ fn describe_doubt(place: &str, obstacle: &Obstacle) -> Description {
             format!("the answer depends on how a validator checks the format `{format}`")
         }
         Obstacle::Limit => "that exceeds the work limit".to_owned(),
+        Obstacle::Failure(reason) => reason.to_string(),
     };
     let message = format!("`{place}` could not be compared, because {reason}");
     match obstacle {

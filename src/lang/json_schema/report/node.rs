@@ -1,7 +1,5 @@
 //! Locates and describes a violation for the pipeline.
 
-use std::sync::Arc;
-
 use super::witness::Witness;
 use crate::lang::Language;
 use crate::lang::json_schema::model::Value;
@@ -14,8 +12,10 @@ pub struct SchemaNode {
     pub sites: OldNew<Option<Site>>,
     pub kind: ElementKind,
     pub witness: Option<Value>,
-    /// The compared file's path in its directory. Every schema has a `$`, so only this tells two elements apart.
-    pub file: Option<Arc<str>>,
+    /// The compared file, unless two single files are compared.
+    pub file: Option<SourceFile>,
+    /// See [`Node::scope`].
+    pub scope: Option<String>,
 }
 
 impl Node for SchemaNode {
@@ -30,8 +30,12 @@ impl Node for SchemaNode {
         }
     }
 
+    fn scope(&self) -> Option<&str> {
+        self.scope.as_deref()
+    }
+
     fn stable_names(&self, violation: &AnyViolation) -> Vec<String> {
-        let file = self.file.as_deref().unwrap_or_default();
+        let file = self.file.as_ref().map_or("", |file| &file.path);
         vec![format!("{file} {}", violation.element)]
     }
 
@@ -60,7 +64,7 @@ impl Node for SchemaNode {
     }
 
     fn affected_files(&self) -> Vec<SourceFile> {
-        Vec::from_iter(self.file.as_deref().map(|file| SourceFile::new(file, "")))
+        Vec::from_iter(self.file.clone())
     }
 
     fn evidence(&self) -> Option<Box<dyn Evidence>> {

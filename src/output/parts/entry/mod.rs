@@ -269,6 +269,12 @@ impl<'a> Entry<'a> {
             .unwrap_or_default()
     }
 
+    /// Returns ` (in order.json)` for a line without a position, if the element's name alone is ambiguous.
+    pub fn file_remark(&self) -> String {
+        let file = self.finding().and_then(Finding::file_of_element);
+        file.map_or_else(String::new, |file| format!(" (in {file})"))
+    }
+
     /// Returns the message, followed by whichever of these details apply:
     ///
     /// ```text

@@ -110,9 +110,11 @@ pub fn is_exempt(context: &LoadContext<'_>, entry: &VersionEntry, checked: &Tree
     let inside = below(&tree.absolute(&checked.path)).unwrap_or_default();
 
     let exclusions = context.exclusions();
+    let is_declared = entry.pattern.is_some()
+        || (context.inputs.json_schemas.is_some() && entry.types.has_json_schemas());
     let is_exempt = |namespace| {
         exclusions.excludes_namespace(namespace)
-            || (entry.pattern.is_none() && is_test_or_third_party(&inside, namespace))
+            || (!is_declared && is_test_or_third_party(&inside, namespace))
     };
     let mut namespaces = entry.types.namespaces().pad_using(1, |_| "");
     entry.is_excluded(exclusions)

@@ -19,6 +19,7 @@ use crate::model::rules::history_rewritten;
 use crate::model::{Diagnostic, ErrorKind, Result};
 use crate::source::arguments::{Extent, LoadOptions, Source};
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::inventory::Inventory;
 use crate::source::plan::inventory::layout::{
     DeclaredTypes, Intent, Series, VersionEntry, declare_same_name, entries_of, forms_of,
@@ -121,8 +122,9 @@ impl<'a> HistoryPlanner<'a> {
             if !self.context.inputs.invocation.covers_branch || !is_one_schema {
                 let series =
                     Series::in_directory(self.context, &directory, self.intent(), |_| true)?;
-                let histories =
+                let mut histories =
                     covered_histories(self.context, &directory, series, self.options.roots)?;
+                histories.retain(|history| !self.is_doubtful(history));
                 self.add_latest(&directory, &histories)?;
                 if !is_one_schema && !histories.is_empty() {
                     self.add_separate_schemas(scope, &directory, &histories)?;
@@ -192,6 +194,7 @@ impl<'a> HistoryPlanner<'a> {
                 let lost = lost.find(|old| old.entry().name.prefix == new.entry().name.prefix);
                 self.add_declared(scope, new, lost.copied());
             } else if !new.has_predecessor()
+                || self.is_doubtful(new.history)
                 || lost.any(|old| new.history.overlaps(&old.entry().types))
             {
                 continue;
@@ -206,7 +209,11 @@ impl<'a> HistoryPlanner<'a> {
                     self.add_edit(scope, old, version);
                 }
                 // If the checked path is itself the deleted version, it is left to the comparison with git.
-                VersionChange::Deleted if version.is_superseded() && *path != scope.checked => {
+                VersionChange::Deleted
+                    if version.is_superseded()
+                        && *path != scope.checked
+                        && !self.is_doubtful(history) =>
+                {
                     let place = scope.diff.roots.new.join(path);
                     let violation =
                         history_rewritten::deleted(path, &place.tree.editable(&place.path));
@@ -228,6 +235,17 @@ impl<'a> HistoryPlanner<'a> {
     /// Compares a version that the branch adds with those before it, and with those that already follow it.
     fn add_version(&mut self, new: &HistoryVersion<'_>, is_new: impl Fn(&VersionEntry) -> bool) {
         let (earlier, later) = (new.history.before(new.index), new.history.after(new.index));
+        if self.is_doubtful(new.history) {
+            let next = later.first().filter(|next| !is_new(next));
+            let neighbors = earlier.last().into_iter().chain([new.entry()]).chain(next);
+            for (old, new) in neighbors.tuple_windows() {
+                let versions = vec![plan_entry(old), plan_entry(new)];
+                self.planned
+                    .rivals
+                    .push(Rival::of_layout(Evidence::Weak, versions));
+            }
+            return;
+        }
         let predecessor = earlier.iter().rfind(|entry| !is_new(entry));
         if !earlier.is_empty() {
             let mut job = self.job(new.history, new.index);
@@ -288,6 +306,10 @@ impl<'a> HistoryPlanner<'a> {
             self.planned.jobs.push(Job::of(vec![before.clone(), after]));
         }
 
+        // The comparison with git covers the edit, and the doubt is not new.
+        if self.is_doubtful(new.history) {
+            return;
+        }
         if new.is_superseded() {
             let TreePath { tree, path } = &new.entry().place;
             self.planned
@@ -320,7 +342,7 @@ impl<'a> HistoryPlanner<'a> {
             job.provenance.kind = HistoryKind::Explicit;
         } else if history.pattern().is_none() {
             job.notes.hint = Some(format!(
-                "`{}` was taken for a history; if that is wrong, declare the right ones with `histories` in protoward.toml",
+                "`{}` was taken for a history; if that is wrong, declare the right ones with `histories` in protoward.toml, and set `guess-histories = false`",
                 history.title()
             ));
         }
@@ -355,10 +377,25 @@ impl<'a> HistoryPlanner<'a> {
         job
     }
 
+    /// Whether the files may as well be separate JSON Schemas, like `ipv4.json` and `ipv6.json`. They declare no type, so a
+    /// plain number after a word only makes them versions if their contents agree. A break between them is undecided.
+    fn is_doubtful(&self, history: &Series) -> bool {
+        let [.., previous, latest] = &history.entries[..] else {
+            return false;
+        };
+        history.pattern().is_none()
+            && latest.name.is_ordinal
+            && latest.types.has_json_schemas()
+            && json_schemas::counts(self.context, &latest.place)
+            && !json_schemas::name_same_schema(self.context, [&previous.place, &latest.place])
+    }
+
     /// Whether a history directory can be loaded as a single schema. False for descriptor sets, and
     /// when comparing roots, since each version would redeclare the root.
     fn loads_as_one_schema(&self, directory: &TreePath) -> Result<bool> {
-        Ok(self.options.extent == Extent::Files && !schemas_below(directory)?.is_empty())
+        Ok(self.options.extent == Extent::Files
+            && (!schemas_below(directory)?.is_empty()
+                || json_schemas::is_directory_with_any(self.context, directory)))
     }
 
     /// Splits the named history directory into its entries, and selects those that the branch affects.

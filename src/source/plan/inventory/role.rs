@@ -19,6 +19,7 @@ use crate::model::{
 };
 use crate::source::arguments::HistoryPattern;
 use crate::source::context::LoadContext;
+use crate::source::json_schemas;
 use crate::source::plan::git::moves::{namespace_of, unless_unfetched};
 use crate::source::plan::job::ChangeScope;
 use crate::vfs::buf::{BufWorkspaces, is_enforced_by_buf};
@@ -83,7 +84,8 @@ pub fn role_by_name(
     let inside = with_slashes(path.strip_prefix(checked).unwrap_or(path));
     let is_exempt = is_test_or_third_party(&inside, "")
         && is_test_or_third_party(&inside, &namespace())
-        && !is_enforced_by_buf(sides.clone(), &namespace());
+        && !is_enforced_by_buf(sides.clone(), &namespace())
+        && !json_schemas::is_declared(context, file);
     let exempt = if is_for_tests(&inside) {
         SchemaRole::Test
     } else {
