@@ -106,7 +106,7 @@ fn a_json_schema_gets_a_verdict() {
         .findings()
         .map(|finding| (finding.rule.id, &*finding.element));
     assert_eq!(
-        Vec::from_iter(findings),
+        findings.collect::<Vec<_>>(),
         [("JSON_SCHEMA_VALUE_REJECTED", "$.note")]
     );
     assert_eq!(files_with_findings(&report), ["new.json"]);

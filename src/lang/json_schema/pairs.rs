@@ -12,8 +12,11 @@ use super::read::{Document, SchemaFile};
 use crate::model::{ErrorKind, InputError, OldNew, Result, file_name, with_slashes};
 use crate::vfs::FileTree;
 
-/// What a schema keeps when it moves, from the strongest evidence to the weakest.
-const TRAITS: [fn(&SchemaFile) -> Option<Value>; 4] = [
+/// Returns something that a schema keeps when it moves.
+type Trait = fn(&SchemaFile) -> Option<Value>;
+
+/// From the strongest evidence to the weakest.
+const TRAITS: [Trait; 4] = [
     |file| Some(file.top.clone()),
     |file| Some(Value::String(file.id_of(&file.top)?.into())),
     |file| file.title().cloned().map(Value::String),
@@ -179,7 +182,7 @@ fn renamed_in_git(
 fn with_same_trait(
     directories: OldNew<&SchemaFiles>,
     lone: &OldNew<BTreeSet<String>>,
-    trait_of: fn(&SchemaFile) -> Option<Value>,
+    trait_of: Trait,
 ) -> Vec<OldNew<String>> {
     if lone.old.is_empty() || lone.new.is_empty() {
         return Vec::new();

@@ -67,6 +67,18 @@ impl<'a> JobLoader<'a> {
         }
     }
 
+    fn load_without_proposed(&self, job: &Job, selection: &LoadSelection) -> History {
+        let mut history = self.load_existing(job, selection, None);
+        if history.versions.is_empty() {
+            history.versions.extend(why_empty(job, &history));
+        }
+        let notes = &mut history.notes;
+        if let Err(error) = json_files::report_in_commits(self.context, self.options, job, notes) {
+            notes.diagnostics.push(error);
+        }
+        history
+    }
+
     fn load_as_planned(&self, job: &Job) -> History {
         let selection = self.select_files(job);
         let read_former = |planned: &PlannedVersion| {
@@ -78,18 +90,9 @@ impl<'a> JobLoader<'a> {
             .as_ref()
             .map(|before| before.map(read_former));
         let Some(planned) = job.proposed() else {
-            let mut history = self.load_existing(job, &selection.old, None);
-            if history.versions.is_empty() {
-                history.versions.extend(why_empty(job, &history));
-            }
-            if let Err(error) =
-                json_files::report_in_commits(self.context, self.options, job, &mut history.notes)
-            {
-                history.notes.diagnostics.push(error);
-            }
             return History {
                 former_state,
-                ..history
+                ..self.load_without_proposed(job, &selection.old)
             };
         };
 

@@ -7,7 +7,9 @@ use std::path::PathBuf;
 use crate::history::Notes;
 use crate::lang::json_schema::{Recognition, is_json_or_yaml, may_be_part, recognize};
 use crate::model::rules::file_skipped;
-use crate::model::{ErrorKind, OldNew, Origin, Profile, Result, SourceFile, with_lf, with_slashes};
+use crate::model::{
+    ErrorKind, InputError, OldNew, Origin, Profile, Result, SourceFile, with_lf, with_slashes,
+};
 use crate::source::arguments::{Extent, LoadOptions};
 use crate::source::context::LoadContext;
 use crate::source::json_schemas;
@@ -43,7 +45,6 @@ pub(super) fn report_skipped(
     } else {
         Recognition::Draft
     };
-
     let referenced = LazyCell::new(|| referenced_files(context, &directories.new));
 
     for name in scope.files_in(checked) {
@@ -57,12 +58,8 @@ pub(super) fn report_skipped(
         let read = |file: &TreePath| file.read(context.inputs.max_size).map(with_lf);
         let text = match read(&files.new) {
             Ok(text) => text,
-            // Among JSON Schemas, a file that is too large to look into may well be one.
-            Err(error) if error.kind == ErrorKind::TooLarge && may_count && !is_declared => {
-                if json_schemas::is_directory_with_any(context, &directories.new) {
-                    return Err(error);
-                }
-                continue;
+            Err(error) if may_count && may_hide_schema(context, &directories.new, &error) => {
+                return Err(error);
             }
             Err(_) => continue,
         };
@@ -77,17 +74,16 @@ pub(super) fn report_skipped(
         let is_skipped = match recognize(&origin, &text, least) {
             Recognition::Draft => !(may_count && *is_compared),
             recognition if recognition >= least => may_count,
-            _ if may_count && may_be_part(&origin, &text) && !*is_compared => referenced
-                .as_ref()
-                .map_err(Clone::clone)?
-                .contains(&files.new.location()),
+            _ if may_count && may_be_part(&origin, &text) && !*is_compared => {
+                let locations = referenced.as_ref().map_err(InputError::clone)?;
+                locations.contains(&files.new.location())
+            }
             _ => false,
         };
         if is_skipped && read(&files.old) != Ok(text) && !moved.contains(&*path) {
             let file = SourceFile::new(with_slashes(&name), "");
-            notes
-                .violations
-                .push(file_skipped::is_json_schema(&origin).affecting([file]));
+            let violation = file_skipped::is_json_schema(&origin).affecting([file]);
+            notes.violations.push(violation);
         }
     }
     Ok(())
@@ -111,6 +107,13 @@ pub(super) fn report_in_commits(
         }
         _ => Ok(()),
     }
+}
+
+/// Among JSON Schemas, a file that is too large to look into may well be one. Loading reports a declared one.
+fn may_hide_schema(context: &LoadContext<'_>, directory: &TreePath, error: &InputError) -> bool {
+    error.kind == ErrorKind::TooLarge
+        && context.inputs.json_schemas.is_none()
+        && json_schemas::is_directory_with_any(context, directory)
 }
 
 fn editable(TreePath { tree, path }: &TreePath) -> Origin {

@@ -10,11 +10,17 @@ use crate::lang::json_schema::model::Id;
 use crate::lang::json_schema::read::{Definition, Document};
 use crate::model::OldNew;
 
+type Key = fn(&Definition) -> &str;
+
 /// Pairs definitions by pointer, and then by name, so that `definitions` can become `$defs`.
 pub fn pairs(documents: OldNew<&Document>) -> Vec<OldNew<Option<&Definition>>> {
-    let keys: [fn(&Definition) -> &str; 2] = [|it| &it.pointer, |it| &it.name];
+    let keys: [Key; 2] = [
+        |definition| &definition.pointer,
+        |definition| &definition.name,
+    ];
 
-    let mut pairs = Vec::from_iter(documents.old.definitions.iter().map(OldNew::only_old));
+    let old = documents.old.definitions.iter();
+    let mut pairs = old.map(OldNew::only_old).collect_vec();
     let mut added = Vec::from_iter(&documents.new.definitions);
     for key in keys {
         let unpaired = pairs.iter_mut().filter(|pair| pair.new.is_none());
@@ -40,7 +46,9 @@ pub fn unused_pairs(documents: OldNew<&Document>) -> Vec<OldNew<Option<&Definiti
     let used = documents.map(used_schemas);
     pairs.retain(|&pair| {
         let versions = used.as_ref().zip(pair);
-        let is_used = versions.map(|(used, it)| it.is_some_and(|it| used.contains(&it.schema)));
+        let is_used = versions.map(|(used, version)| {
+            version.is_some_and(|definition| used.contains(&definition.schema))
+        });
         !is_used.old && !is_used.new
     });
     pairs

@@ -396,13 +396,12 @@ fn keywords(side: Side<'_>, outline: &Outline) -> IndexMap<KeywordKey, Vec<Id>, 
 
 /// Whether both versions of a keyword give a schema to the items or values, so that its edits are at their place.
 fn is_container(sides: OldNew<Side<'_>>, ids: OldNew<Id>) -> bool {
-    let sites = sides.zip(ids).map(|(side, id)| side.document.site(id));
-    matches!(
-        sides.new.document.graph[ids.new].test,
-        Test::Items(_) | Test::Members
-    ) && &*sites.new.keyword != "propertyNames"
-        && sites.old.value.kind() != Kind::Boolean
-        && sites.new.value.kind() != Kind::Boolean
+    let OldNew { old, new } = sides.zip(ids).map(|(side, id)| side.document.site(id));
+    let test = &sides.new.document.graph[ids.new].test;
+    matches!(test, Test::Items(_) | Test::Members)
+        && &*new.keyword != "propertyNames"
+        && old.value.kind() != Kind::Boolean
+        && new.value.kind() != Kind::Boolean
 }
 
 /// Returns the schemas inside a keyword at `place` that are compared by themselves.

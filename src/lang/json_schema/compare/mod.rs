@@ -76,7 +76,10 @@ fn compare_on_large_stack(documents: OldNew<&Document>) -> Limited<Comparison<'_
         };
     for versions in definitions {
         match versions.both() {
-            Some(both) => pairs.push((Place::new(&both.new.name), both.map(|it| it.schema))),
+            Some(both) => pairs.push((
+                Place::new(&both.new.name),
+                both.map(|definition| definition.schema),
+            )),
             None => comparison.lone_definitions.push(versions),
         }
     }

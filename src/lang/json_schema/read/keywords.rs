@@ -155,7 +155,8 @@ impl KeywordReader<'_> {
             ("minProperties", _) => Test::AtLeast(Measure::Properties, count(site)?),
             ("maxProperties", _) => Test::AtMost(Measure::Properties, count(site)?),
             ("uniqueItems", Value::Boolean(true)) => Test::Unique,
-            ("uniqueItems", Value::Boolean(false)) => Test::Annotation,
+            ("uniqueItems", Value::Boolean(false))
+            | ("$id" | "$anchor" | "$dynamicAnchor", Value::String(_)) => Test::Annotation,
             ("uniqueItems", _) => return Err(expected(site, "`true` or `false`")),
             ("pattern", Value::String(pattern)) => pattern_test(site, pattern)?,
             ("format", Value::String(name)) if Format::example_of_unsupported(name).is_some() => {
@@ -165,7 +166,6 @@ impl KeywordReader<'_> {
                 )
             }
             ("format", Value::String(name)) => name.parse().map_or(Test::Annotation, Test::Format),
-            ("$id" | "$anchor" | "$dynamicAnchor", Value::String(_)) => Test::Annotation,
             ("pattern" | "format" | "$id" | "$anchor" | "$dynamicAnchor", _) => {
                 return Err(expected(site, "a string"));
             }

@@ -277,9 +277,9 @@ impl Reporter<'_> {
         {
             return Some(name.clone());
         }
-        let [own, shared] = [documents.new.file(), &new.file]
+        let [compared, shared] = [documents.new.file(), &new.file]
             .map(|file| file.origin.path().trim_start_matches("./"));
-        let directory = own.strip_suffix(name).unwrap_or_default();
+        let directory = compared.strip_suffix(name).unwrap_or_default();
         Some(shared.strip_prefix(directory).unwrap_or(shared).to_owned())
     }
 }
